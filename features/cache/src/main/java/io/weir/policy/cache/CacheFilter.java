@@ -238,9 +238,10 @@ public final class CacheFilter implements Filter {
         if (flight != null && own == null) {
             store.complete(flight);
         }
-        store.stats.misses.increment();
+        UpstreamFetch fetch = new UpstreamFetch(store, asked, own, stored, why);
+        fetch.countMiss();
         exchange.log().cache(stored == null ? "miss" : "stale-miss");
-        new UpstreamFetch(store, asked, own, stored, why).begin(exchange);
+        fetch.begin(exchange);
         return Outcome.CONTINUE;
     }
 
@@ -289,7 +290,7 @@ public final class CacheFilter implements Filter {
             return pass(exchange, why, "");
         }
         HeadFetch fetch = new HeadFetch(store, asked, stored, why);
-        store.stats.misses.increment();
+        fetch.countMiss();
         exchange.log().cache("stale-miss");
         if (!exchange.response().watch(fetch)) {
             fetch.onClose();

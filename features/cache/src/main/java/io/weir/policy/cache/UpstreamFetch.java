@@ -34,6 +34,7 @@ final class UpstreamFetch implements ResponseObserver {
     private @Nullable StoredHead head;
     private @Nullable FilterContext exchange;
     private boolean completed;
+    private boolean missUncounted;
 
     /**
      * @param flight for waiting requests; null if not coalesced
@@ -60,6 +61,15 @@ final class UpstreamFetch implements ResponseObserver {
     @Nullable
     CachedResponse stale() {
         return stale;
+    }
+
+    /** With a stale entry this waits for the result, because a request that gets it after an error is no miss. */
+    void countMiss() {
+        if (stale == null) {
+            store.stats.misses.increment();
+        } else {
+            missUncounted = true;
+        }
     }
 
     /** Called just before the request is forwarded. */
@@ -249,6 +259,7 @@ final class UpstreamFetch implements ResponseObserver {
         if (known == null || !CacheResponder.serveOnError(store, context, asked, known, forwarded, status)) {
             return false;
         }
+        missUncounted = false;
         complete();
         return true;
     }
@@ -288,6 +299,10 @@ final class UpstreamFetch implements ResponseObserver {
 
     /** Releases all waiters. */
     private void complete() {
+        if (missUncounted) {
+            missUncounted = false;
+            store.stats.misses.increment();
+        }
         PendingFetch own = flight;
         if (own == null || completed) {
             filling.end();
@@ -317,6 +332,10 @@ final class UpstreamFetch implements ResponseObserver {
             this.forwarded = forwarded;
             this.fetch = new UpstreamFetch(store, asked, null, known, forwarded);
             this.known = fetch.stale();
+        }
+
+        void countMiss() {
+            fetch.countMiss();
         }
 
         void prepare(FilterContext request) {

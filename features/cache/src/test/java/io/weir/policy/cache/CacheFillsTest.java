@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -310,6 +311,31 @@ final class CacheFillsTest {
                 client.close();
             }
             assertEquals(5, bodies.size());
+        }
+    }
+
+    @Test
+    void aStaleResponseAfterAnErrorIsNoMiss() {
+        String stale = "HTTP/1.1 200 OK\r\nCache-Control: max-age=60, stale-if-error=600\r\nAge: 70\r\n"
+                + "Content-Length: 3\r\n\r\nold";
+        String failure = "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n";
+        AtomicReference<String> next = new AtomicReference<>(stale);
+        TestBackend backend = TestBackend.answering(request -> next.get());
+        CacheStores caches = new CacheStores();
+        try (backend;
+                TestGateway gateway = TestGateway.start(ports -> FakePorts.caching(ports, caches), document(backend));
+                WireClient client = gateway.client()) {
+            client.send(REQUEST).answer();
+            next.set(failure);
+            assertEquals("old", client.send(REQUEST).answer().body());
+            assertEquals(1, caches.stats().get(0).stale());
+            assertEquals(1, caches.stats().get(0).misses());
+
+            next.set(head("", 3) + "new");
+            assertEquals("new", client.send(REQUEST).answer().body());
+            Await.until(
+                    () -> "the new response is a miss",
+                    () -> caches.stats().get(0).misses() == 2);
         }
     }
 
