@@ -117,10 +117,14 @@ final class ExchangedTokens implements UpstreamCredentials {
             this.subject = new AtomicReference<>(subject);
         }
 
+        /** Also if the clock was set back, which would prolong a token or a failure. */
         boolean isOver() {
             Result known = result.getNow(null);
             long now = clock.millis();
-            return known != null && (now >= known.handOutUntil || rejected && now >= known.atMillis + PAUSE_MILLIS);
+            return known != null
+                    && (now < known.atMillis
+                            || now >= known.handOutUntil
+                            || rejected && now >= known.atMillis + PAUSE_MILLIS);
         }
 
         @Override

@@ -139,7 +139,7 @@ final class SharedToken {
             return false;
         }
         entry = text;
-        cluster.open(id, text).ifPresent(shared -> hold(held.state.following(shared)));
+        cluster.open(id, text).ifPresent(shared -> hold(held.state.following(shared, cluster.clock.millis())));
         return true;
     }
 

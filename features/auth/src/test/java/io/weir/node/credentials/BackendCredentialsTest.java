@@ -238,6 +238,14 @@ final class BackendCredentialsTest {
             reply = "";
             assertThat(client.get("/", tokenOf("dan")).status()).isEqualTo(503);
             assertThat(backend.requests()).hasSize(4);
+
+            status = 200;
+            reply = "{\"access_token\":\"token-N\"}";
+            now.addAndGet(-3_600_000);
+            client.get("/", ann);
+            assertThat(backend.requests().get(4).values("Authorization"))
+                    .as("after the clock was set back")
+                    .containsExactly("Bearer token-6");
         }
     }
 

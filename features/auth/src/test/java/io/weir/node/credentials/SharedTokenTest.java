@@ -124,6 +124,28 @@ final class SharedTokenTest {
     }
 
     @Test
+    void tokensAreRenewedInTimeAfterTheClockWasSetBack() {
+        requestEverywhere();
+        pass(-3600);
+        requestEverywhere();
+        assertThat(requestEverywhere()).containsOnly("token-2");
+        pass(49);
+        requestEverywhere();
+        assertThat(fetches).isEqualTo(2);
+        pass(51);
+        assertThat(requestEverywhere()).containsOnly("token-3");
+    }
+
+    @Test
+    void aClockThatIsSetBackDoesNotProlongAnOutage() {
+        provider = Provider.DOWN;
+        assertThat(requestEverywhere()).containsOnly("503");
+        provider = Provider.UP;
+        pass(-3600);
+        assertThat(requestEverywhere()).containsOnly("token-2");
+    }
+
+    @Test
     void manyRejectionsCauseOneRenewalAlsoOnLaggingNodes() {
         requestEverywhere();
         long sent = System.nanoTime();

@@ -11,6 +11,9 @@ public record TokenState(Token token, Outage outage, long claimedUntil) {
     /** Covers the way to the backend and the differences between clocks. */
     private static final long MAX_MARGIN = 5_000;
 
+    /** A time that is further ahead was taken before the clock was set back, or from a wrong clock. */
+    private static final long MAX_SKEW = 60_000;
+
     private static final long FIRST_RETRY = 1_000;
     private static final long MAX_RETRY = 15_000;
     private static final long FIRST_REPLACEMENT = 10_000;
@@ -23,6 +26,10 @@ public record TokenState(Token token, Outage outage, long claimedUntil) {
     public record Token(String value, long issuedAt, long expiresAt, int rejections) {
         private long margin() {
             return Math.min(MAX_MARGIN, (expiresAt - issuedAt) / 10);
+        }
+
+        private boolean isFromTheFuture(long now) {
+            return issuedAt > now + MAX_SKEW;
         }
 
         public boolean maySend(long now) {
@@ -53,7 +60,8 @@ public record TokenState(Token token, Outage outage, long claimedUntil) {
     /** @param rejected whether a backend has responded to the token with 401 */
     public boolean isDue(long now, boolean rejected) {
         long halfLife = token.issuedAt + (token.expiresAt - token.issuedAt) / 2;
-        return now >= outage.retryAt && (now >= halfLife || rejected && token.mayReplace(now));
+        boolean pauses = now < outage.retryAt && outage.retryAt <= now + MAX_RETRY + MAX_SKEW;
+        return !pauses && (now >= halfLife || token.isFromTheFuture(now) || rejected && token.mayReplace(now));
     }
 
     public TokenState claimed(long until) {
@@ -63,8 +71,8 @@ public record TokenState(Token token, Outage outage, long claimedUntil) {
     public TokenState renewed(String value, long requestedAt, long lifetime, boolean rejected) {
         boolean again = requestedAt - token.issuedAt < 2 * MAX_REPLACEMENT;
         int rejections = rejected ? 1 + (again ? token.rejections : 0) : 0;
-        // issuedAt orders the tokens, also if this node's clock is behind.
-        long issuedAt = Math.max(requestedAt, token.issuedAt + 1);
+        // issuedAt orders the tokens, also if this node's clock is slightly behind.
+        long issuedAt = token.isFromTheFuture(requestedAt) ? requestedAt : Math.max(requestedAt, token.issuedAt + 1);
         return new TokenState(new Token(value, issuedAt, requestedAt + lifetime, rejections), Outage.NONE, 0);
     }
 
@@ -74,9 +82,12 @@ public record TokenState(Token token, Outage outage, long claimedUntil) {
         return new TokenState(token, new Outage(failures, cause, failures == 1 ? now : outage.since, retryAt), 0);
     }
 
-    /** Takes over the cluster's state, unless this node has fetched a later token on its own. */
-    public TokenState following(TokenState shared) {
-        return shared.token.issuedAt < token.issuedAt ? claimed(shared.claimedUntil) : shared;
+    /** Takes over the cluster's state, unless this node has fetched a later token on its own. A token from the future counts as the earlier one. */
+    public TokenState following(TokenState shared, long now) {
+        boolean sharedIsAhead = shared.token.isFromTheFuture(now);
+        boolean keeps =
+                sharedIsAhead == token.isFromTheFuture(now) ? shared.token.issuedAt < token.issuedAt : sharedIsAhead;
+        return keeps ? claimed(shared.claimedUntil) : shared;
     }
 
     private static long doubled(long first, int count, long max) {
