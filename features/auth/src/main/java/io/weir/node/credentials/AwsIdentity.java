@@ -119,7 +119,7 @@ final class AwsIdentity {
     /** Starts a renewal if one is due, and returns what a request without a key should wait for. */
     @Nullable
     CompletionStage<?> prepare() {
-        if (clock.instant().isBefore(state.due)) {
+        if (!isDue(state.due, clock.instant())) {
             return null;
         }
         CompletableFuture<Boolean> begun = new CompletableFuture<>();
@@ -136,6 +136,12 @@ final class AwsIdentity {
             });
         }
         return key() != null ? null : Objects.requireNonNullElse(running, begun);
+    }
+
+    /** A time that is further ahead than any pause shows that the clock was set back. A fixed key is never due. */
+    private static boolean isDue(Instant due, Instant now) {
+        return !now.isBefore(due)
+                || !due.equals(Instant.MAX) && due.getEpochSecond() - now.getEpochSecond() > ASK_EVERY.toSeconds();
     }
 
     private void renew() {

@@ -84,6 +84,14 @@ class AwsIdentityTest {
     }
 
     @Test
+    void aClockThatIsSetBackDoesNotProlongAnOutage() {
+        fails = true;
+        assertThat(requestAfter(0)).isEqualTo("none waited");
+        fails = false;
+        assertThat(requestAfter(-3600)).isEqualTo("key-2 waited");
+    }
+
+    @Test
     void theOldKeyServesUntilItExpires() {
         requestAfter(0);
         fails = true;
