@@ -1,6 +1,7 @@
 package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.node.testkit.Documents;
@@ -9,15 +10,19 @@ import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.Frames;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WebSocketBackend;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -91,6 +96,50 @@ final class WebSocketTest {
             assertThat(ended.problem()).isNull();
             assertThat(ended.bytesIn()).isGreaterThan(5);
             assertThat(ended.bytesOut()).isGreaterThan(5);
+        }
+    }
+
+    /** As Python's {@code SSLSocket.close} does. A reset could discard the last frames. */
+    @EveryTransport
+    void aBackendThatClosesWithoutCloseNotifyEndsItInOrder(Transport transport) throws Exception {
+        assertThat(readAfterTlsBackendLeft(transport, false)).isEqualTo(-1);
+    }
+
+    @EveryTransport
+    void theResetOfABackendWithTlsIsForwarded(Transport transport) {
+        assertThatThrownBy(() -> readAfterTlsBackendLeft(transport, true)).isInstanceOf(SocketException.class);
+    }
+
+    private static int readAfterTlsBackendLeft(Transport transport, boolean resets) throws Exception {
+        TestCa ca = TestCa.root("websocket");
+        CountDownLatch open = new CountDownLatch(1);
+        String switched = "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
+                + "Sec-WebSocket-Accept: " + ACCEPT + "\r\n\r\n";
+        String document =
+                """
+                weir: 1
+                listeners: [{ name: public, address: "127.0.0.1:0" }]
+                upstreams: [{ name: a, tls: { verify: false }, endpoints: ["%s"] }]
+                routes: [{ name: a, match: { path: /** }, to: a }]
+                """;
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    Socket plain = connection.socket();
+                    Socket secured = ca.trusting(ca.leaf("a.org").issue())
+                            .getSocketFactory()
+                            .createSocket(plain, null, false);
+                    secured.getInputStream().read();
+                    secured.getOutputStream().write(switched.getBytes(StandardCharsets.US_ASCII));
+                    open.await();
+                    if (resets) {
+                        plain.setSoLinger(true, 0);
+                    }
+                    plain.close();
+                });
+                TestGateway gateway = TestGateway.start(transport, document.formatted(backend.address()));
+                WireClient client = gateway.client()) {
+            assertThat(client.send(plainHandshake()).head().status()).isEqualTo(101);
+            open.countDown();
+            return client.socket().getInputStream().read();
         }
     }
 

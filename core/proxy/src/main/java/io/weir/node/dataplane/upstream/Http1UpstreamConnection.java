@@ -271,11 +271,11 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
         response.read((ByteBuf) message);
     }
 
-    /** Enables half-close. Over TLS, closing one direction closes both. */
+    /** Enables half-close. Over TLS, closing one direction closes both, and this only tells a FIN from a reset. */
     void becomesTunnel() {
         requestSent = false;
         channel().config().setAutoClose(true);
-        if (ssl == null && channel().config() instanceof DuplexChannelConfig duplex) {
+        if (channel().config() instanceof DuplexChannelConfig duplex) {
             duplex.setAllowHalfClosure(true);
         }
     }
@@ -326,7 +326,12 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
             context.close();
         } else if (event instanceof ChannelInputShutdownEvent && response.isTunnel() && !inputEnded) {
             inputEnded = true;
-            response.endTunnel();
+            if (ssl == null) {
+                response.endTunnel();
+            } else {
+                endedInOrder |= !cutOff; // a reset would discard what the client has yet to read
+                context.close();
+            }
         } else if (event instanceof ChannelOutputShutdownEvent && !response.isTunnel()) {
             onOutputFailed();
         }
@@ -368,7 +373,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
         } else {
             // An endpoint that responds early resets the connection by closing it; after a whole request, a reset is a
             // failure.
-            cutOff |= requestSent;
+            cutOff |= requestSent || ssl != null && response.isTunnel();
             context.close();
         }
     }
