@@ -298,6 +298,35 @@ final class TcpTlsTest {
         }
     }
 
+    @EveryTransport
+    void dataOfABackendThatClosesWithoutCloseNotifyIsDelivered(Transport transport) throws IOException {
+        TestCertificates certificates =
+                new TestCertificates().put("own", CA.leaf("a.org").issue());
+        String text = "0123456789".repeat(100_000);
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    Socket secured = CA.trusting(CA.leaf("a.org").issue())
+                            .getSocketFactory()
+                            .createSocket(connection.socket(), null, false);
+                    secured.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+                    connection.socket().shutdownOutput();
+                    connection.socket().getInputStream().readAllBytes();
+                });
+                TestGateway gateway = TestGateway.start(
+                        transport,
+                        2,
+                        FakePorts.NO_LIMITS,
+                        certificates,
+                        ending(backend, "to: a").replace("endpoints:", "tls: { verify: false }, endpoints:"));
+                WireClient client = WireClient.secure(gateway.address("public"), CA.trusting(), "a.org")) {
+            assertThat(client.bytes(text.length())).isEqualTo(text);
+            assertThat(client.isAtItsEnd()).isTrue();
+            client.socket().close();
+
+            Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
+            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.CLOSED);
+        }
+    }
+
     /** Sends what was written only before a read or on request, so that the end of a handshake arrives together with the data. */
     private static final class HeldSocket extends Socket {
         private final ByteArrayOutputStream held = new ByteArrayOutputStream();
