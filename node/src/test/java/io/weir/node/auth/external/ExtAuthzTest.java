@@ -20,6 +20,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.netty.handler.codec.http2.Http2Error;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.testkit.FrameBackend;
 import io.weir.node.testkit.FrameClient;
@@ -43,6 +44,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The policy ext-authz, against grpc-java with the classes that Envoy generates from its API. */
 @ExtendWith(NoLeaks.class)
@@ -141,6 +144,30 @@ class ExtAuthzTest {
 
     private WireMessage forwarded() {
         return backend.requests().get(backend.requests().size() - 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCallIsRepeatedIfItIsRefusedOrResetBeforeAReply(boolean orderly) {
+        replyWith(CheckResponse.newBuilder());
+        FrameBackend frames = FrameBackend.answering(request -> {
+            if (orderly) {
+                request.wire().goAway(0, 0);
+            } else {
+                request.wire().reset(request.stream(), (int) Http2Error.INTERNAL_ERROR.code());
+            }
+        });
+        try (TestBackend leaving = TestBackend.playing(frames::play);
+                TestGateway own = TestGateway.single(DOCUMENT.replace(
+                                "[\"127.0.0.1:%d\"]",
+                                "[\"" + leaving.address() + "\", \"127.0.0.1:%d\"], balance: round-robin")
+                        .formatted(backend.address(), server.getPort(), Hashes.sha256("secret")));
+                WireClient client = own.client()) {
+            for (int i = 0; i < 4; i++) {
+                assertThat(client.get("/").status()).isEqualTo(200);
+            }
+            assertThat(leaving.accepted()).isPositive();
+        }
     }
 
     @Test

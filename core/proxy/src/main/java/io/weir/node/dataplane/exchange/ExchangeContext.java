@@ -425,7 +425,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
 
     @Override
     public void call(Call grpc) {
-        UnaryCall.begin(exchange, traffic, grpc, 2);
+        UnaryCall.begin(exchange, traffic, grpc);
     }
 
     @Override

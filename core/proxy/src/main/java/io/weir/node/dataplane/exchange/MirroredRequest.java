@@ -5,6 +5,7 @@ import io.weir.config.model.Route.Action.Mirror;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.RoutePlan;
@@ -138,7 +139,7 @@ final class MirroredRequest extends SideRequest {
     void onData(ByteBuf in, int start, int bytes) {}
 
     @Override
-    void onEnd() {
+    void onEnd(@Nullable UpstreamFailure failure) {
         release();
         loop.recorder().mirrorEnded(route, rules.plan.name(), record);
     }

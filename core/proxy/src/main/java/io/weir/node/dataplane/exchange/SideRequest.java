@@ -90,7 +90,7 @@ abstract class SideRequest extends TimerEntry implements ConnectionRequester, Re
     abstract void onData(ByteBuf in, int start, int bytes);
 
     /** Called once after {@link #start}, when the {@link #record} is complete. */
-    abstract void onEnd();
+    abstract void onEnd(@Nullable UpstreamFailure failure);
 
     /** Connects in a later turn of the loop. */
     final void start() {
@@ -270,7 +270,7 @@ abstract class SideRequest extends TimerEntry implements ConnectionRequester, Re
             Outcome outcome = record.upstreamStartNanos == 0 ? Outcome.UNREACHABLE : Outcome.FAILURE;
             loop.counters().record(rules.plan, endpoint, this, outcome, LoopCounters.NO_LATENCY, record.endNanos);
         }
-        onEnd();
+        onEnd(failure);
     }
 
     @Override

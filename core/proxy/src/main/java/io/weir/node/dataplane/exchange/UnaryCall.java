@@ -3,6 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.weir.node.dataplane.loop.HeadBuffer;
+import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
@@ -10,15 +11,23 @@ import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.grpc.GrpcFrames;
 import java.util.Objects;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** A gRPC call of a filter, with one message each way. */
 final class UnaryCall extends SideRequest {
     private static final int MAX_REPLY_BYTES = 256 * 1024;
 
+    private static final int MAX_ATTEMPTS = 3;
+
+    /** A server refuses calls whenever it retires a connection, and under load the next one may be retired as well. */
+    private static final int MAX_REFUSED_ATTEMPTS = 10;
+
     private final CoreContext.Call call;
     private final String authority;
     private final GrpcFrames frames = new GrpcFrames(MAX_REPLY_BYTES);
-    private final Runnable unreachable;
+    /** Begins the next attempt, unless the given number has been made. */
+    private final IntConsumer repeat;
 
     private UnaryCall(
             Exchange exchange,
@@ -27,15 +36,19 @@ final class UnaryCall extends SideRequest {
             EndpointPlan endpoint,
             CoreContext.Call call,
             byte[] frame,
-            Runnable unreachable) {
+            IntConsumer repeat) {
         super(exchange, traffic, upstream, endpoint, GrpcCall.own(), frame, frame.length);
         this.call = call;
-        this.unreachable = unreachable;
+        this.repeat = repeat;
         authority = endpoint.origin().authority();
     }
 
-    /** An endpoint that cannot be reached is left for another, while the request still waits. */
-    static void begin(Exchange exchange, LoopExchanges traffic, CoreContext.Call call, int retries) {
+    /** The call only asks, so it is repeated if its connection fails before a reply, while the request still waits. */
+    static void begin(Exchange exchange, LoopExchanges traffic, CoreContext.Call call) {
+        begin(exchange, traffic, call, 1);
+    }
+
+    private static void begin(Exchange exchange, LoopExchanges traffic, CoreContext.Call call, int attempt) {
         UpstreamPlan upstream =
                 Objects.requireNonNull(exchange.snapshot.upstreams().get(call.upstream()));
         EndpointPlan endpoint = pick(exchange, upstream);
@@ -44,9 +57,9 @@ final class UnaryCall extends SideRequest {
             exchange.context.loop().execute(fail);
             return;
         }
-        Runnable again = () -> {
-            if (retries > 0 && exchange.phase() == Phase.AWAIT) {
-                begin(exchange, traffic, call, retries - 1);
+        IntConsumer again = maxAttempts -> {
+            if (attempt < maxAttempts && exchange.phase() == Phase.AWAIT) {
+                begin(exchange, traffic, call, attempt + 1);
             } else {
                 fail.run();
             }
@@ -77,15 +90,18 @@ final class UnaryCall extends SideRequest {
 
     /** In a task of its own, because the connection is still in use by the caller. */
     @Override
-    void onEnd() {
-        boolean replied = record.status == 200
-                && record.grpcCode == GrpcCode.OK
-                && frames.next() == GrpcFrames.Found.MESSAGE
-                && frames.flags() == 0;
-        loop.events()
-                .execute(
-                        record.upstreamStartNanos == 0
-                                ? unreachable
-                                : () -> call.onReply().accept(replied ? frames.message() : null));
+    void onEnd(@Nullable UpstreamFailure failure) {
+        if (failure == UpstreamFailure.REFUSED) {
+            loop.events().execute(() -> repeat.accept(MAX_REFUSED_ATTEMPTS));
+        } else if (record.upstreamStartNanos == 0
+                || failure == UpstreamFailure.RESET && record.upstreamHeadNanos == 0) {
+            loop.events().execute(() -> repeat.accept(MAX_ATTEMPTS));
+        } else {
+            boolean replied = record.status == 200
+                    && record.grpcCode == GrpcCode.OK
+                    && frames.next() == GrpcFrames.Found.MESSAGE
+                    && frames.flags() == 0;
+            loop.events().execute(() -> call.onReply().accept(replied ? frames.message() : null));
+        }
     }
 }
