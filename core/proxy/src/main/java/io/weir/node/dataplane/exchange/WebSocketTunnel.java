@@ -75,9 +75,9 @@ final class WebSocketTunnel {
         }
     }
 
-    /** Consumes client bytes if the upstream is writable. */
+    /** Consumes client bytes if the upstream is writable. The end alone is passed at once, as nothing would offer it again. */
     void fromClient(ByteBuf in) {
-        if (toBackend.ended || !backend.isWritable()) {
+        if (toBackend.ended || in.isReadable() && !backend.isWritable()) {
             return;
         }
         BodyReader body = exchange.bodyReader();
