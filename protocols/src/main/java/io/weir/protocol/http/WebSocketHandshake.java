@@ -117,7 +117,10 @@ public final class WebSocketHandshake {
         }
     }
 
-    /** Whether the backend's 101 matches this request and has no body (RFC 6455 §4.1). */
+    /**
+     * Whether the backend's 101 matches this request and announces no content (RFC 6455 §4.1). Some servers add {@code
+     * Transfer-Encoding: chunked}, which has no meaning here: a 101 ends with its head (RFC 9112 §6.3).
+     */
     public static boolean isAccepted(ParsedRequest request, ParsedResponse response) {
         HeaderTable fields = response.headers();
         int key = only(request.buffer(), request.headers(), KEY);
@@ -125,7 +128,6 @@ public final class WebSocketHandshake {
         if (key < 0
                 || accept < 0
                 || !fields.requestsUpgrade()
-                || fields.chunked()
                 || fields.contentLength() > 0
                 || !namesWebSocket(response.buffer(), fields)) {
             return false;

@@ -157,6 +157,6 @@ final class WebSocketHandshakeTest {
                 arguments("Upgrade: websocket\r\n" + accept, "no Connection"),
                 arguments("Connection: Upgrade\r\nUpgrade: h2c\r\n" + accept, "to something else"),
                 arguments(ASKS + accept + "Content-Length: 5\r\n", "with a body"),
-                arguments(ASKS + accept + "Transfer-Encoding: chunked\r\n", "with chunks"));
+                arguments(ASKS + "Transfer-Encoding: chunked\r\n", "with chunks and no accept"));
     }
 }

@@ -33,6 +33,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** WebSockets over HTTP/1.1: from a client of the JDK, and byte for byte. */
 @ExtendWith(NoLeaks.class)
@@ -96,6 +98,25 @@ final class WebSocketTest {
             assertThat(ended.problem()).isNull();
             assertThat(ended.bytesIn()).isGreaterThan(5);
             assertThat(ended.bytesOut()).isGreaterThan(5);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Transfer-Encoding: chunked", "Content-Length: 0"})
+    void theFramingHeadersOfA101AreRemoved(String header) {
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    String accepting = WebSocketBackend.accepting(connection.request());
+                    connection.write(accepting.replace("\r\n\r\n", "\r\n" + header + "\r\n\r\n"));
+                    WebSocketBackend.echoAll(connection);
+                });
+                TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
+                WireClient client = gateway.client()) {
+            WireMessage response = client.send(plainHandshake()).head();
+            assertThat(response.status()).isEqualTo(101);
+            assertThat(response.field("Transfer-Encoding")).isEmpty();
+            assertThat(response.field("Content-Length")).isEmpty();
+            client.send(Frames.maskedText("one"));
+            assertThat(client.frame().text()).isEqualTo("one");
         }
     }
 

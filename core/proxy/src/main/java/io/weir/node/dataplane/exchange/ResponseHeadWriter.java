@@ -66,7 +66,7 @@ public final class ResponseHeadWriter {
             if (!KnownHeader.isHopByHop(known)
                     && known != KnownHeader.X_REQUEST_ID
                     // RFC 9110 §8.6. HTTP/2 clients treat a 204 with a length as malformed.
-                    && (known != KnownHeader.CONTENT_LENGTH || head.status() != 204)
+                    && (known != KnownHeader.CONTENT_LENGTH || head.status() != 204 && head.status() != 101)
                     && !exchange.requestId.isIn(buffer, fields, field)
                     && !fields.isNamedByConnection(field)
                     && (preparedRoute == null || !preparedRoute.removesFromResponse(buffer, fields, field))) {
