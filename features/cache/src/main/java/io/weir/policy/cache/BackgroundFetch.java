@@ -64,8 +64,13 @@ final class BackgroundFetch implements PeerFetch.PeerFetchCallback {
 
     /** Forwards to the backend. */
     private Outcome forward() {
-        store.stats.misses.increment();
-        new UpstreamFetch(store, asked, flight, stale, why).begin(exchange);
+        UpstreamFetch fetch = new UpstreamFetch(store, asked, flight, stale, why);
+        if (stale == null) {
+            fetch.countMiss();
+        } else {
+            fetch.countNothing();
+        }
+        fetch.begin(exchange);
         return Outcome.CONTINUE;
     }
 

@@ -35,6 +35,7 @@ final class UpstreamFetch implements ResponseObserver {
     private @Nullable FilterContext exchange;
     private boolean completed;
     private boolean missUncounted;
+    private boolean counted = true;
 
     /**
      * @param flight for waiting requests; null if not coalesced
@@ -70,6 +71,11 @@ final class UpstreamFetch implements ResponseObserver {
         } else {
             missUncounted = true;
         }
+    }
+
+    /** For a refresh in the background, whose request has been counted as stale. */
+    void countNothing() {
+        counted = false;
     }
 
     /** Called just before the request is forwarded. */
@@ -206,7 +212,9 @@ final class UpstreamFetch implements ResponseObserver {
         if (other) {
             store.drop(known);
         }
-        store.stats.revalidated.increment();
+        if (counted) {
+            store.stats.revalidated.increment();
+        }
         long ttl = CacheResponder.age(context, given);
         CacheStatus.revalidated(context, forwarded, ttl, other ? "other-answer" : "");
         context.log().cache("revalidated");

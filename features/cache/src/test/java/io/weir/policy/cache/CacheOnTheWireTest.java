@@ -237,6 +237,34 @@ final class CacheOnTheWireTest {
     }
 
     @Test
+    void refreshesInTheBackgroundAreNotCountedAsRequests() {
+        CacheStores caches = new CacheStores();
+        String fields = "Cache-Control: max-age=600, stale-while-revalidate=600\r\nETag: \"a\"\r\n";
+        TestBackend backend = TestBackend.answering(request -> {
+            if (request.field("If-None-Match").isEmpty()) {
+                return answer(fields + "Age: 700\r\n", "old");
+            }
+            return request.target().equals("/same")
+                    ? "HTTP/1.1 304 Not Modified\r\n" + fields + "Age: 0\r\n\r\n"
+                    : answer("Cache-Control: max-age=600\r\n", "new");
+        });
+        try (backend;
+                TestGateway gateway = TestGateway.start(ports -> FakePorts.caching(ports, caches), document(backend));
+                WireClient client = gateway.client()) {
+            for (String path : new String[] {"/same", "/changed"}) {
+                client.get(path);
+                Await.until(
+                        () -> "a fresh response",
+                        () -> !client.get(path).cacheStatus().contains("ttl=-"));
+            }
+            Caches.Stats figures = caches.stats().get(0);
+
+            assertEquals(2, figures.misses());
+            assertEquals(0, figures.revalidated());
+        }
+    }
+
+    @Test
     void staleAnswersAreBetterThanErrors() {
         AtomicInteger asked = new AtomicInteger();
         Function<WireMessage, String> backend = request -> asked.getAndIncrement() == 0
