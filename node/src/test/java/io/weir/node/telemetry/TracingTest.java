@@ -128,6 +128,17 @@ class TracingTest {
         return HexFormat.of().formatHex(id.toByteArray());
     }
 
+    @Test
+    void anIpv6HostIsAnAddressWithoutBrackets() throws Exception {
+        try (WireClient client = new WireClient(start().gateway().address("public"))) {
+            client.send("GET /broken HTTP/1.1\r\nHost: [::1]:8443\r\n\r\n").answer();
+        }
+
+        assertThat(map(spans(1).get(0).getAttributesList()))
+                .containsEntry("server.address", "::1")
+                .containsEntry("server.port", "8443");
+    }
+
     @ParameterizedTest
     @CsvSource({"http/protobuf, none", "http/protobuf, gzip", "grpc, none", "grpc, gzip"})
     void oneTraceShowsBothAttemptsWithItsLogLineAndMetrics(String protocol, String compression) throws Exception {

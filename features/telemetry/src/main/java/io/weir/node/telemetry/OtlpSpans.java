@@ -70,7 +70,7 @@ final class OtlpSpans {
         put(to, "url.scheme", trace.secure() ? "https" : "http");
         put(to, "url.path", request.path());
         put(to, "http.route", trace.pathPattern());
-        put(to, "server.address", request.host());
+        put(to, "server.address", withoutBrackets(request.host()));
         put(to, "server.port", trace.port());
         put(to, "client.address", request.client());
         put(to, "user_agent.original", trace.userAgent());
@@ -171,7 +171,7 @@ final class OtlpSpans {
                 to,
                 "url.full",
                 uri.getScheme() + "://" + host + (uri.getPort() < 0 ? "" : ":" + uri.getPort()) + uri.getRawPath());
-        put(to, "server.address", host);
+        put(to, "server.address", withoutBrackets(host));
         put(
                 to,
                 "server.port",
@@ -187,6 +187,11 @@ final class OtlpSpans {
                 to.build(),
                 List.of(),
                 resource);
+    }
+
+    /** The brackets around an IPv6 address belong to the syntax of URLs. */
+    private static String withoutBrackets(String host) {
+        return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }
 
     private static String name(String method) {
