@@ -439,6 +439,15 @@ class AdminServerTest {
     }
 
     @Test
+    void aDrainFindsAnAddressInAnotherSpelling() throws Exception {
+        String endpoint = "/v1/upstreams/orders/endpoints/%5B::FFFF:7f00:1%5D:9002";
+        send(request(endpoint + "/drain").POST(HttpRequest.BodyPublishers.noBody()));
+        assertThat(node.get(FakeHealth.class).drained).containsExactly("127.0.0.1:9002");
+        send(request(endpoint + "/undrain").POST(HttpRequest.BodyPublishers.noBody()));
+        assertThat(node.get(FakeHealth.class).drained).isEmpty();
+    }
+
+    @Test
     void anEndpointIsDrainedAndUndrained() throws Exception {
         String endpoint = "/v1/upstreams/orders/endpoints/127.0.0.1%3A9001";
         JsonNode drained = json(send(request(endpoint + "/drain").POST(HttpRequest.BodyPublishers.noBody())));

@@ -209,6 +209,28 @@ class ExplainEndToEndTest {
     }
 
     @Test
+    void spellingsOfOneAddressAreOneRegistration() {
+        try (TestBackend added = TestBackend.saying("added")) {
+            String path = "/v1/upstreams/pool/registrations/";
+            String mapped = added.address().replace("127.0.0.1", "%5B::ffff:7f00:1%5D");
+            for (String address : List.of(added.address(), mapped)) {
+                Await.until(
+                        () -> "both nodes confirm",
+                        () -> cluster.send(0, "PUT", path + address + "?ttl=1h", "")
+                                        .statusCode()
+                                == 200);
+            }
+            assertThat(cluster.get(1, "/v1/registrations"))
+                    .contains(added.address())
+                    .doesNotContain("ffff");
+            cluster.delete(1, path + mapped);
+            Await.until(
+                    () -> "it is gone",
+                    () -> (get(0, "/pool").body() + get(1, "/pool").body()).equals("appapp"));
+        }
+    }
+
+    @Test
     void aRegisteredEndpointIsUsedByAllNodesUntilItIsRemovedOrExpires() {
         try (TestBackend added = TestBackend.saying("added")) {
             String path = "/v1/upstreams/pool/registrations/" + added.address();

@@ -22,6 +22,8 @@ import io.weir.protocol.http.value.IpAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -105,10 +107,11 @@ public final class RegistrationResource implements AdminExtension {
                 .filter(time -> time.toSeconds() >= 1 && time.compareTo(Duration.ofDays(7)) <= 0)
                 .orElseThrow(
                         () -> AdminException.badRequest("ttl", "The value is not a valid time to live.", expected));
-        Endpoint endpoint = new Endpoint(
-                        Endpoint.Kind.HOST, address(call), call.number("weight", 0, 1000, 1), 0, location(call, "zone"))
-                .inRegion(location(call, "region"));
         Optional<Registration> before = find(call);
+        HostPort address = before.map(old -> old.endpoint().address()).orElseGet(() -> address(call));
+        Endpoint endpoint = new Endpoint(
+                        Endpoint.Kind.HOST, address, call.number("weight", 0, 1000, 1), 0, location(call, "zone"))
+                .inRegion(location(call, "region"));
         if (before.isEmpty() && call.caller().isLimited()) {
             PartAccess.checkRegistration(call.caller(), config.live().document(), upstream);
         }
@@ -140,12 +143,16 @@ public final class RegistrationResource implements AdminExtension {
         return registrations.remove(found).thenApply(spread -> response(found, "", spread));
     }
 
+    /** Finds any spelling of an IPv6 address. Earlier releases may have stored several, so the exact one is preferred. */
     private Optional<Registration> find(AdminRequest call) {
         HostPort address = address(call);
+        byte[] ip = IpAddress.parse(address.host());
         return registrations.all().stream()
                 .filter(one -> one.upstream().equals(call.segment("upstream"))
-                        && one.endpoint().address().equals(address))
-                .findFirst();
+                        && one.endpoint().address().port() == address.port()
+                        && Arrays.equals(
+                                ip, IpAddress.parse(one.endpoint().address().host())))
+                .max(Comparator.comparing(one -> one.endpoint().address().equals(address)));
     }
 
     private static String location(AdminRequest call, String parameter) {

@@ -1,7 +1,9 @@
 package io.weir.node.health;
 
 import io.weir.config.model.EnumNames;
+import io.weir.config.model.HostPort;
 import io.weir.config.model.Upstream;
+import io.weir.config.parse.ValueParsers;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminRequest;
@@ -15,6 +17,8 @@ import io.weir.node.health.HealthService.EndpointHealth;
 import io.weir.node.health.decide.DrainMode;
 import io.weir.node.state.HostResolver;
 import io.weir.protocol.admin.UpstreamsReport;
+import io.weir.protocol.http.value.IpAddress;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,9 +122,29 @@ public final class UpstreamResource implements AdminExtension {
         return set(call, DrainMode.NO);
     }
 
+    /** An IPv6 address has many spellings, and a drain is stored under the one that its endpoint has. */
+    private String asListed(String upstream, String endpoint) {
+        List<String> same = health.endpoints().stream()
+                .filter(one -> one.upstream().equals(upstream))
+                .map(EndpointHealth::endpoint)
+                .filter(listed -> isSameAddress(listed, endpoint))
+                .toList();
+        return same.isEmpty() || same.contains(endpoint) ? endpoint : same.get(0);
+    }
+
+    private static boolean isSameAddress(String one, String other) {
+        HostPort first = ValueParsers.hostPort(one, 1).orElse(null);
+        HostPort second = ValueParsers.hostPort(other, 1).orElse(null);
+        if (first == null || second == null || first.port() != second.port()) {
+            return false;
+        }
+        byte[] address = IpAddress.parse(first.host());
+        return address != null && Arrays.equals(address, IpAddress.parse(second.host()));
+    }
+
     private CompletionStage<HttpResponse> set(AdminRequest call, DrainMode drain) {
         String upstream = call.segment("upstream");
-        String endpoint = call.segment("endpoint");
+        String endpoint = asListed(upstream, call.segment("endpoint"));
         return health.drain(upstream, endpoint, drain).thenApply(spread -> {
             if (spread.isEmpty()) {
                 ConfigProblems.requireUpstream(config, upstream);
