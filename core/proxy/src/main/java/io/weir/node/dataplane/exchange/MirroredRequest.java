@@ -60,8 +60,8 @@ final class MirroredRequest extends SideRequest {
                 && (exchange.request.headers().contentLength() < 0 || !exchange.held.translations.isEmpty());
 
         HeadBuffer lines = loop.headBytes();
-        boolean trailers = endpoint.protocol() != UpstreamProtocol.HTTP_1_1;
-        RequestHeadWriter.write(lines, exchange, endpoint.origin(), false, trailers, record.startNanos, true);
+        boolean http2 = endpoint.protocol() != UpstreamProtocol.HTTP_1_1;
+        RequestHeadWriter.write(lines, exchange, endpoint.origin(), false, http2, record.startNanos, true);
         head = Arrays.copyOf(lines.bytes(), lines.length() - 2);
     }
 

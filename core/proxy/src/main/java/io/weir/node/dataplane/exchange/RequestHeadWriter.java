@@ -31,16 +31,16 @@ final class RequestHeadWriter {
 
     /**
      * @param chunked whether the body is sent chunked
-     * @param trailers whether the protocol carries response trailers, so that they are worth requesting
+     * @param http2 whether the endpoint gets HTTP/2, where response trailers are worth requesting
      */
     static void write(
             HeadBuffer out,
             Exchange exchange,
             EndpointPlan.Origin endpoint,
             boolean chunked,
-            boolean trailers,
+            boolean http2,
             long nowNanos) {
-        write(out, exchange, endpoint, chunked, trailers, nowNanos, !exchange.context.elsewhere);
+        write(out, exchange, endpoint, chunked, http2, nowNanos, !exchange.context.elsewhere);
     }
 
     /** @param ofRoute whether the route itself names the upstream */
@@ -49,7 +49,7 @@ final class RequestHeadWriter {
             Exchange exchange,
             EndpointPlan.Origin endpoint,
             boolean chunked,
-            boolean trailers,
+            boolean http2,
             long nowNanos,
             boolean ofRoute) {
         ParsedRequest request = exchange.request;
@@ -61,8 +61,8 @@ final class RequestHeadWriter {
         out.add(VERSION).add(HOST);
         if (ofRoute && preparedRoute.host != null) {
             out.add(preparedRoute.host).line();
-        } else if (endpoint.replacesHost() || request.authorityStart() == request.authorityEnd()) {
-            // HTTP/1.0 needs no Host, and servers such as nginx reject an empty one.
+        } else if (endpoint.replacesHost() || !http2 && request.authorityStart() == request.authorityEnd()) {
+            // HTTP/1.0 needs no Host, and nginx rejects an empty one. HTTP/2 leaves it out (RFC 9113 §8.3.1).
             out.add(endpoint.authority()).line();
         } else {
             out.add(buffer, request.authorityStart(), request.authorityEnd()).line();
@@ -76,7 +76,7 @@ final class RequestHeadWriter {
         if (exchange.webSocket) {
             out.add(UPGRADE);
         }
-        if (trailers && (exchange.call.needsTrailers() || asksForTrailers(request))) {
+        if (http2 && (exchange.call.needsTrailers() || asksForTrailers(request))) {
             out.add(TE);
         }
         ForwardingHeaders.write(
