@@ -24,16 +24,18 @@ public final class Claims {
 
     private Claims() {}
 
-    /** The claim by name or nested path, such as {@code realm_access.roles}; null if absent. */
+    /**
+     * The claim by name or nested path, such as {@code realm_access.roles}; null if absent. The names in a path may have
+     * dots themselves, as in {@code kubernetes.io.namespace}. The whole name is tried first, then the shortest outer name.
+     */
     public static @Nullable Object at(Map<String, Object> claims, String name) {
         Object value = claims.get(name);
-        int dot = name.indexOf('.');
-        if (value != null || dot < 0) {
-            return value;
+        for (int dot = name.indexOf('.'); value == null && dot >= 0; dot = name.indexOf('.', dot + 1)) {
+            if (claims.get(name.substring(0, dot)) instanceof Map<?, ?> nested) {
+                value = at(asClaims(nested), name.substring(dot + 1));
+            }
         }
-        return claims.get(name.substring(0, dot)) instanceof Map<?, ?> nested
-                ? at(asClaims(nested), name.substring(dot + 1))
-                : null;
+        return value;
     }
 
     @SuppressWarnings("unchecked") // JSON object keys are strings
@@ -151,16 +153,20 @@ public final class Claims {
 
     private static boolean isElsewhere(Map<String, Object> claims, String name) {
         return claims.get(ELSEWHERE) instanceof Map<?, ?> names
-                && (names.containsKey(name) || names.containsKey(name.split("\\.", 2)[0]));
+                && names.keySet().stream().anyMatch(outer -> name.equals(outer) || name.startsWith(outer + "."));
     }
 
     /** Whether an intermediate claim on the path is not an object. */
     private static boolean isBelowValue(Map<String, Object> claims, String name) {
-        int dot = name.indexOf('.');
-        Object outer = dot < 0 ? null : claims.get(name.substring(0, dot));
-        return outer instanceof Map<?, ?> nested
-                ? isBelowValue(asClaims(nested), name.substring(dot + 1))
-                : outer != null;
+        for (int dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) {
+            Object outer = claims.get(name.substring(0, dot));
+            if (outer instanceof Map<?, ?> nested
+                    ? isBelowValue(asClaims(nested), name.substring(dot + 1))
+                    : outer != null) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Claims for which {@link #isIncomplete} is true. */

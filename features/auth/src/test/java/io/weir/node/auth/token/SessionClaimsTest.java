@@ -46,6 +46,19 @@ final class SessionClaimsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"kubernetes.io", "https://shop.test/claims"})
+    void findsClaimsBelowNamesWithDots(String outer) {
+        String name = "access." + outer + ".roles";
+        Map<String, Object> claims = Map.of("access", Map.of(outer, Map.of("roles", List.of("staff"))));
+        Map<String, Object> kept = SessionClaims.of(policy(", claims: ['" + name + "']"), claims, "");
+        assertThat(Claims.values(kept, name)).containsExactly("staff");
+        assertThat(Claims.isIncomplete(claims, "access." + outer + ".other")).isFalse();
+        assertThat(Claims.isIncomplete(Map.of(outer, "text"), outer + ".roles")).isTrue();
+        assertThat(Claims.isIncomplete(Claims.incomplete(outer), outer + ".roles"))
+                .isTrue();
+    }
+
     @Test
     void aSessionRemembersThatGroupsWereLeftOut() {
         Map<String, Object> overage = Map.of(
