@@ -18,6 +18,7 @@ import java.security.PublicKey;
 import java.security.spec.X509EncodedKeySpec;
 import java.text.ParseException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,6 +66,9 @@ record KeySet(List<JwsKey> keys) {
     static final class PublicKeyParser {
         private static final int MAX_KEYS = 100;
 
+        /** Verification does not use these, but the library rejects the whole key if one of them is malformed. */
+        private static final Set<String> UNUSED_MEMBERS = Set.of("x5c", "x5u", "x5t", "x5t#S256", "exp", "nbf", "iat");
+
         private PublicKeyParser() {}
 
         /** @throws IOException if the format is unknown or no key is usable; the message never contains the text */
@@ -98,7 +102,9 @@ record KeySet(List<JwsKey> keys) {
         @SuppressWarnings("unchecked") // JSON object keys are strings.
         private static @Nullable JwsKey jwk(Map<?, ?> map) {
             try {
-                JWK jwk = JWK.parse((Map<String, Object>) map);
+                Map<String, Object> members = new HashMap<>((Map<String, Object>) map);
+                members.keySet().removeAll(UNUSED_MEMBERS);
+                JWK jwk = JWK.parse(members);
                 PublicKey key = isForSignatures(jwk) ? publicKey(jwk) : null;
                 String kid = jwk.getKeyID() == null ? "" : jwk.getKeyID();
                 String only =

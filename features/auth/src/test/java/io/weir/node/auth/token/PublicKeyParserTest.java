@@ -77,6 +77,13 @@ class PublicKeyParserTest {
     }
 
     @Test
+    void ignoresMalformedMembersThatVerificationDoesNotUse() throws IOException {
+        String bareKey = Base64.getEncoder().encodeToString(EC.publicKey().getEncoded());
+        KeySet keys = read(with("x5c", bareKey), with("x5c", List.of(bareKey)), with("exp", "2040-01-01T00:00:00Z"));
+        assertThat(keys.candidates("ec", "ES256", Set.of())).hasSize(3);
+    }
+
+    @Test
     void soManyKeysAreEnough() throws IOException {
         List<Object> many = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
