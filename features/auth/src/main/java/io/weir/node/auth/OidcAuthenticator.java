@@ -15,6 +15,7 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.Cookies;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,6 +182,9 @@ final class OidcAuthenticator implements Authenticator {
         /** Leaves room for name and attributes within the browser limit. */
         static final int MAX_LENGTH = Sessions.MAX_PART_LENGTH;
 
+        /** Limit on the cookies with the session's name that are opened for one request. */
+        private static final int MAX_TRIED = 4;
+
         private static final int STATE_PART = 8;
         /** Sealed values are longer, so a backend's shorter cookie with such a name is forwarded. */
         private static final int MIN_STATE_LENGTH = 100;
@@ -221,11 +225,24 @@ final class OidcAuthenticator implements Authenticator {
             if (range < 0) {
                 return null;
             }
-            byte[] buffer = head.buffer();
-            int start = (int) (range >>> 32);
-            int end = (int) range;
+            SessionToken first = read(head, sessions, head.buffer(), (int) (range >>> 32), (int) range);
+            return first == null && Cookies.isRepeated(head, session) ? readOthers(head, sessions) : first;
+        }
+
+        /** A cookie of the same name for a parent domain or a longer path can come first, and no login replaces it. */
+        private @Nullable SessionToken readOthers(RequestHead head, Sessions sessions) {
+            List<String> values = Cookies.values(head, session);
+            SessionToken found = null;
+            for (int i = 1; found == null && i < Math.min(values.size(), MAX_TRIED); i++) {
+                byte[] value = values.get(i).getBytes(StandardCharsets.ISO_8859_1);
+                found = read(head, sessions, value, 0, value.length);
+            }
+            return found;
+        }
+
+        private @Nullable SessionToken read(RequestHead head, Sessions sessions, byte[] buffer, int start, int end) {
             if (end - start > 1 && buffer[start + 1] == '.') {
-                byte[] whole = joined(head, head.text(start, end));
+                byte[] whole = joined(head, new String(buffer, start, end - start, StandardCharsets.ISO_8859_1));
                 return sessions.open(Sha256.scratch(whole, 0, whole.length), whole, 0, whole.length);
             }
             return sessions.open(Sha256.scratch(buffer, start, end), buffer, start, end);

@@ -108,6 +108,19 @@ class LoginsOnTheWireTest {
     }
 
     @Test
+    void findsTheSessionBehindAnotherCookieOfItsName() {
+        try (TestGateway gateway = gateway("")) {
+            browser.visit(url(gateway, "/shop"));
+            browser.replace(
+                    "weir-session",
+                    "of-another-program; weir-session=" + session().value());
+            assertThat(browser.script(url(gateway, "/data")).statusCode()).isEqualTo(200);
+            assertThat(backend.requests())
+                    .allSatisfy(request -> assertThat(request.field("Cookie")).isEmpty());
+        }
+    }
+
+    @Test
     void programsAreNotSentToALogin() {
         try (TestGateway gateway = gateway("")) {
             for (HttpRequest.Builder request : List.of(
