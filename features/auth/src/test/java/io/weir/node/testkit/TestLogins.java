@@ -35,6 +35,7 @@ public final class TestLogins {
     private volatile String granted = "";
     private volatile boolean refreshes;
     private volatile boolean sendsIdTokens;
+    private volatile boolean sendsEmptyIdTokens;
     private volatile boolean endsSessions;
     private volatile List<String> listedMethods = List.of();
 
@@ -66,6 +67,11 @@ public final class TestLogins {
     public void refreshTokens(boolean withIdTokens) {
         refreshes = true;
         sendsIdTokens = withIdTokens;
+    }
+
+    /** A refresh without an ID token has an empty string in its place from now on. */
+    public void emptyIdTokens() {
+        sendsEmptyIdTokens = true;
     }
 
     /** Ends all logins here: nothing can be refreshed any more. */
@@ -218,6 +224,8 @@ public final class TestLogins {
                 refreshToken(of)));
         if (sendsIdTokens) {
             response.put("id_token", issuer.key().sign(change.apply(claims(of))));
+        } else if (sendsEmptyIdTokens) {
+            response.put("id_token", "");
         }
         TestIssuer.send(exchange, 200, JSONObjectUtils.toJSONString(response));
     }

@@ -276,7 +276,7 @@ final class SessionRefresh {
         if (!Claims.text(session.claims(), "sub").equals(Claims.text(claims, "sub"))) {
             return RefreshResult.OVER; // OpenID Connect Core §5.3.2, §12.2
         }
-        if (!(response.get("id_token") instanceof String) && lacksIdentity(session, claims)) {
+        if (idToken(response).isEmpty() && lacksIdentity(session, claims)) {
             if (policy.session().refresh().isEmpty()) {
                 return renewed(session, null, grant);
             }
@@ -326,13 +326,19 @@ final class SessionRefresh {
             Map<String, Object> response, ProviderClient client, Executor loop) {
         Optional<UserInfo> userInfo =
                 UserInfo.of(policy, client, source.provider().flatMap(ProviderMetadata::userInfo), response);
-        if (response.get("id_token") instanceof String idToken) {
+        String idToken = idToken(response);
+        if (!idToken.isEmpty()) {
             CompletionStage<Map<String, Object>> claims = verified(idToken.getBytes(StandardCharsets.ISO_8859_1), loop);
             return userInfo.isEmpty() ? claims : claims.thenCompose(userInfo.get()::complete);
         }
         return userInfo.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : userInfo.get().fetch();
+    }
+
+    /** Empty if there is none, which some providers write as an empty string. */
+    private static String idToken(Map<String, Object> response) {
+        return response.get("id_token") instanceof String token ? token : "";
     }
 
     private CompletionStage<Map<String, Object>> verified(byte[] token, Executor loop) {

@@ -411,6 +411,18 @@ class RefreshedSessionsTest {
     }
 
     @Test
+    void anEmptyIdTokenCountsAsAbsent() {
+        issuer.logins().refreshTokens(false);
+        issuer.logins().emptyIdTokens();
+        try (TestGateway gateway = gateway()) {
+            browser.visit(url(gateway, "/"));
+            roles("guests");
+            ahead.addAndGet(610);
+            assertThat(groups(gateway)).isEqualTo("guests");
+        }
+    }
+
+    @Test
     void theNewRefreshTokenIsKeptIfTheClaimsCannotBeFetched() {
         issuer.logins().refreshTokens(false);
         try (TestGateway gateway = gateway()) {
