@@ -229,7 +229,7 @@ final class CredentialReader {
                                     + " `X-Forwarded-Method`, `-Uri`, `-Host`, `-Proto` and `-For`.")
                             .required("url", ValueTypes.URL, NOWHERE),
                     fields.about("The headers of the request that are sent to the server. `\"*\"`"
-                                    + " stands for all except those of the connection and the body."
+                                    + " stands for all except those of the connection and the body, conditions and `Range`."
                                     + " `Authorization` is then not forwarded to the backend.")
                             .wordsOr(
                                     "copy-request-headers",

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -239,6 +240,10 @@ final class ForwardAuthenticator implements Authenticator {
         private static final Pattern NOT_COPIED = Pattern.compile(
                 "connection|content-length|expect|http2-settings|keep-alive|proxy-.*|te|trailer|transfer-encoding|upgrade|accept-encoding|.*[^a-z0-9-].*");
 
+        /** The server would apply these to its own response, and send 304, 412 or 416 instead of a decision. */
+        private static final Pattern CONDITIONS =
+                Pattern.compile("if-(none-)?match|if-(un)?modified-since|(if-)?range");
+
         private final List<String> copied;
         private final boolean copiesAll;
         private final boolean sendsOriginalUrl;
@@ -246,7 +251,14 @@ final class ForwardAuthenticator implements Authenticator {
         AuthRequestBuilder(List<String> copied, boolean sendsOriginalUrl) {
             this.sendsOriginalUrl = sendsOriginalUrl;
             this.copiesAll = copied.contains(Credential.ForwardAuth.ALL);
-            this.copied = copiesAll ? List.of("Authorization") : copied;
+            this.copied = copiesAll
+                    ? Stream.concat(Stream.of("Authorization"), copied.stream().filter(AuthRequestBuilder::isCondition))
+                            .toList()
+                    : copied;
+        }
+
+        private static boolean isCondition(String name) {
+            return CONDITIONS.matcher(lower(name)).matches();
         }
 
         Map<String, String> fields(FilterContext exchange) {
@@ -255,6 +267,7 @@ final class ForwardAuthenticator implements Authenticator {
             if (copiesAll) {
                 fields.putAll(CoreContext.of(exchange).headers());
                 fields.keySet().removeIf(NOT_COPIED.asMatchPredicate());
+                fields.keySet().removeIf(AuthRequestBuilder::isCondition);
             }
             for (String name : copied) {
                 HeaderName header = HeaderName.of(name);

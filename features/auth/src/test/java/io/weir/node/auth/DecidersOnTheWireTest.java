@@ -124,6 +124,24 @@ class DecidersOnTheWireTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"If-Match", "If-None-Match", "If-Modified-Since", "If-Unmodified-Since", "If-Range", "Range"})
+    void theAuthServerGetsConditionsOnlyIfTheyAreNamed(String header) {
+        for (String named : List.of("", ", " + header)) {
+            try (TestBackend decider = TestBackend.saying("ok");
+                    TestGateway gateway = gateway("forward-auth: { url: \"http://" + decider.address()
+                            + "/\", copy-request-headers: ['*'" + named + "], timeout: 1m }");
+                    WireClient client = gateway.client()) {
+                assertThat(client.get("/", header + ": v\r\nX-Other: 1\r\n").status())
+                        .isEqualTo(200);
+                WireMessage question = decider.request();
+                assertThat(question.field("X-Other")).contains("1");
+                assertThat(question.field(header).orElse("")).isEqualTo(named.isEmpty() ? "" : "v");
+                assertThat(backend.request().field(header)).contains("v");
+            }
+        }
+    }
+
     @Test
     void withoutACacheEveryRequestAsks() {
         try (TestGateway gateway = gateway(introspection(", cache: 0"));
