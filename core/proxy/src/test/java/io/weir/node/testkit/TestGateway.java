@@ -359,7 +359,11 @@ public final class TestGateway implements AutoCloseable {
 
     /** With one loop; {@code first} is asked before the filters of every route. */
     public static TestGateway filtering(Filter first, String document) {
-        TestGateway gateway = new TestGateway(Transport.AUTO, 1, FakePorts.NO_LIMITS, tls(Certificates.NONE));
+        return filtering(first, Certificates.NONE, document);
+    }
+
+    public static TestGateway filtering(Filter first, Certificates certificates, String document) {
+        TestGateway gateway = new TestGateway(Transport.AUTO, 1, FakePorts.NO_LIMITS, tls(certificates));
         gateway.first = first;
         gateway.change(document);
         return gateway;

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
+import io.weir.node.dataplane.exchange.ExchangeProbe;
 import io.weir.node.testkit.Documents;
+import io.weir.node.testkit.FrameBackend;
 import io.weir.node.testkit.FrameClient;
+import io.weir.node.testkit.FrameWire;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.policy.api.testkit.Await;
@@ -14,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What many streams cost whose clients do not read. */
+/** The memory and the deadlines of streams whose clients read slowly or not at all. */
 @Tag("wire")
 class SlowReadersTest {
     private static final int CONNECTIONS = 2;
@@ -71,6 +74,37 @@ class SlowReadersTest {
                 clients.forEach(FrameClient::hangUp);
             }
             Await.until(() -> "all is over", () -> gateway.inFlight() == 0);
+        }
+    }
+
+    @Test
+    void aDownloadOutlastsItsDeadlineOnlyWhileTheClientReads() {
+        String part = "x".repeat(15_000);
+        FrameBackend endpoint = FrameBackend.answering(request -> {
+            request.wire().headers(request.stream(), false, ":status", "200");
+            for (int i = 0; i < 4; i++) {
+                request.wire().data(request.stream(), false, part);
+            }
+        });
+        ExchangeProbe probe = new ExchangeProbe();
+        try (TestBackend backend = TestBackend.playing(endpoint::play);
+                TestGateway gateway = TestGateway.filtering(
+                        probe,
+                        Documents.to(backend)
+                                .listener("protocols: [h2c], timeouts: { body: 10m }")
+                                .upstream("protocol: h2, timeouts: { connect: 60s, response: 60s }")
+                                .toString());
+                FrameClient client = FrameClient.plain(gateway.address("public"), FrameWire.INITIAL_WINDOW_SIZE, 0)) {
+            int stream = client.get("/");
+            probe.awaitResponseBytes(4L * part.length());
+
+            for (int read = 1000; read <= 2000; read += 1000) {
+                client.window(stream, 1000);
+                client.bytes(stream, read);
+                assertThat(probe.survivesDeadline()).as("after %d bytes", read).isTrue();
+            }
+
+            assertThat(probe.survivesDeadline()).as("without progress").isFalse();
         }
     }
 }

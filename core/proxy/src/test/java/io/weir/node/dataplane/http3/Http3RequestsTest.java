@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.http3.Http3ErrorCode;
 import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.node.dataplane.exchange.ExchangeProbe;
 import io.weir.node.dataplane.http3.Http3Client.Request;
 import io.weir.node.dataplane.loop.NetworkMemory;
+import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestCertificates;
+import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WebSocketBackend;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
@@ -165,6 +169,40 @@ class Http3RequestsTest {
             assertThat(client.get("/small").body()).isEqualTo("small");
             large.channel().config().setAutoRead(true);
             assertThat(large.response().body().equals(PART.repeat(parts))).isTrue();
+        }
+    }
+
+    @Test
+    void aDownloadOutlastsItsDeadlineOnlyWhileTheClientReads() {
+        ExchangeProbe probe = new ExchangeProbe();
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    connection.request();
+                    connection
+                            .write("HTTP/1.1 200 OK\r\nContent-Length: 9000000\r\n\r\na")
+                            .waitForTheEnd();
+                });
+                TestGateway gateway = TestGateway.filtering(
+                        probe,
+                        new TestCertificates().put("example-com", Http3Gateway.CERTIFICATE),
+                        Documents.to(backend)
+                                .tls(Http3Gateway.H3, "example-com")
+                                .listener("timeouts: { body: 10m }")
+                                .upstream("timeouts: { idle: 10m }")
+                                .toString());
+                Http3Client client = Http3Gateway.client(gateway.address("public"))) {
+            Request download = client.request("GET", "/");
+            download.channel().config().setAutoRead(false);
+            download.end();
+            probe.awaitResponseBytes(1);
+            probe.receiveFromBackend(4 << 20);
+
+            Await.until(() -> "more than the first window", () -> {
+                download.channel().read();
+                return download.body.length() > 100_000;
+            });
+
+            assertThat(probe.survivesDeadline()).isTrue();
+            Await.until(() -> "a deadline without progress", () -> !probe.survivesDeadline());
         }
     }
 
