@@ -47,6 +47,13 @@ public final class ExchangeProbe implements Filter {
         return FieldSupport.extraction().fieldValue(name, Object.class, owner);
     }
 
+    void suspendDeadline() {
+        onLoop(exchange -> {
+            forwarder(exchange).deadlines.suspend();
+            return exchange;
+        });
+    }
+
     /** Waits until the gateway has passed so many bytes of the response body to the client's stream. */
     public void awaitResponseBytes(long count) {
         await(count + " bytes of the response", exchange -> exchange.record.bytesOut == count);
