@@ -11,6 +11,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.WireMessage;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,8 +21,10 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
 
 class OutboundCallsTest {
@@ -142,6 +145,46 @@ class OutboundCallsTest {
                     .join();
             assertThat(server.request().start()).isEqualTo("GET / HTTP/1.1");
         }
+    }
+
+    /** A header beyond ASCII selects HTTP/2. The method is POST, because the JDK's client repeats a GET itself. */
+    @Test
+    void repeatsOverHttp1WhenAnHttp2ConnectionFails() {
+        TestCa ca = TestCa.root("calls");
+        List<String> protocols = new CopyOnWriteArrayList<>();
+        try (TestBackend server = TestBackend.secure(
+                        ca.trusting(ca.leaf("localhost").issue()), connection -> {
+                            SSLSocket socket = (SSLSocket) connection.socket();
+                            socket.startHandshake();
+                            protocols.add(socket.getApplicationProtocol());
+                            if (socket.getApplicationProtocol().equals("h2")) {
+                                skipToHeadersFrame(new DataInputStream(socket.getInputStream()));
+                            } else {
+                                connection.answerAll(request -> TestBackend.ok("ok"));
+                            }
+                        })
+                .agreeing("h2", "http/1.1")) {
+            URI uri = URI.create("https://localhost:" + server.port() + "/");
+            HttpCalls.Call call = new HttpCalls.Call(
+                    "POST", uri, Map.of("X-User", "Zoë"), new byte[0], LONG, 100, List.of(ca.certificate()));
+
+            HttpCalls.Reply reply =
+                    calls.send(call.repeatable()).toCompletableFuture().join();
+
+            assertThat(reply.status()).isEqualTo(200);
+            assertThat(protocols).hasSize(2).startsWith("h2");
+            assertThat(server.request().start()).isEqualTo("POST / HTTP/1.1");
+        }
+    }
+
+    /** RFC 9113 §3.4, §4.1. */
+    private static void skipToHeadersFrame(DataInputStream in) throws IOException {
+        in.skipNBytes(24);
+        int lengthAndType;
+        do {
+            lengthAndType = in.readInt();
+            in.skipNBytes(5L + (lengthAndType >>> 8));
+        } while ((lengthAndType & 0xff) != 1);
     }
 
     private int secureCall(HttpServer server, X509Certificate... trust) {
