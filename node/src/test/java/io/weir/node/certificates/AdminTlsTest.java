@@ -199,6 +199,19 @@ class AdminTlsTest {
     }
 
     @Test
+    void anExpiredAuthorityIsIgnored() throws Exception {
+        TestCa expired = TestCa.root("expired", Duration.ofDays(-1));
+        Files.writeString(folder.resolve("clients.pem"), expired.pem() + CLIENTS.pem());
+        admin.close();
+        admin = serve(false);
+        TestCertificate outdated = expired.leaf("monitor.example.com").client().issue();
+        TestCertificate current = CLIENTS.leaf("monitor.example.com").client().issue();
+
+        assertThat(statusOrNothing(SERVERS.trusting(outdated))).isIn(0, 401);
+        assertThat(get(SERVERS.trusting(current), "/v1/cluster", false)).isEqualTo(200);
+    }
+
+    @Test
     void aCertificateOfAnotherAuthorityIsNoneWhateverItsName() {
         TestCertificate forged = TestCa.root("clients")
                 .leaf("x")

@@ -55,7 +55,7 @@ final class NamesakesTrust extends X509ExtendedTrustManager {
 
     private static String reason(CertificateException e) {
         return e.getCause() instanceof CertPathBuilderException
-                ? "is not signed by an authority of weir.cluster.tls.trust"
+                ? "is not signed by an unexpired authority of weir.cluster.tls.trust"
                 : "cannot be used: " + e.getMessage();
     }
 

@@ -34,7 +34,6 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -194,7 +193,7 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
             return TlsContexts.of(
                     null,
                     trust.verifies
-                            ? TlsContexts.trusting(trust.authorities, TrustManagerFactory.getDefaultAlgorithm())
+                            ? TlsContexts.trusting(trust.authorities)
                             : InsecureTrustManagerFactory.INSTANCE.getTrustManagers());
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("the trusted certificates cannot be used", e);

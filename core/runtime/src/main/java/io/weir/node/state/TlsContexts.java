@@ -2,6 +2,7 @@ package io.weir.node.state;
 
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.NamedFiles;
+import io.weir.node.support.NodeClock;
 import io.weir.policy.api.StagingException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the JDK's TLS objects from keys and certificates in memory. */
@@ -42,20 +44,21 @@ public final class TlsContexts {
         return factory.getKeyManagers();
     }
 
-    /** Trusts only these certificates; an empty list trusts none. */
+    /** Trusts only these certificates, each until it expires; an empty list trusts none. */
     public static TrustManager[] trusting(List<X509Certificate> anchors) throws GeneralSecurityException, IOException {
-        return trusting(anchors, "PKIX");
+        // The JDK checks the rest of a chain by the system's clock too.
+        return new TrustManager[] {new UnexpiredTrust(anchors, NodeClock.SYSTEM)};
     }
 
-    public static TrustManager[] trusting(List<X509Certificate> anchors, String algorithm)
-            throws GeneralSecurityException, IOException {
+    /** The JDK's trust manager, which does not check the dates of {@code anchors}. */
+    static X509ExtendedTrustManager pkix(List<X509Certificate> anchors) throws GeneralSecurityException, IOException {
         KeyStore store = emptyStore();
         for (X509Certificate anchor : anchors) {
             store.setCertificateEntry("anchor-" + store.size(), anchor);
         }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(algorithm);
+        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(store);
-        return factory.getTrustManagers();
+        return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }
 
     private static KeyStore emptyStore() throws GeneralSecurityException, IOException {

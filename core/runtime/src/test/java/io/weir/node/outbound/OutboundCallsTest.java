@@ -134,6 +134,18 @@ class OutboundCallsTest {
     }
 
     @Test
+    void anExpiredAuthorityIsIgnored() throws IOException {
+        TestCa expired = TestCa.root("expired", Duration.ofDays(-1));
+        HttpServer server = secure(expired, "localhost");
+        try {
+            assertThatThrownBy(() -> secureCall(server, expired.certificate()))
+                    .hasCauseInstanceOf(SSLHandshakeException.class);
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
     void usesHttp1AlthoughTheServerPrefersHttp2() {
         TestCa ca = TestCa.root("calls");
         try (TestBackend server = TestBackend.secure(

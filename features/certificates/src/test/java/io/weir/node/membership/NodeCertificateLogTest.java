@@ -63,7 +63,7 @@ class NodeCertificateLogTest {
                 .isInstanceOf(CertificateException.class);
         assertThat(lines).singleElement().satisfies(line -> assertThat(line.getFormattedMessage())
                 .contains("gateway-3")
-                .endsWith("is not signed by an authority of weir.cluster.tls.trust"));
+                .endsWith("is not signed by an unexpired authority of weir.cluster.tls.trust"));
     }
 
     private static ClusterCredential credential(Path folder, String name) throws Exception {

@@ -16,10 +16,10 @@ import io.weir.config.model.Upstream.UpstreamTls;
 import io.weir.node.dataplane.tls.TlsEngine.TlsProfiles;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.EndpointPlan.BackendTls;
+import io.weir.node.state.TrustAnchors;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -211,13 +211,9 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
                 return;
             }
             try {
-                long now = ports.clock().millis();
-                for (Certificate one : session.getPeerCertificates()) {
-                    long end = ((X509Certificate) one).getNotAfter().toInstant().toEpochMilli();
-                    if (end >= now) {
-                        firstExpiry.accumulateAndGet(end, Math::min);
-                    }
-                }
+                long end = TrustAnchors.nextExpiryMillis(
+                        List.of(session.getPeerCertificates()), ports.clock().millis());
+                firstExpiry.accumulateAndGet(end, Math::min);
             } catch (SSLPeerUnverifiedException resumed) {
                 // The full handshake of this session has been seen.
             }

@@ -4,6 +4,7 @@ import io.weir.config.model.Listener.ListenerTls;
 import io.weir.config.parse.NamedFiles;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
+import io.weir.node.state.TrustAnchors;
 import io.weir.node.x509.decide.CertificateRules.ChainOrder;
 import io.weir.protocol.hash.Sha256;
 import java.io.ByteArrayInputStream;
@@ -191,11 +192,8 @@ final class ClientTrust extends RejectAllTrustManager {
 
     /** When a chain that was just accepted expires, in Unix milliseconds. Issuers that have expired already were not needed for it. */
     long endMillis(List<X509Certificate> chain) {
-        long now = clock.millis();
-        return chain.stream()
-                .mapToLong(one -> one.getNotAfter().toInstant().toEpochMilli())
-                .filter(end -> end > now)
-                .reduce(chain.get(0).getNotAfter().toInstant().toEpochMilli(), Math::min);
+        long leafEnd = chain.get(0).getNotAfter().toInstant().toEpochMilli();
+        return Math.min(leafEnd, TrustAnchors.nextExpiryMillis(chain, clock.millis()));
     }
 
     /** Until when the revocation lists vouch for the chain, in Unix milliseconds. */
