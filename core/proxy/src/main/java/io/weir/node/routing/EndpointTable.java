@@ -3,6 +3,7 @@ package io.weir.node.routing;
 import io.weir.config.model.Endpoint;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Upstream;
+import io.weir.config.parse.ValueParsers;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointPlan.ProbePlan;
@@ -13,10 +14,12 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -86,7 +89,7 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
             for (int i = 0; i < entries.size(); i++) {
                 expand(entries.get(i), now.get(i), podsNow.get(i)).forEach(plan -> byId.putIfAbsent(plan.id(), plan));
             }
-            added.forEach(endpoint -> register(endpoint, byId));
+            register(added, byId);
             for (EndpointPlan before : endpoints) {
                 EndpointPlan after = byId.get(before.id());
                 if (after != null && !after.address().equals(before.address())) {
@@ -96,6 +99,22 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
             endpoints = byId.values().toArray(EndpointPlan[]::new);
         }
         return endpoints;
+    }
+
+    /** Skips an address that is already there in any spelling, as it would get a second share. */
+    private void register(List<Endpoint> added, Map<String, EndpointPlan> byId) {
+        if (added.isEmpty()) {
+            return;
+        }
+        Set<HostPort> known = new HashSet<>();
+        byId.keySet()
+                .forEach(
+                        id -> ValueParsers.hostPort(id).map(HostPort::canonical).ifPresent(known::add));
+        for (Endpoint endpoint : added) {
+            if (known.add(endpoint.address().canonical())) {
+                register(endpoint, byId);
+            }
+        }
     }
 
     private void register(Endpoint endpoint, Map<String, EndpointPlan> byId) {

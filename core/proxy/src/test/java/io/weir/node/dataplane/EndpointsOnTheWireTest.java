@@ -3,11 +3,14 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.config.model.Endpoint;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.HostPort;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Warnings;
+import io.weir.node.state.HostResolver;
 import io.weir.node.state.HostResolver.Address;
 import io.weir.node.state.Probes;
 import io.weir.node.state.Snapshots;
@@ -101,6 +104,31 @@ final class EndpointsOnTheWireTest {
                         with("retry: { attempts: 0 }", "app.test:" + backend.port()));
                 WireClient client = gateway.client()) {
             assertThat(bodies(client, 6)).containsOnly("127.0.0.3");
+        }
+    }
+
+    @Test
+    void anAddressThatIsRegisteredInAnotherSpellingIsOneEndpoint() {
+        HostResolver registrations = new HostResolver() {
+            @Override
+            public List<Address> addresses(String name) {
+                return List.of();
+            }
+
+            @Override
+            public List<Endpoint> registered(String upstream) {
+                return List.of(
+                        new Endpoint(new HostPort("0:0::1", 1), 5),
+                        new Endpoint(new HostPort("0::1", 2), 5),
+                        new Endpoint(new HostPort("::1", 2), 5),
+                        new Endpoint(new HostPort("::1", 3), 5));
+            }
+        };
+        try (TestGateway gateway = TestGateway.resolving(
+                new Snapshots(), registrations, Documents.toAddresses("[::1]:1").toString())) {
+            assertThat(IntStream.range(0, 3)
+                            .mapToObj(i -> gateway.endpoint("backend", i).id()))
+                    .containsExactly("[::1]:1", "[0::1]:2", "[::1]:3");
         }
     }
 

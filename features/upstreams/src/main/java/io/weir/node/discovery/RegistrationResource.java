@@ -22,7 +22,6 @@ import io.weir.protocol.http.value.IpAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -146,12 +145,10 @@ public final class RegistrationResource implements AdminExtension {
     /** Finds any spelling of an IPv6 address. Earlier releases may have stored several, so the exact one is preferred. */
     private Optional<Registration> find(AdminRequest call) {
         HostPort address = address(call);
-        byte[] ip = IpAddress.parse(address.host());
+        HostPort canonical = address.canonical();
         return registrations.all().stream()
                 .filter(one -> one.upstream().equals(call.segment("upstream"))
-                        && one.endpoint().address().port() == address.port()
-                        && Arrays.equals(
-                                ip, IpAddress.parse(one.endpoint().address().host())))
+                        && one.endpoint().address().canonical().equals(canonical))
                 .max(Comparator.comparing(one -> one.endpoint().address().equals(address)));
     }
 

@@ -17,8 +17,6 @@ import io.weir.node.health.HealthService.EndpointHealth;
 import io.weir.node.health.decide.DrainMode;
 import io.weir.node.state.HostResolver;
 import io.weir.protocol.admin.UpstreamsReport;
-import io.weir.protocol.http.value.IpAddress;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -124,22 +122,17 @@ public final class UpstreamResource implements AdminExtension {
 
     /** An IPv6 address has many spellings, and a drain is stored under the one that its endpoint has. */
     private String asListed(String upstream, String endpoint) {
+        Optional<HostPort> wanted = address(endpoint);
         List<String> same = health.endpoints().stream()
                 .filter(one -> one.upstream().equals(upstream))
                 .map(EndpointHealth::endpoint)
-                .filter(listed -> isSameAddress(listed, endpoint))
+                .filter(listed -> wanted.isPresent() && wanted.equals(address(listed)))
                 .toList();
         return same.isEmpty() || same.contains(endpoint) ? endpoint : same.get(0);
     }
 
-    private static boolean isSameAddress(String one, String other) {
-        HostPort first = ValueParsers.hostPort(one, 1).orElse(null);
-        HostPort second = ValueParsers.hostPort(other, 1).orElse(null);
-        if (first == null || second == null || first.port() != second.port()) {
-            return false;
-        }
-        byte[] address = IpAddress.parse(first.host());
-        return address != null && Arrays.equals(address, IpAddress.parse(second.host()));
+    private static Optional<HostPort> address(String endpoint) {
+        return ValueParsers.hostPort(endpoint, 1).map(HostPort::canonical);
     }
 
     private CompletionStage<HttpResponse> set(AdminRequest call, DrainMode drain) {
