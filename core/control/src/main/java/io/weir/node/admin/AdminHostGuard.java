@@ -3,6 +3,7 @@ package io.weir.node.admin;
 import io.weir.config.model.HostPort;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.value.IpAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
@@ -101,8 +102,7 @@ final class AdminHostGuard {
 
     /** Lower case, without the brackets of IPv6 and without a last dot. */
     private static String normalize(String host) {
-        String lower = host.toLowerCase(Locale.ROOT);
-        String open = lower.startsWith("[") && lower.endsWith("]") ? lower.substring(1, lower.length() - 1) : lower;
+        String open = IpAddress.withoutBrackets(host.toLowerCase(Locale.ROOT));
         return open.endsWith(".") ? open.substring(0, open.length() - 1) : open;
     }
 }

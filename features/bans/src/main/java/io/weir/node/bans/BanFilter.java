@@ -20,7 +20,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.protocol.http.Problem;
-import java.util.Arrays;
+import io.weir.protocol.http.value.IpAddress;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -41,9 +41,6 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
 
     private static final Set<String> OF_MODELS = Set.of("models", "budget");
     private static final String UNKNOWN_VERSION = "unknown-version";
-
-    /** The address of all clients that a proxy has not named in a readable way. */
-    private static final byte[] UNKNOWN_CLIENT = new byte[4];
 
     private final BanPolicy policy;
     private final Bans bans;
@@ -232,7 +229,7 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
                     : new BanKey(policy.name(), true, caller.consumer().key(), issuer(caller));
         }
         byte[] address = exchange.head().clientAddress();
-        boolean shared = Arrays.equals(address, UNKNOWN_CLIENT);
+        boolean shared = IpAddress.isUnknownClient(address);
         return shared || isExempt(exchange.head().listener(), address)
                 ? null
                 : BanKey.of(policy.name(), Prefix.of(address));

@@ -22,6 +22,7 @@ import io.weir.node.state.RequestTrace;
 import io.weir.node.telemetry.RequestRecorder.EndedTrace;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.Method;
+import io.weir.protocol.http.value.IpAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ final class OtlpSpans {
         put(to, "url.scheme", trace.secure() ? "https" : "http");
         put(to, "url.path", request.path());
         put(to, "http.route", trace.pathPattern());
-        put(to, "server.address", withoutBrackets(request.host()));
+        put(to, "server.address", IpAddress.withoutBrackets(request.host()));
         put(to, "server.port", trace.port());
         put(to, "client.address", request.client());
         put(to, "user_agent.original", trace.userAgent());
@@ -171,7 +172,7 @@ final class OtlpSpans {
                 to,
                 "url.full",
                 uri.getScheme() + "://" + host + (uri.getPort() < 0 ? "" : ":" + uri.getPort()) + uri.getRawPath());
-        put(to, "server.address", withoutBrackets(host));
+        put(to, "server.address", IpAddress.withoutBrackets(host));
         put(
                 to,
                 "server.port",
@@ -187,11 +188,6 @@ final class OtlpSpans {
                 to.build(),
                 List.of(),
                 resource);
-    }
-
-    /** The brackets around an IPv6 address belong to the syntax of URLs. */
-    private static String withoutBrackets(String host) {
-        return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }
 
     private static String name(String method) {

@@ -12,6 +12,8 @@ public final class IpAddress {
     /** {@code ::ffff:0:0/96} (RFC 4291 §2.5.5.2). */
     private static final byte[] MAPPED = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1};
 
+    private static final byte[] UNKNOWN_CLIENT = new byte[4];
+
     private IpAddress() {}
 
     /** Returns 4 or 16 bytes, or null if invalid. IPv4-mapped addresses become IPv4. */
@@ -22,6 +24,20 @@ public final class IpAddress {
         byte[] address = v6(text);
         boolean mapped = address != null && Arrays.equals(address, 0, MAPPED.length, MAPPED, 0, MAPPED.length);
         return address != null && mapped ? Arrays.copyOfRange(address, MAPPED.length, address.length) : address;
+    }
+
+    /** Removes the brackets that an IPv6 address has in a URL or a Host header. */
+    public static String withoutBrackets(String host) {
+        return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
+    }
+
+    /** {@code 0.0.0.0}, the address of all clients that a trusted proxy has not named in a readable way. */
+    public static byte[] unknownClient() {
+        return UNKNOWN_CLIENT.clone();
+    }
+
+    public static boolean isUnknownClient(byte[] address) {
+        return Arrays.equals(address, UNKNOWN_CLIENT);
     }
 
     /** @param address of 4 or 16 bytes */

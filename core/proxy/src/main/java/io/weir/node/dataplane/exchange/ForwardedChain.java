@@ -66,7 +66,7 @@ final class ForwardedChain {
                     request.listener(),
                     source == null ? "X-Forwarded-For" : source);
         }
-        return new byte[4];
+        return IpAddress.unknownClient();
     }
 
     /** With or without a port, brackets or a zone. */

@@ -24,7 +24,7 @@ final class RetryState {
     private static final int MAX_STALE_REPEATS = 2;
 
     /** Under load, a request may miss the end of several connections in a row. */
-    private static final int MAX_LATE_REPEATS = 10;
+    static final int MAX_LATE_REPEATS = 10;
 
     private final Exchange exchange;
     private final LoopContext loop;

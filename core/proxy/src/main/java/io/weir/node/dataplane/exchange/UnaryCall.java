@@ -20,9 +20,6 @@ final class UnaryCall extends SideRequest {
 
     private static final int MAX_ATTEMPTS = 3;
 
-    /** A server refuses calls whenever it retires a connection, and under load the next one may be retired as well. */
-    private static final int MAX_REFUSED_ATTEMPTS = 10;
-
     private final CoreContext.Call call;
     private final String authority;
     private final GrpcFrames frames = new GrpcFrames(MAX_REPLY_BYTES);
@@ -92,7 +89,7 @@ final class UnaryCall extends SideRequest {
     @Override
     void onEnd(@Nullable UpstreamFailure failure) {
         if (failure == UpstreamFailure.REFUSED) {
-            loop.events().execute(() -> repeat.accept(MAX_REFUSED_ATTEMPTS));
+            loop.events().execute(() -> repeat.accept(RetryState.MAX_LATE_REPEATS));
         } else if (record.upstreamStartNanos == 0
                 || failure == UpstreamFailure.RESET && record.upstreamHeadNanos == 0) {
             loop.events().execute(() -> repeat.accept(MAX_ATTEMPTS));
