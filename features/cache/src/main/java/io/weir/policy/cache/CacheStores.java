@@ -60,7 +60,9 @@ public final class CacheStores implements Caches {
     private final CachePeers peering;
     private final InstantSource wall;
     private final @Nullable Path folder;
-    private Set<String> configured = Set.of();
+    /** The names of the live policies; null before the first configuration. */
+    private @Nullable Set<String> configured;
+
     private boolean forgot;
     private volatile Consumer<String> changes = url -> {};
     private volatile boolean leaving;
@@ -130,8 +132,9 @@ public final class CacheStores implements Caches {
                 .filter(CachePolicy.class::isInstance)
                 .map(Policy::name)
                 .collect(Collectors.toSet());
+        Set<String> previous = Objects.requireNonNullElse(configured, Set.of());
         byName.forEach((name, store) -> {
-            if (configured.contains(name) && !names.contains(name)) {
+            if (previous.contains(name) && !names.contains(name)) {
                 store.empty();
             }
         });
@@ -293,7 +296,15 @@ public final class CacheStores implements Caches {
 
     @Override
     public List<Caches.Stats> stats() {
-        return named().stream().map(CacheStore::stats).toList();
+        return named().stream()
+                .filter(this::isConfigured)
+                .map(CacheStore::stats)
+                .toList();
+    }
+
+    /** A policy that was removed, or only previewed, has a cache too. */
+    private synchronized boolean isConfigured(CacheStore store) {
+        return configured == null || configured.contains(store.policy().name());
     }
 
     /**

@@ -146,7 +146,7 @@ final class CacheFillsTest {
     }
 
     @Test
-    void aRemovedPolicyKeepsNoResponses() {
+    void aRemovedPolicyKeepsNoResponsesAndHasNoStatistics() {
         CacheStores stores = new CacheStores();
         try (TestBackend backend = TestBackend.answering(request -> head("", 0));
                 TestGateway gateway = TestGateway.start(ports -> FakePorts.caching(ports, stores), document(backend));
@@ -157,6 +157,8 @@ final class CacheFillsTest {
 
             stores.live(List.of());
 
+            assertEquals(List.of(), stores.stats());
+            stores.forEach(store -> stores.live(List.of(store.policy())));
             assertEquals(0, stores.stats().get(0).entries());
         }
     }
