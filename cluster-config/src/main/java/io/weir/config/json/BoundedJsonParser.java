@@ -284,6 +284,27 @@ public final class BoundedJsonParser {
 
         /** Null when it is out of bounds. {@code text} is a number by RFC 8259 §6. */
         public static @Nullable JsonNode of(String text) {
+            JsonNode number = exact(text);
+            if (number == null || text.charAt(0) != '-' || number.decimalValue().signum() != 0) {
+                return number;
+            }
+            // Neither int nor BigDecimal has a negative zero. Only the conversion to double shows its sign.
+            return number.isInt()
+                    ? new IntNode(0) {
+                        @Override
+                        public double doubleValue() {
+                            return -0.0;
+                        }
+                    }
+                    : new DecimalNode(number.decimalValue()) {
+                        @Override
+                        public double doubleValue() {
+                            return -0.0;
+                        }
+                    };
+        }
+
+        private static @Nullable JsonNode exact(String text) {
             int length = text.length();
             if (length > MAX_LENGTH) {
                 return null;

@@ -86,7 +86,7 @@ final class Scalars {
             return special;
         }
         BigDecimal number = parseNumber(json);
-        double value = number == null ? Double.NaN : number.doubleValue();
+        double value = number == null ? Double.NaN : Math.copySign(number.doubleValue(), sign(json));
         if (!Double.isFinite(value)) {
             throw new InvalidFieldException(at, "is not a 64-bit number");
         }
@@ -99,11 +99,16 @@ final class Scalars {
             return special.floatValue();
         }
         BigDecimal number = parseNumber(json);
-        float value = number == null ? Float.NaN : number.floatValue();
+        float value = number == null ? Float.NaN : Math.copySign(number.floatValue(), sign(json));
         if (!Float.isFinite(value)) {
             throw new InvalidFieldException(at, "is not a 32-bit number");
         }
         return value;
+    }
+
+    /** A BigDecimal has no negative zero. */
+    private static float sign(JsonNode json) {
+        return json.isTextual() ? (json.textValue().startsWith("-") ? -1 : 1) : (float) json.doubleValue();
     }
 
     private static @Nullable Double special(JsonNode json) {

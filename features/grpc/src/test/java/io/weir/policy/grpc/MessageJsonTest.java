@@ -131,6 +131,15 @@ final class MessageJsonTest {
         assertThat(message).as(reason).isEqualTo(Library.reference(EVERYTHING, json));
     }
 
+    /** The reference implementation for Java loses the sign. */
+    @ParameterizedTest
+    @CsvSource({"-0.0", "-0", "-0e1", "\"-0.0\""})
+    void zeroKeepsItsSign(String zero) throws Exception {
+        assertThat(write(read("{\"doubleField\": " + zero + "}"))).isEqualTo("{\"doubleField\":-0.0}");
+        assertThat(write(read("{\"floatField\": " + zero + "}"))).isEqualTo("{\"floatField\":-0.0}");
+        assertThat(write(read("{\"int32Field\": " + zero + "}"))).isEqualTo("{}");
+    }
+
     @ParameterizedTest(name = "{0}: {1} {2}")
     @CsvSource(
             delimiter = '|',
