@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class OverloadBench {
     static final List<String> ROWS =
-            Stream.concat(OverloadRow.ALL.stream().map(OverloadRow::name), Stream.of("node")).toList();
+            Stream.concat(StormBench.ROWS.stream().map(StormBench.Row::name), ofThreeNodes()).toList();
 
     private final Options options;
     private final Report report;
@@ -37,17 +37,13 @@ final class OverloadBench {
     void run() throws InterruptedException {
         try (Lab lab = new Lab(options, "BACKEND")) {
             lab.word("RATE", "1");
-            try (Fleet fleet = new Fleet(lab)) {
-                fleet.add(3, 120);
-                warmUp(lab, fleet);
-                for (OverloadRow row : OverloadRow.ALL) {
-                    if (options.rows().isEmpty() || options.rows().contains(row.name())) {
-                        measure(lab, fleet, row);
-                    }
+            for (StormBench.Row row : StormBench.ROWS) {
+                if (isWanted(row.name())) {
+                    new StormBench(lab, report).measure(row);
                 }
-                if (options.rows().isEmpty() || options.rows().contains("node")) {
-                    overloadNode(lab, fleet);
-                }
+            }
+            if (ofThreeNodes().anyMatch(this::isWanted)) {
+                measureThreeNodes(lab);
             }
             report.write("-overload");
         } catch (IOException e) {
@@ -55,6 +51,29 @@ final class OverloadBench {
             report.judge(false);
         }
         report.exit();
+    }
+
+    private static Stream<String> ofThreeNodes() {
+        return Stream.concat(OverloadRow.ALL.stream().map(OverloadRow::name), Stream.of("node"));
+    }
+
+    private boolean isWanted(String row) {
+        return options.rows().isEmpty() || options.rows().contains(row);
+    }
+
+    private void measureThreeNodes(Lab lab) throws IOException, InterruptedException {
+        try (Fleet fleet = new Fleet(lab)) {
+            fleet.add(3, 120);
+            warmUp(lab, fleet);
+            for (OverloadRow row : OverloadRow.ALL) {
+                if (isWanted(row.name())) {
+                    measure(lab, fleet, row);
+                }
+            }
+            if (isWanted("node")) {
+                overloadNode(lab, fleet);
+            }
+        }
     }
 
     /** Until the request path of the nodes, the servers and the clients is compiled. */

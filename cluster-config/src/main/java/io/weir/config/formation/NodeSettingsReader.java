@@ -77,7 +77,7 @@ public final class NodeSettingsReader {
     private static final Setting<Duration> MAX_LAG = SETTINGS.value("node.max-lag", DURATION)
             .byDefault("500ms")
             .about(
-                    "An event loop that stays behind by more than this [rejects what it has no time for](reference/memory.md#cpu)."
+                    "An overloaded event loop [rejects the requests and handshakes](reference/memory.md#cpu) that have waited this long."
                             + " It must be at least 200ms, or 0 for never.");
     private static final Setting<Path> PLUGINS = SETTINGS.value("plugins.dir", DIRECTORY)
             .about("A folder with the jars of [plugins](reference/plugins.md).");

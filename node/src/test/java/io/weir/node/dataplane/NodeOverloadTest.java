@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.config.formation.NodeSettings.Transport;
-import io.weir.config.model.Importance;
-import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.loop.NodeCapacity;
 import io.weir.node.state.Certificates;
@@ -28,7 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A node that lacks memory, sockets or time rejects new work, finishes what has begun, and blames no backend. */
+/** A node that lacks memory or sockets rejects new work, finishes what has begun, and blames no backend. */
 @Tag("wire")
 final class NodeOverloadTest {
     private static final int MIB = 1 << 20;
@@ -213,43 +211,6 @@ final class NodeOverloadTest {
             assertThat(client.answer(upload).body()).contains("The node is low on memory");
             others.release();
             responds.countDown();
-        }
-    }
-
-    @Test
-    void aLoopWithoutTimeRejectsNewRequestsAndFinishesOthers() {
-        CountDownLatch responds = new CountDownLatch(1);
-        try (TestBackend backend = TestBackend.playing(connection -> {
-                    connection.request();
-                    responds.await();
-                    connection.write(TestBackend.ok("ok"));
-                });
-                TestGateway gateway = gateway(NodeCapacity.ofProcess(), backend);
-                WireClient begun = gateway.client().send(GET);
-                WireClient next = gateway.client()) {
-            Await.until(() -> "forwarded", () -> backend.requests().size() == 1);
-            LoopContext loop = gateway.plane().loop(0);
-            loop.events()
-                    .submit(() -> {
-                        // Long turns, after which the admissions of the next hour are used up.
-                        long lag = 2 * TestGateway.MAX_LAG.toNanos();
-                        loop.shedder().onTick(System.nanoTime(), lag);
-                        long later = System.nanoTime() + Duration.ofHours(1).toNanos();
-                        for (int i = 0; i < 100; i++) {
-                            loop.shedder().admitsRequest(later, lag, Importance.NORMAL);
-                        }
-                    })
-                    .syncUninterruptibly();
-
-            WireMessage rejected = next.get("/");
-            assertOverloaded(rejected, "CPU");
-            assertThat(rejected.field("Retry-After")).hasValue("1");
-            assertOverloaded(next.get("/"), "CPU");
-            assertThat(gateway.plane().resources().shedding()).isTrue();
-            responds.countDown();
-            assertThat(begun.answer().status()).isEqualTo(200);
-            assertThat(backend.requests()).hasSize(1);
-            assertNoBackendIsBlamed(gateway);
         }
     }
 

@@ -216,12 +216,6 @@ final class ListenerBinder {
         }
 
         private void addHandlers(Channel channel, LoopExchanges one) {
-            if (gate.tls() != null && !one.loop().admitsHandshake()) {
-                one.loop().recorder().connectionRefused(gate.name(), ConnectionRefusal.OVERLOADED);
-                channel.config().setOption(ChannelOption.SO_LINGER, 0);
-                channel.close();
-                return;
-            }
             one.loop().sockets().prepare(channel);
             boolean proxied = gate.settings().framing().proxied();
             if (proxied) {
@@ -236,7 +230,7 @@ final class ListenerBinder {
             if (tls != null) {
                 channel.pipeline()
                         .addLast(new ClientHelloHandler(
-                                tls, (first, name) -> TcpConnection.takeOver(first, one, gate, name)));
+                                tls, one.loop(), (first, name) -> TcpConnection.takeOver(first, one, gate, name)));
             }
             channel.pipeline().addLast(handler(one, tls, proxied));
         }

@@ -1,265 +1,316 @@
 package io.weir.node.dataplane.decide;
 
 import io.weir.config.model.Importance;
+import java.util.List;
 
 /**
- * Decides which requests an event loop rejects when it cannot keep up. The signal is its lag: how late its timer runs, which is about how long
- * a turn takes and how long ready data waits. Without this, each turn of an overloaded loop is longer than the last, until all clients time out.
+ * The queue of an event loop that is behind ({@code docs/dev/concurrency.md}). New requests and handshakes wait in it, and each turn of the
+ * loop serves some of them. Only what has waited for the maximum lag is rejected, so clients that retry at once add little work.
  *
- * <p>Shedding starts when the loop has been behind for several turns, its lag exceeds the maximum, and many requests arrive in one turn. So a
- * pause, a burst, or a few clients that wait for their responses cause none. It then admits requests at a rate, because most of a request's
- * cost can come later, with its response. That rate is the measured throughput, corrected so that the lag stays near a small target: the loop
- * always has work, and little waits. It is enforced with a virtual queue (GCRA), which more important requests may fill further.
- *
- * <p>Clients that wait for their responses always ask for more than any rate admits, although they cannot overload the loop. So from time
- * to time a <em>trial</em> admits everything but low importance, until the lag reaches the maximum or the requests in progress keep growing.
+ * <p>Most of a request's cost can come later, with its response. So a turn does not serve for a fixed time. Each request that ends admits the
+ * next, spare time admits more, and a turn that has served for too long admits fewer.
  *
  * <p>Times are nanoseconds. Confined to its loop.
  */
 public final class LoadShedder {
     private static final long MILLI = 1_000_000;
-    private static final long SECOND = 1000 * MILLI;
 
-    private static final long TARGET_LAG = 60 * MILLI;
-    /** A deviation from the target is worked off in this time. Shorter ones oscillate with slow backends. */
-    private static final double CORRECTION_TIME = 1.5 * SECOND;
+    /** While the loop is behind, its turns end at most this often. */
+    public static final long MIN_TURN = MILLI;
 
-    private static final int MIN_ARRIVALS_IN_TURN = 64;
-    private static final double MIN_RATE = 10;
-    /** For each second in which the loop rejects requests although it has time to spare. */
-    private static final double GROWTH = 1.2;
-    /** After so many such seconds in a row, the estimate is far too low, as after a stall of the machine. It then triples. */
-    private static final int SLOW_GROWTHS = 3;
+    /** A few requests behind a slow one are no overload. */
+    static final int MIN_WAITING_TO_REJECT = 64;
 
-    private static final double FAST_GROWTH = 3;
-    /** Shedding ends after this time without a rejection. */
-    private static final long CALM = 10 * SECOND;
+    private static final long SHEDDING_SHOWN = 10_000 * MILLI;
 
-    /** A trial that fails delays requests, so the time between trials doubles. */
-    private static final long FIRST_TRIAL = 5 * SECOND;
+    /** The least part of its time that the loop serves, however much it has to read and reject. With half, retries can sustain an overload. */
+    private static final double SERVING_SHARE = 2.0 / 3;
 
-    private static final long MAX_BETWEEN_TRIALS = 40 * SECOND;
+    /** Until it is measured. */
+    private static final long ASSUMED_COST = MILLI;
 
-    private static final long LOW_QUEUE = 250 * MILLI;
-    private static final long NORMAL_QUEUE = 2 * LOW_QUEUE;
-    private static final long CRITICAL_QUEUE = 3 * LOW_QUEUE;
+    /** The clocks of the loop's thread. */
+    public interface Clock {
+        long nanos();
 
-    /** A second with fewer responses compiles little. */
-    private static final int MIN_SERVED_TO_WARM_UP = 20;
+        long cpuNanos();
+    }
 
     private final long maxLag;
 
-    /** What is left of it. */
-    private long warmUp;
+    /** A longer turn means that the loop is behind. */
+    private final long targetTurn;
 
-    private long lastTick;
-    private long lastLag;
-    /** Grows with late turns, and shrinks with the time between them. */
-    private long debt;
+    private final Clock clock;
+    private final Runnable onBehind;
 
-    private int arrivalsInTurn;
-    private long arrivalsInWindow;
-    private long windowStart;
-    private long served;
-    private long servedBeforeWindow;
-    private long maxLagInWindow;
-    private long starvedInWindow;
-    /** Requests a second. Without shedding, those of the last window. */
-    private double capacity;
+    private final WaitingList critical = new WaitingList();
+    private final WaitingList normal = new WaitingList();
+    private final WaitingList handshakes = new WaitingList();
+    private final WaitingList low = new WaitingList();
+    private final List<WaitingList> lists = List.of(low, handshakes, normal, critical);
 
-    /** Arrivals a second in the last window, as far as the loop was alert. */
-    private double demand;
+    private boolean behind;
+    private long lastBusyTurn;
+    private volatile long sheddingUntil;
 
-    private int growths;
+    /** The time by which waits are measured. It leaves out pauses, which no rejection would shorten. */
+    private long waitTime;
 
-    private volatile boolean shedding;
-    private long requestQueueEnd;
-    private long handshakeQueueEnd;
-    private long lastRejection;
+    private long turnStart;
+    private long cpuAtTurnStart;
 
-    /** While shedding. Only its difference to {@link #served} has a meaning, as the change of the requests in progress. */
-    private long admitted;
+    /** Each event accounts for the time since the one before it. */
+    private long lastEvent;
 
-    private long nextTrial;
-    private long betweenTrials;
-    private boolean onTrial;
-    private double demandBeforeTrial;
+    private long servingInTurn;
+    private long streamingInTurn;
+    private int endedInTurn;
+
+    /** Recent sums, which give the cost of a request. */
+    private double serving;
+
+    private double admitted;
+    private double ended;
+
+    /** How many requests may be admitted. */
+    private double credit;
+
+    private boolean handshakeIsNext;
 
     /**
-     * @param maxLag 0: never sheds
-     * @param warmUp the first time under load, in which it does not shed. Until its code is compiled, a loop shows a fraction of its capacity
+     * @param maxLag 0: the loop is never behind
+     * @param onBehind must arrange the calls of {@link #endTurn}
      */
-    public LoadShedder(long maxLag, long warmUp, long now) {
-        this.warmUp = warmUp;
+    public LoadShedder(long maxLag, Clock clock, Runnable onBehind) {
         this.maxLag = maxLag;
-        this.lastTick = now;
-        this.windowStart = now;
+        this.targetTurn = maxLag == 0 ? Long.MAX_VALUE : maxLag / 10;
+        this.clock = clock;
+        this.onBehind = onBehind;
+        this.sheddingUntil = clock.nanos();
     }
 
     /**
-     * The part of a lag that the loop's own work explains, if it gets a third of a processor. Rejecting requests does not shorten a wait
-     * for other processes, so that would lower the rate without end.
+     * The part of a delay that the loop's own work explains, if it gets a third of a processor. Rejecting requests does not shorten a wait
+     * for other processes.
      *
-     * @param cpu the loop's CPU time since its last tick
+     * @param cpu the loop's CPU time during the delay
      */
     public static long ownLag(long lag, long cpu) {
         return Math.min(lag, 3 * cpu);
     }
 
-    /** Any thread. */
+    public long maxLag() {
+        return maxLag;
+    }
+
+    /** Whether anything was rejected in the last 10 s. Any thread. */
     public boolean isShedding() {
-        return shedding;
+        return sheddingUntil - clock.nanos() > 0;
     }
 
-    /** False on a healthy loop, which admits everything without further calls. */
-    public boolean isAlert() {
-        return debt > 0 || shedding;
+    /** Whether new requests and handshakes must wait. */
+    public boolean isBehind() {
+        return behind;
     }
 
-    /** An admitted request has got its response. */
-    public void onServed() {
-        served++;
+    /** Whether this lag would put the loop behind. */
+    public boolean wouldFallBehind(long lag) {
+        return lag > targetTurn && !behind;
     }
 
-    public void onTick(long now, long lag) {
-        debt = lag < TARGET_LAG ? Math.max(0, debt - (now - lastTick)) : Math.min(debt + debtOf(lag), 3 * maxLag);
-        lastTick = now;
-        lastLag = lag;
-        arrivalsInWindow += arrivalsInTurn;
-        arrivalsInTurn = 0;
-        maxLagInWindow = Math.max(maxLagInWindow, lag);
-        if (now - windowStart >= SECOND) {
-            endWindow(now);
+    /** @param lag how late the loop's timer is by the loop's own work */
+    public void onLag(long lag) {
+        if (!wouldFallBehind(lag)) {
+            return;
         }
-        if (shedding) {
-            shedding = now - lastRejection < CALM;
+        behind = true;
+        serving = ASSUMED_COST;
+        admitted = 1;
+        ended = 0;
+        credit = 1;
+        beginTurn(clock.nanos(), clock.cpuNanos());
+        lastBusyTurn = turnStart;
+        onBehind.run();
+    }
+
+    /** The loop has read a request or a handshake, or has rejected one. */
+    public void onRead() {
+        if (behind) {
+            lastEvent = clock.nanos();
         }
     }
 
-    /** The loop has waited this long for a processor. Its code has not been compiled meanwhile, so the warm-up lasts longer. */
-    public void onStarved(long nanos) {
-        starvedInWindow += nanos;
+    /** The loop has worked on the beginning of a response. */
+    public void onResponding() {
+        if (behind) {
+            servingInTurn += sinceLastEvent();
+        }
     }
 
-    /** One turn alone, which may be a pause of the process, is never enough. */
-    private long debtOf(long lag) {
-        return Math.min(lag, maxLag * 3 / 2);
+    /** The loop has worked on a later part of a long response. */
+    public void onStreaming() {
+        if (behind) {
+            streamingInTurn += sinceLastEvent();
+        }
     }
 
-    private void endWindow(long now) {
-        if (served - servedBeforeWindow >= MIN_SERVED_TO_WARM_UP || maxLagInWindow >= TARGET_LAG) {
-            warmUp = Math.max(0, warmUp - Math.max(0, now - windowStart - starvedInWindow));
+    /** An admitted request has ended. */
+    public void onEnded() {
+        if (behind) {
+            servingInTurn += sinceLastEvent();
+            endedInTurn++;
         }
-        demand = (double) arrivalsInWindow * SECOND / (now - windowStart);
-        double throughput = throughput(now);
-        if (!shedding) {
-            capacity = throughput;
-        } else if (throughput > capacity) {
-            capacity = (capacity + throughput) / 2;
-        } else if (maxLagInWindow > 5 * TARGET_LAG) {
-            capacity = (2 * capacity + throughput) / 3;
-        }
-        if (shedding && maxLagInWindow < TARGET_LAG && lastRejection - windowStart > 0) {
-            capacity = Math.max(MIN_RATE, capacity) * (++growths > SLOW_GROWTHS ? FAST_GROWTH : GROWTH);
-        } else {
-            growths = 0;
-        }
-        windowStart = now;
-        servedBeforeWindow = served;
-        arrivalsInWindow = 0;
-        maxLagInWindow = 0;
-        starvedInWindow = 0;
     }
 
-    private double throughput(long now) {
-        return (double) (served - servedBeforeWindow) * SECOND / Math.max(SECOND, now - windowStart);
+    private long sinceLastEvent() {
+        long before = lastEvent;
+        lastEvent = clock.nanos();
+        return lastEvent - before;
     }
 
-    /** The end of a virtual queue after one more admission. */
-    private long extended(long end, long now, long lag) {
-        long excess = Math.max(lag, lastLag) - TARGET_LAG;
-        // A request takes several turns, so a large lag must go quickly.
-        long weighted = excess + 2 * Math.max(0, excess - 2 * TARGET_LAG);
-        double rate = capacity * Math.exp(-weighted / CORRECTION_TIME);
-        return now + Math.max(0, end - now) + (long) (SECOND / Math.max(MIN_RATE, rate));
+    /** Call only while the loop is behind. */
+    public void addRequest(WaitingList.Entry request, Importance importance) {
+        add(importance == Importance.CRITICAL ? critical : importance == Importance.LOW ? low : normal, request);
     }
 
-    /** @param lag of the present turn so far */
-    public boolean admitsRequest(long now, long lag, Importance importance) {
-        if (!sheds(now, lag)) {
-            return true;
-        }
-        long room = importance == Importance.CRITICAL
-                ? CRITICAL_QUEUE
-                : importance == Importance.LOW ? LOW_QUEUE : NORMAL_QUEUE;
-        if (requestQueueEnd - now < room) {
-            requestQueueEnd = extended(requestQueueEnd, now, lag);
-        } else if (importance == Importance.LOW || !admitsOnTrial(now, lag)) {
-            lastRejection = now;
-            return false;
-        }
-        admitted++;
-        return true;
+    /** Call only while the loop is behind. */
+    public void addHandshake(WaitingList.Entry handshake) {
+        add(handshakes, handshake);
     }
 
-    private boolean admitsOnTrial(long now, long lag) {
-        if (now - nextTrial < 0) {
-            return false;
-        }
-        if (!onTrial) {
-            onTrial = true;
-            admitted = served;
-            demandBeforeTrial = demand;
-        }
-        // The estimate of the capacity may be far too low. Clients that ask again at once do so many times within the
-        // target lag.
-        double trialRoom = Math.max(capacity * maxLag, demandBeforeTrial * TARGET_LAG) / SECOND;
-        if (Math.max(lag, lastLag) < maxLag && admitted - served < trialRoom) {
-            return true;
-        }
-        scheduleTrial(now, Math.min(2 * betweenTrials, MAX_BETWEEN_TRIALS));
-        return false;
+    private void add(WaitingList list, WaitingList.Entry entry) {
+        onRead();
+        list.add(entry, waitTime + waitOf(lastEvent - turnStart));
     }
 
-    private void scheduleTrial(long now, long delay) {
-        onTrial = false;
-        betweenTrials = delay;
-        nextTrial = now + delay;
+    /** One turn alone is never enough for a rejection. */
+    private long waitOf(long turn) {
+        return Math.min(turn, maxLag / 2);
+    }
+
+    public int waitingHandshakes() {
+        return handshakes.size();
+    }
+
+    public int waiting() {
+        return critical.size() + normal.size() + handshakes.size() + low.size();
     }
 
     /**
-     * A TLS handshake can cost more than its requests. Handshakes have a queue of their own with the same rate, so they are only rejected when
-     * most requests need one, and the request after a handshake finds room.
+     * Serves what the loop has time for, and rejects what has waited too long.
+     *
+     * @return whether the loop is still behind. If so, call again after it has read its sockets
      */
-    public boolean admitsHandshake(long now, long lag) {
-        if (!sheds(now, lag)) {
-            return true;
+    public boolean endTurn() {
+        long now = clock.nanos();
+        long cpu = clock.cpuNanos();
+        long length = now - turnStart;
+        long allowed = grantCredit(length, cpu - cpuAtTurnStart);
+        beginTurn(now, cpu);
+        serve(allowed);
+        rejectOverdue();
+        if (waiting() > 0 || length > targetTurn) {
+            lastBusyTurn = now;
         }
-        if (handshakeQueueEnd - now < LOW_QUEUE) {
-            handshakeQueueEnd = extended(handshakeQueueEnd, now, lag);
-        } else if (!admitsOnTrial(now, lag)) {
-            lastRejection = now;
-            return false;
-        }
-        return true;
+        behind = now - lastBusyTurn < 2 * targetTurn;
+        return behind;
     }
 
-    private boolean sheds(long now, long lag) {
-        arrivalsInTurn++;
-        if (shedding) {
-            return true;
+    private void beginTurn(long now, long cpu) {
+        turnStart = now;
+        cpuAtTurnStart = cpu;
+        lastEvent = now;
+        servingInTurn = 0;
+        streamingInTurn = 0;
+        endedInTurn = 0;
+    }
+
+    /** Returns how long the next turn may serve. */
+    private long grantCredit(long length, long cpu) {
+        long own = ownLag(length, cpu);
+        waitTime += waitOf(own);
+        boolean isLong = length > targetTurn;
+        // In a short turn, the time before an event may have been idle. In a long one, it may have been a pause.
+        double served = isLong ? (double) servingInTurn * own / length : Math.min(servingInTurn, cpu);
+        double spare = isLong
+                ? SERVING_SHARE * own - served
+                : Math.max((double) (length - cpu), SERVING_SHARE * length - served);
+        double allowed = Math.max((double) targetTurn, (own - served) * SERVING_SHARE / (1 - SERVING_SHARE));
+        measure(served);
+        if (streamingInTurn < maxLag) {
+            credit += endedInTurn * Math.min(1, allowed / Math.max(1, served)) + Math.max(0, spare) / cost();
         }
-        if (arrivalsInTurn < MIN_ARRIVALS_IN_TURN
-                || Math.max(lag, lastLag) < Math.max(maxLag, warmUp)
-                || debt + debtOf(Math.max(0, lag)) < maxLag * 5 / 2) {
+        credit = Math.max(isLong ? 1 : 0, Math.min(credit, 1 + allowed / cost()));
+        return (long) allowed;
+    }
+
+    /** The sums fade with the time spent on serving, and so are kept while the loop waits for a slow backend. */
+    private void measure(double served) {
+        if (serving > 2 * maxLag) {
+            serving /= 2;
+            admitted /= 2;
+            ended /= 2;
+        }
+        serving += served;
+        ended += endedInTurn;
+    }
+
+    private double cost() {
+        return serving / Math.max(admitted, ended);
+    }
+
+    private void serve(long allowed) {
+        long inHandshakes = 0;
+        while (credit >= 1 && waiting() > 0 && lastEvent - turnStart < allowed) {
+            long before = lastEvent;
+            credit--;
+            admitted++;
+            if (takesHandshake(inHandshakes < allowed / 2)) {
+                take(handshakes).serve();
+                onEnded();
+                inHandshakes += lastEvent - before;
+            } else {
+                takeRequest().serve();
+                onResponding();
+            }
+        }
+    }
+
+    /** Handshakes take turns with normal requests. So new clients get in, and the request after a handshake finds room. */
+    private boolean takesHandshake(boolean hasTime) {
+        if (handshakes.size() == 0 || critical.size() > 0) {
             return false;
         }
-        capacity = Math.max(capacity, throughput(now));
-        requestQueueEnd = now + LOW_QUEUE;
-        handshakeQueueEnd = now + LOW_QUEUE;
-        lastRejection = now;
-        scheduleTrial(now, FIRST_TRIAL);
-        shedding = true;
-        return true;
+        handshakeIsNext = !handshakeIsNext;
+        return normal.size() + low.size() == 0 || handshakeIsNext && hasTime;
+    }
+
+    private WaitingList.Entry takeRequest() {
+        if (critical.size() > 0) {
+            return take(critical);
+        }
+        return normal.size() > 0 ? take(normal) : take(low);
+    }
+
+    /** If not all can be served in time, the newest are, so that those who are served do not wait. */
+    private WaitingList.Entry take(WaitingList list) {
+        boolean tooMany = list.size() >= MIN_WAITING_TO_REJECT && list.size() * cost() > maxLag;
+        return tooMany ? list.takeNewest() : list.takeOldest();
+    }
+
+    private void rejectOverdue() {
+        boolean rejected = false;
+        for (int i = 0; i < lists.size(); i++) {
+            WaitingList list = lists.get(i);
+            while (waiting() >= MIN_WAITING_TO_REJECT && list.hasWaitedSince(waitTime - maxLag)) {
+                list.takeOldest().reject();
+                rejected = true;
+            }
+        }
+        if (rejected) {
+            onRead();
+            sheddingUntil = lastEvent + SHEDDING_SHOWN;
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.weir.config.formation.OtlpSettings;
 import io.weir.config.model.Route.Action;
 import io.weir.node.dataplane.body.BodyReader;
+import io.weir.node.dataplane.decide.WaitingList;
 import io.weir.node.dataplane.exchange.DataPlaneProblems.ProblemBody;
 import io.weir.node.dataplane.exchange.LoopExchanges.AcmeChallengeResponder;
 import io.weir.node.dataplane.exchange.RequestHeadWriter.RepeatedHead;
@@ -104,6 +105,7 @@ public final class Exchange {
     final Progress progress = new Progress();
     private final BodyReader body = new BodyReader();
     private final StoredResponseSender serving = new StoredResponseSender(this);
+    private final Turn turn = new Turn();
     private @Nullable ClientStream client;
     private Phase phase = Phase.DONE;
 
@@ -152,6 +154,7 @@ public final class Exchange {
     void enter(Phase next) {
         assert next.mayFollow(phase) : "illegal phase change: " + phase + " to " + next;
         phase = next;
+        turn.leave();
     }
 
     ClientStream client() {
@@ -362,15 +365,36 @@ public final class Exchange {
             record.trace.sample(plan.name());
         }
         Problem handshake = fields.upgrade() < 0 ? null : RequestChecks.checkUpgrade(this, plan);
+        boolean behind = loop.isBehind(record.startNanos);
         if (handshake != null) {
             respondWithProblem(handshake);
         } else if (!traffic.hasMemory()) {
             respondWithProblem(retryLater(DataPlaneProblems.LOW_MEMORY));
-        } else if (loop.shedder().isAlert() && !loop.admitsRequest(context.importance())) {
-            respondWithProblem(retryLater(NodeResources.LOW_CPU));
+        } else if (behind) {
+            enter(Phase.AWAIT);
+            awaitDecision(loop.shedder().maxLag());
+            loop.shedder().addRequest(turn, context.importance());
         } else {
             progress.accepted = true;
             runFilters();
+        }
+    }
+
+    /** The request while it waits for a loop that is behind. */
+    private final class Turn extends WaitingList.Entry {
+        @Override
+        protected void serve() {
+            progress.accepted = true;
+            resume(Filter.Outcome.CONTINUE);
+        }
+
+        @Override
+        protected void reject() {
+            try {
+                respondWithProblem(retryLater(NodeResources.LOW_CPU));
+            } catch (RuntimeException e) {
+                failed(e);
+            }
         }
     }
 
@@ -561,7 +585,24 @@ public final class Exchange {
             return;
         }
         Problem problem = context.denied;
-        respondWithProblem(problem == null ? DataPlaneProblems.INTERNAL : problem);
+        if (problem == null || !delaysRejection(problem)) {
+            respondWithProblem(problem == null ? DataPlaneProblems.INTERNAL : problem);
+        }
+    }
+
+    /** The phase stays, so that no late result of a filter resumes the request. */
+    private boolean delaysRejection(Problem problem) {
+        if (problem.status() != 503 || phase != Phase.DECIDE || progress.background || progress.admitted) {
+            return false;
+        }
+        long now = System.nanoTime();
+        long due = record.startNanos + loop.shedder().maxLag();
+        progress.rejectionDelayed = traffic.busyRejections.delays(problem, now) && due - now > 0;
+        if (progress.rejectionDelayed) {
+            held.clear();
+            client().setDeadline(due);
+        }
+        return progress.rejectionDelayed;
     }
 
     private void act() {
@@ -800,8 +841,10 @@ public final class Exchange {
         if (progress.background) {
             return;
         }
-        if (progress.accepted && record.status != 0) {
-            loop.shedder().onServed();
+        if (progress.accepted) {
+            loop.shedder().onEnded();
+        } else {
+            loop.shedder().onRead();
         }
         record.endNanos = System.nanoTime();
         record.head = progress.decided ? request : null;
@@ -850,6 +893,10 @@ public final class Exchange {
                     client().setDeadline(loop.clock().nextCheck(decisionDueNanos));
                     return;
                 }
+                if (turn.isWaiting()) {
+                    turn.reject();
+                    return;
+                }
                 if (context.plugin != null && !held.isAwaited()) {
                     context.plugin.timedOut(context);
                 }
@@ -866,7 +913,14 @@ public final class Exchange {
                 }
             }
             case TUNNEL -> forwarding.tunnel().onDeadline();
-            case DECIDE, DRAIN, DONE -> client().abort();
+            case DECIDE -> {
+                if (progress.rejectionDelayed) {
+                    respondWithProblem(Objects.requireNonNull(context.denied));
+                } else {
+                    client().abort();
+                }
+            }
+            case DRAIN, DONE -> client().abort();
         }
     }
 
@@ -882,7 +936,8 @@ public final class Exchange {
 
     /** Rejects the request, unless its response has begun. */
     public void onNoMemory() {
-        if (phase == Phase.AWAIT || phase == Phase.CONNECT || phase == Phase.FORWARD) {
+        boolean delayed = phase == Phase.DECIDE && progress.rejectionDelayed;
+        if (delayed || phase == Phase.AWAIT || phase == Phase.CONNECT || phase == Phase.FORWARD) {
             forwarding.abandon();
             respondWithProblem(retryLater(DataPlaneProblems.LOW_MEMORY));
         }

@@ -3,6 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.weir.config.model.Route.Action.Hedge;
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
+import io.weir.node.dataplane.decide.BusyRejections;
 import io.weir.node.dataplane.decide.HedgeRules;
 import io.weir.node.dataplane.decide.RetryBudget;
 import io.weir.node.dataplane.decide.RetryRules;
@@ -53,6 +54,8 @@ public final class LoopExchanges {
 
     /** Of the exchanges that go on although their client has left. */
     final Set<ClientStream> abandoned = new HashSet<>();
+
+    final BusyRejections busyRejections = new BusyRejections();
 
     private final ArrayDeque<Exchange> spare = new ArrayDeque<>();
     private final Map<String, UpstreamState> upstreamStatesByName = new HashMap<>();

@@ -12,6 +12,9 @@ final class Progress {
     /** The node itself had room for the request. */
     boolean accepted;
 
+    /** A policy has rejected it for lack of time, and the response waits for the deadline. */
+    boolean rejectionDelayed;
+
     /** Something may still call back, so the exchange must not be reused. */
     boolean awaited;
 
@@ -35,6 +38,7 @@ final class Progress {
         keepAlive = false;
         decided = false;
         accepted = false;
+        rejectionDelayed = false;
         awaited = false;
         admitted = false;
         checkedVersion = -1;

@@ -10,6 +10,9 @@ import org.slf4j.LoggerFactory;
 
 /** Sends the accepted response of an upstream to the client, and to a policy that watches it. Reused; confined to its loop. */
 final class ResponseRelay {
+    /** So many parts count as the cost of a request. The rest is a running stream, which new requests need not wait for. */
+    private static final int FIRST_PARTS = 16;
+
     private static final Logger LOG = LoggerFactory.getLogger(ResponseRelay.class);
 
     /** Grace period for responses of unknown length, which may be streams. Most finish much sooner. */
@@ -30,6 +33,9 @@ final class ResponseRelay {
     private long silentSinceNanos;
 
     private boolean eventStream;
+
+    /** Counts up to {@link #FIRST_PARTS}. */
+    private int parts;
 
     private ResponseLength responseLength = ResponseLength.KNOWN;
 
@@ -64,6 +70,8 @@ final class ResponseRelay {
             chunks().beginResponse(head.headers(), false);
         }
         exchange.record.bytesOut = 0;
+        parts = 0;
+        exchange.loop.shedder().onResponding();
         count(in, start, length);
         try {
             exchange.client().sendHead(head, framing, in, start, length, ended);
@@ -78,6 +86,12 @@ final class ResponseRelay {
 
     /** Returns false if no buffer could be allocated for the client. */
     boolean sendPart(ByteBuf in, int start, int length, boolean ended) {
+        if (parts < FIRST_PARTS) {
+            parts++;
+            exchange.loop.shedder().onResponding();
+        } else {
+            exchange.loop.shedder().onStreaming();
+        }
         count(in, start, length);
         try {
             exchange.client().sendPart(in, start, length, ended);

@@ -94,7 +94,7 @@ final class Http3ClientConnection extends ChannelInboundHandlerAdapter implement
         InetSocketAddress client = (InetSocketAddress) Objects.requireNonNull(channel.remoteSocketAddress());
         new ProxiedAddresses(client, (InetSocketAddress) Objects.requireNonNull(channel.localSocketAddress()))
                 .attachTo(channel);
-        socket.opened(this);
+        socket.opened(this, client);
         channel.closeFuture().addListener(closed -> onClosed());
         lifecycle.start();
         if (socket.listener().isDraining()) {
@@ -112,7 +112,7 @@ final class Http3ClientConnection extends ChannelInboundHandlerAdapter implement
     }
 
     private @Nullable ConnectionRefusal admit(InetAddress client) {
-        if (!loop.sockets().admitsClient() || !loop.admitsHandshake()) {
+        if (!loop.sockets().admitsClient()) {
             return ConnectionRefusal.OVERLOADED;
         }
         ConnectionRefusal refusal = socket.listener().admission().admit(channel, client);
@@ -144,7 +144,7 @@ final class Http3ClientConnection extends ChannelInboundHandlerAdapter implement
             return;
         }
         established = true;
-        socket.handshakeEnded();
+        socket.handshakeEnded(this);
         loop.recorder().http3Connection(true);
         // Without a dynamic table (RFC 9204 §2.1.2) no request waits for the packets of another.
         Http3Settings settings =
@@ -290,7 +290,7 @@ final class Http3ClientConnection extends ChannelInboundHandlerAdapter implement
         if (established) {
             loop.recorder().http3Connection(false);
         } else {
-            socket.handshakeEnded();
+            socket.handshakeEnded(this);
         }
         if (admitted) {
             tls.end(TlsHandshakeOutcome.GONE);

@@ -2,6 +2,7 @@ package io.weir.node.dataplane.http3;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
@@ -30,6 +31,7 @@ import io.netty.handler.codec.quic.SegmentedDatagramPacketAllocator;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
+import io.weir.node.dataplane.decide.WaitingList;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.loop.LoopContext;
@@ -37,11 +39,14 @@ import io.weir.node.dataplane.loop.StreamWindow;
 import io.weir.node.dataplane.tls.ListenerTlsContext;
 import io.weir.node.internals.netty.NettyInternals;
 import io.weir.node.internals.netty.QuicInternals;
+import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
@@ -82,6 +87,9 @@ final class QuicSocket extends ChannelDuplexHandler {
     private static final int MAX_SEGMENTS = 32;
     private static final int MAX_HANDED_OVER = 1024;
 
+    /** They have no socket yet, so no other limit counts them. */
+    private static final int MAX_WAITING_HANDSHAKES = 1024;
+
     /** All connections of the loop share the kernel's buffers. It lowers this to {@code net.core.rmem_max} and {@code wmem_max}. */
     private static final int SOCKET_BUFFER_BYTES = 4 * 1024 * 1024;
 
@@ -99,7 +107,11 @@ final class QuicSocket extends ChannelDuplexHandler {
     private volatile @Nullable Channel channel;
     private @Nullable ChannelHandlerContext context;
     private @Nullable ChannelHandler codec;
-    private int handshakes;
+
+    /** The clients of the unfinished handshakes. */
+    private final Map<Http3ClientConnection, InetSocketAddress> handshakes = new HashMap<>();
+
+    private final Set<InetSocketAddress> handshaking = new HashSet<>();
 
     QuicSocket(Http3Listener listener, LoopExchanges traffic, int loops, SecretKeySpec tokenKey) {
         this.listener = listener;
@@ -191,11 +203,11 @@ final class QuicSocket extends ChannelDuplexHandler {
     /** A Retry costs a round trip. With limits it is always sent, or forged addresses could use up those of others. */
     private boolean requiresRetry() {
         ListenerState.Settings terms = listener.gate().settings();
-        return handshakes >= MAX_UNPROVEN_HANDSHAKES
+        return handshakes.size() >= MAX_UNPROVEN_HANDSHAKES
                 || terms.connections() != 0
                 || terms.perAddress().connections() != 0
                 || terms.pace() != null
-                || loop.shedder().isAlert();
+                || loop.shedder().isBehind();
     }
 
     @Override
@@ -218,10 +230,59 @@ final class QuicSocket extends ChannelDuplexHandler {
         }
         // Long headers are used only during the handshake, in which the address must not change (RFC 9000 §9).
         int owner = first >= 0x80 ? loop.index() : ids.loopOf(bytes.getUnsignedShort(bytes.readerIndex() + 1));
-        if (owner == loop.index()) {
-            own.fireChannelRead(packet);
-        } else {
+        if (owner != loop.index()) {
             listener.socket(owner).handOver(packet);
+        } else if (initial && loop.isBehind(System.nanoTime()) && beginsHandshake(packet)) {
+            await(own, packet);
+        } else {
+            own.fireChannelRead(packet);
+        }
+    }
+
+    /** While the loop is behind, an Initial packet without a token only gets a Retry (RFC 9000 §17.2.2). */
+    private boolean beginsHandshake(DatagramPacket initial) {
+        ByteBuf bytes = initial.content();
+        int destinationId = bytes.readerIndex() + 1 + Integer.BYTES;
+        int sourceId = destinationId + 1 + bytes.getUnsignedByte(destinationId);
+        int token = sourceId + 1 + bytes.getUnsignedByte(sourceId);
+        return bytes.getByte(token) != 0 && !handshaking.contains(initial.sender());
+    }
+
+    private void await(ChannelHandlerContext own, DatagramPacket initial) {
+        if (loop.shedder().waitingHandshakes() < MAX_WAITING_HANDSHAKES) {
+            loop.shedder().addHandshake(new Turn(own, initial));
+        } else {
+            loop.recorder().connectionRefused(listener.gate().name(), ConnectionRefusal.OVERLOADED);
+        }
+        initial.release();
+    }
+
+    /** A copy of the packet that begins a handshake, while it waits for a loop that is behind. If it is dropped, the client sends it again. */
+    private final class Turn extends WaitingList.Entry {
+        private final ChannelHandlerContext own;
+        private final byte[] content;
+        private final InetSocketAddress recipient;
+        private final InetSocketAddress sender;
+
+        Turn(ChannelHandlerContext own, DatagramPacket initial) {
+            this.own = own;
+            this.content = ByteBufUtil.getBytes(initial.content());
+            this.recipient = initial.recipient();
+            this.sender = initial.sender();
+        }
+
+        @Override
+        protected void serve() {
+            if (isOpen()) {
+                ByteBuf bytes = loop.memory().directBuffer(content.length).writeBytes(content);
+                own.fireChannelRead(new DatagramPacket(bytes, recipient, sender))
+                        .fireChannelReadComplete();
+            }
+        }
+
+        @Override
+        protected void reject() {
+            loop.recorder().connectionRefused(listener.gate().name(), ConnectionRefusal.OVERLOADED);
         }
     }
 
@@ -275,14 +336,15 @@ final class QuicSocket extends ChannelDuplexHandler {
         }
     }
 
-    void opened(Http3ClientConnection connection) {
+    void opened(Http3ClientConnection connection, InetSocketAddress client) {
         connections.add(connection);
-        handshakes++;
+        handshakes.put(connection, client);
+        handshaking.add(client);
         listener.connectionOpened();
     }
 
-    void handshakeEnded() {
-        handshakes--;
+    void handshakeEnded(Http3ClientConnection connection) {
+        handshaking.remove(handshakes.remove(connection));
     }
 
     void closed(Http3ClientConnection connection) {

@@ -3,7 +3,6 @@ package io.weir.node.dataplane.loop;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
-import io.weir.config.model.Importance;
 import io.weir.node.balancing.BalancingPicker;
 import io.weir.node.dataplane.decide.LoadShedder;
 import io.weir.node.state.EndpointPlan;
@@ -35,10 +34,21 @@ public final class LoopContext {
     /** An idle loop still turns this often, so that {@link #stalledNanos} notices if it hangs. */
     private static final Duration MAX_SLEEP = Duration.ofSeconds(2);
 
-    private static final Duration WARM_UP = Duration.ofSeconds(8);
-
     private static final Logger LOG = LoggerFactory.getLogger(LoopContext.class);
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
+    private static final LoadShedder.Clock THREAD_CLOCK = new LoadShedder.Clock() {
+        @Override
+        public long nanos() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public long cpuNanos() {
+            long cpu = THREADS.isCurrentThreadCpuTimeSupported() ? THREADS.getCurrentThreadCpuTime() : -1;
+            return cpu < 0 ? System.nanoTime() : cpu;
+        }
+    };
 
     private final int index;
     private final NodeClock clock;
@@ -52,13 +62,14 @@ public final class LoopContext {
     private final EndpointChannels channels = new EndpointChannels();
     private final HeadBuffer headBytes = new HeadBuffer();
     private final DateLine dateLine;
-    private LoadShedder shedder = new LoadShedder(0, 0, System.nanoTime());
+    private LoadShedder shedder = new LoadShedder(0, THREAD_CLOCK, () -> {});
 
     private final LogThrottle overloadWarnings = new LogThrottle();
     private long random;
     private long cpuAtTick;
     private volatile long dueAt = System.nanoTime();
     private final Runnable tick = this::tick;
+    private final Runnable endTurn = this::endTurn;
     private PeriodicWork.@Nullable Timer ticks;
 
     /** The next tick, if it is further away than usual. */
@@ -92,7 +103,7 @@ public final class LoopContext {
      * @param maxLag see {@link LoadShedder}
      */
     public void start(Duration maxLag, PeriodicWork timers) {
-        shedder = new LoadShedder(maxLag.toNanos(), WARM_UP.toNanos(), System.nanoTime());
+        setMaxLag(maxLag);
         ticks = timers.of("event-loop-timeouts");
         timers.register("event-loop-timeouts", MAX_SLEEP);
         events.execute(tick);
@@ -104,31 +115,27 @@ public final class LoopContext {
         long now = System.nanoTime();
         timer.postpone(Math.max(0, now - dueAt - LATE_NANOS));
 
-        long cpu = cpuNanos();
-        long lag = lag(now, cpu);
-        shedder.onStarved(now - dueAt - lag);
-        shedder.onTick(now, Math.max(0, lag));
+        long cpu = THREAD_CLOCK.cpuNanos();
+        shedder.onLag(LoadShedder.ownLag(now - dueAt, cpu - cpuAtTick));
         cpuAtTick = cpu;
-        if (shedder.isShedding() && overloadWarnings.tryAcquire()) {
-            LOG.warn(
-                    "the node is overloaded: it rejects the requests that an event loop has no time for with 503. Add nodes or CPUs");
-        }
         timer.advance(now);
         schedule(now, timer.nextAdvance(MAX_SLEEP.toNanos()));
     }
 
-    /** Reading the CPU time is a system call, and does not change the result unless the timer is late. */
-    private long lag(long now) {
-        return now - dueAt <= 0 ? now - dueAt : lag(now, cpuNanos());
+    private void endTurn() {
+        long start = System.nanoTime();
+        if (shedder.endTurn()) {
+            endTurnIn(start + LoadShedder.MIN_TURN - System.nanoTime());
+        }
+        if (shedder.isShedding() && overloadWarnings.tryAcquire()) {
+            LOG.warn(
+                    "the node is overloaded: it rejects the requests that an event loop has no time for with 503. Add nodes or CPUs");
+        }
     }
 
-    private long lag(long now, long cpu) {
-        return LoadShedder.ownLag(now - dueAt, cpu - cpuAtTick);
-    }
-
-    private static long cpuNanos() {
-        long cpu = THREADS.isCurrentThreadCpuTimeSupported() ? THREADS.getCurrentThreadCpuTime() : -1;
-        return cpu < 0 ? System.nanoTime() : cpu;
+    /** Unlike a task that is executed, a scheduled one lets the loop read its sockets first. */
+    private void endTurnIn(long nanos) {
+        events.schedule(endTurn, nanos, TimeUnit.NANOSECONDS);
     }
 
     private void wake() {
@@ -154,16 +161,22 @@ public final class LoopContext {
         return shedder;
     }
 
-    /** Whether the loop has time for another request. Call only while the shedder is alert. */
-    public boolean admitsRequest(Importance importance) {
-        long now = System.nanoTime();
-        return shedder.admitsRequest(now, lag(now), importance);
+    /** Call before the loop is used. */
+    public void setMaxLag(Duration maxLag) {
+        setShedder(new LoadShedder(maxLag.toNanos(), THREAD_CLOCK, () -> endTurnIn(0)));
     }
 
-    /** Whether the loop has time for another TLS handshake. */
-    public boolean admitsHandshake() {
-        long now = System.nanoTime();
-        return !shedder.isAlert() || shedder.admitsHandshake(now, lag(now));
+    /** For a shedder whose turns the caller ends. Call on the loop. */
+    public void setShedder(LoadShedder next) {
+        shedder = next;
+    }
+
+    /** Whether a request or a handshake that has just been read must wait in the {@link #shedder}. */
+    public boolean isBehind(long now) {
+        if (shedder.wouldFallBehind(now - dueAt)) { // reading the CPU time is a system call
+            shedder.onLag(LoadShedder.ownLag(now - dueAt, THREAD_CLOCK.cpuNanos() - cpuAtTick));
+        }
+        return shedder.isBehind();
     }
 
     public NodeClock clock() {

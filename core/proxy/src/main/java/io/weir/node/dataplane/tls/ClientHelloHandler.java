@@ -6,12 +6,16 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslHandler;
 import io.weir.node.dataplane.decide.ClientHello;
 import io.weir.node.dataplane.decide.ClientHelloParser;
 import io.weir.node.dataplane.decide.ClientHelloParser.HelloParseResult;
+import io.weir.node.dataplane.decide.WaitingList;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.tls.TlsResources.ChallengeCertificates;
+import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -30,15 +34,19 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
                     .getBytes(StandardCharsets.US_ASCII);
 
     private final TlsConnection connection;
+    private final LoopContext loop;
     private final BiConsumer<ChannelHandlerContext, String> passthrough;
     private @Nullable ByteBuf held;
+    private @Nullable Turn turn;
     private boolean refused;
 
     /**
      * @param connection receives the selection
      * @param passthrough takes over a connection for a server name whose TLS is not terminated here
      */
-    public ClientHelloHandler(TlsConnection connection, BiConsumer<ChannelHandlerContext, String> passthrough) {
+    public ClientHelloHandler(
+            TlsConnection connection, LoopContext loop, BiConsumer<ChannelHandlerContext, String> passthrough) {
+        this.loop = loop;
         this.passthrough = passthrough;
         this.connection = connection;
     }
@@ -52,13 +60,69 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
         }
         ByteBuf before = held;
         held = before == null ? in : NetworkMemory.join(before, in);
+        if (turn != null) {
+            turn.pauseReading();
+            return;
+        }
         HelloParseResult reading = ClientHelloParser.read(ByteBufUtil.getBytes(held));
         if (reading instanceof HelloParseResult.Complete complete) {
-            choose(context, complete.hello());
+            onHello(context, complete.hello());
         } else if (reading == HelloParseResult.Other.NOT_TLS) {
             reject(context, TlsHandshakeOutcome.NOT_TLS, looksLikeHttp(held) ? PLAIN : new byte[0]);
         } else if (reading == HelloParseResult.Other.MALFORMED) {
             reject(context, TlsHandshakeOutcome.FAILED, TlsAlert.DECODE_ERROR.bytes());
+        }
+    }
+
+    private void onHello(ChannelHandlerContext context, ClientHello hello) {
+        if (loop.isBehind(System.nanoTime()) && !connection.front().passesThrough(hello.serverName())) {
+            turn = new Turn(context, hello);
+            loop.shedder().addHandshake(turn);
+        } else {
+            choose(context, hello);
+        }
+    }
+
+    /** The handshake while it waits for a loop that is behind. */
+    private final class Turn extends WaitingList.Entry {
+        private final ChannelHandlerContext context;
+        private final ClientHello hello;
+        private boolean paused;
+
+        Turn(ChannelHandlerContext context, ClientHello hello) {
+            this.context = context;
+            this.hello = hello;
+        }
+
+        /** Until a client sends more than its hello, reading goes on, to notice that it leaves. */
+        void pauseReading() {
+            paused = true;
+            context.channel().config().setAutoRead(false);
+        }
+
+        @Override
+        protected void serve() {
+            if (!context.channel().isActive()) {
+                return;
+            }
+            try {
+                choose(context, hello);
+                if (paused) {
+                    context.channel().config().setAutoRead(true);
+                }
+            } catch (RuntimeException e) {
+                context.fireExceptionCaught(e);
+            }
+        }
+
+        @Override
+        protected void reject() {
+            if (context.channel().isActive()) {
+                connection.omitHandshake();
+                loop.recorder().connectionRefused(connection.front().listener(), ConnectionRefusal.OVERLOADED);
+                context.channel().config().setOption(ChannelOption.SO_LINGER, 0);
+                context.close();
+            }
         }
     }
 
@@ -67,7 +131,7 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
         if (front.passesThrough(hello.serverName()) && context.channel().isActive()) {
             ByteBuf bytes = held;
             held = null;
-            connection.handOver();
+            connection.omitHandshake();
             passthrough.accept(context, hello.serverName());
             context.fireChannelRead(bytes);
             context.pipeline().remove(this);
@@ -131,6 +195,9 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
+        if (turn != null) {
+            turn.leave();
+        }
         drop();
     }
 

@@ -100,8 +100,8 @@ public final class TlsConnection {
         }
     }
 
-    /** The connection is passed through, so there is no handshake to record. */
-    void handOver() {
+    /** The connection is passed through or rejected, so there is no handshake to record. */
+    void omitHandshake() {
         ended = true;
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.handler.codec.quic.QuicSslContext;
+import io.weir.node.dataplane.LateLoop;
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
@@ -20,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +50,33 @@ class Http3TlsTest {
             return client.request("GET", "/").end().completes();
         } catch (Exception closed) {
             return false;
+        }
+    }
+
+    @Test
+    void handshakesAndRequestsWaitForALoopThatIsBehind() {
+        try (Http3Gateway h3 = new Http3Gateway();
+                Http3Client connected = h3.client()) {
+            assertThat(connected.get("/").status()).isEqualTo(200);
+            LateLoop loop = new LateLoop(h3.gateway);
+            Http3Client.Request late = connected.request("GET", "/").end();
+            loop.awaitWaiting(1);
+            loop.overload();
+            assertThat(late.response().body()).contains("The node is low on CPU");
+
+            Http3Client.Request upload = connected.request("POST", "/").end("waited");
+            loop.awaitWaiting(1);
+            loop.serve();
+            assertThat(upload.response().body()).isEqualTo("waited");
+
+            CompletableFuture<Http3Client> next =
+                    CompletableFuture.supplyAsync(h3::client, task -> new Thread(task).start());
+            Await.until(() -> "its first packets wait", () -> loop.waiting() > 0);
+            assertThat(h3.gateway.handshakes()).hasSize(1);
+            loop.catchUp();
+            try (Http3Client established = next.join()) {
+                assertThat(established.get("/").status()).isEqualTo(200);
+            }
         }
     }
 
