@@ -13,8 +13,10 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -35,9 +37,10 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
  *
  * @param context accepts only trusted peers that share a name with the leaf
  * @param chain leaf first
+ * @param trustEnd when the last authority expires that has issued a certificate of the chain; {@link Instant#MAX} if none has
  * @param names the leaf's alternative names, in lower case
  */
-record ClusterCredential(SSLContext context, List<X509Certificate> chain, Set<String> names) {
+record ClusterCredential(SSLContext context, List<X509Certificate> chain, Instant trustEnd, Set<String> names) {
     private static final byte[] SAMPLE = "weir".getBytes(StandardCharsets.US_ASCII);
 
     /**
@@ -72,11 +75,21 @@ record ClusterCredential(SSLContext context, List<X509Certificate> chain, Set<St
             TrustManager[] trust = TlsContexts.trusting(authorities);
             checkKeyMatches(key, chain.get(0));
             Set<String> names = names(chain.get(0));
-            return new ClusterCredential(TlsContexts.of(keys, NamesakesTrust.of(trust, names)), chain, names);
+            return new ClusterCredential(
+                    TlsContexts.of(keys, NamesakesTrust.of(trust, names)), chain, trustEnd(chain, authorities), names);
         } catch (GeneralSecurityException e) {
             throw new IOException(
                     "the node's certificate, key and trust cannot be used together: " + e.getMessage(), e);
         }
+    }
+
+    private static Instant trustEnd(List<X509Certificate> chain, List<X509Certificate> authorities) {
+        return authorities.stream()
+                .filter(authority -> chain.stream()
+                        .anyMatch(one -> one.getIssuerX500Principal().equals(authority.getSubjectX500Principal())))
+                .map(authority -> authority.getNotAfter().toInstant())
+                .max(Comparator.naturalOrder())
+                .orElse(Instant.MAX);
     }
 
     /** Whether a verified peer belongs to this cluster, whose nodes share a name. */

@@ -47,6 +47,7 @@ public final class ClusterTls implements SSLEngineProvider {
     private final long reloadIntervalNanos;
 
     private final ExpiryLog expiry;
+    private final ExpiryLog trustExpiry;
 
     private volatile Held held;
 
@@ -63,6 +64,7 @@ public final class ClusterTls implements SSLEngineProvider {
         key = Path.of(config.getString("key"));
         trust = Path.of(config.getString("trust"));
         expiry = new ExpiryLog(LOG, "weir.cluster.tls.certificate (" + certificate + ")");
+        trustExpiry = new ExpiryLog(LOG, "of this node's authority in weir.cluster.tls.trust (" + trust + ")");
         reloadIntervalNanos = config.getDuration("look-again").toNanos();
         try {
             held = load(Texts.read(certificate, key, trust));
@@ -123,7 +125,12 @@ public final class ClusterTls implements SSLEngineProvider {
 
     /** Reloads the files and checks certificate expiry. Blocks; one thread at a time. */
     public void refresh(Instant now) {
-        expiry.check(ExpiryLevel.end(current().chain()), now);
+        ClusterCredential credential = current();
+        Instant end = ExpiryLevel.end(credential.chain());
+        expiry.check(end, now);
+        if (credential.trustEnd().isBefore(end)) {
+            trustExpiry.check(credential.trustEnd(), now);
+        }
     }
 
     @Override

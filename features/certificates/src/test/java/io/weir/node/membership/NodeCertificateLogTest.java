@@ -9,6 +9,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.certificates.local.CertFolder;
+import io.weir.node.testkit.TestCa;
+import io.weir.node.testkit.TestCertificate;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +43,23 @@ class NodeCertificateLogTest {
                 .satisfies(line -> assertThat(line.getFormattedMessage())
                         .startsWith("certificate weir.cluster.tls.certificate (" + leaf.chain() + ") expires at ")
                         .endsWith(", in 4 days"));
+    }
+
+    @Test
+    void aNodeWarnsThatItsAuthorityExpiresBeforeItsCertificate(@TempDir Path folder) throws Exception {
+        TestCa authority = TestCa.root("cluster", Duration.ofHours(100));
+        TestCertificate own = authority.leaf("weir-node").issue();
+        Path trust = Files.writeString(folder.resolve("trust.pem"), authority.pem());
+        List<ILoggingEvent> lines = listen(ClusterTls.class);
+        ClusterTls.of(new NodeSettings.ClusterTls(
+                        Files.writeString(folder.resolve("node.pem"), own.chainPem()),
+                        Files.writeString(folder.resolve("node.key"), own.keyPem()),
+                        trust))
+                .refresh(Instant.now());
+        assertThat(lines).singleElement().satisfies(line -> assertThat(line.getFormattedMessage())
+                .startsWith(
+                        "certificate of this node's authority in weir.cluster.tls.trust (" + trust + ") expires at ")
+                .endsWith(", in 4 days"));
     }
 
     @Test
