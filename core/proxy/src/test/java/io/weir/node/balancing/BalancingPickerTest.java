@@ -176,7 +176,7 @@ final class BalancingPickerTest {
     }
 
     @Test
-    void theLeastLoadIsThatOfThisLoopAndOfTheOtherNodesTogether() {
+    void theLeastLoadIsThatOfThisNodeAndOfTheOtherNodesTogether() {
         UpstreamPlan upstream = TestUpstream.weights(1, 1, 1)
                 .balance(new Balance(Balance.Kind.LEAST_REQUEST, Optional.empty()))
                 .plan();

@@ -99,7 +99,7 @@ final class BalancingSimulation {
         int key = (int) Math.pow(10_000, random.nextDouble());
         EndpointPlan endpoint = Objects.requireNonNull(node.picker.pickFor(
                 node.upstream, new byte[] {10, 0, (byte) (key >> 8), (byte) key}, node.counters, 0, random.nextInt()));
-        node.counters.begun(endpoint.status());
+        node.counters.begun(node.upstream, endpoint.status());
         Server server = servers.get(TestUpstream.index(endpoint.status()));
         long[] workers = workerFreeAt[TestUpstream.index(endpoint.status())];
         Arrays.sort(workers);

@@ -37,6 +37,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -369,6 +370,28 @@ final class EndpointsOnTheWireTest {
             container.set("127.0.0.3");
             snapshots.refreshEndpoints();
             assertThat(client.answer().body()).isEqualTo("127.0.0.3");
+        }
+    }
+
+    @Test
+    void leastRequestCountsTheRequestsOfAllEventLoops() {
+        List<WireClient> clients = new ArrayList<>();
+        try (TestBackend a = TestBackend.answering(request -> "");
+                TestBackend b = TestBackend.answering(request -> "");
+                TestGateway gateway = TestGateway.start(
+                        Transport.AUTO,
+                        4,
+                        FakePorts.NO_LIMITS,
+                        Documents.to(a, b).upstream("balance: least-request").toString())) {
+            for (int i = 0; i < 30; i++) {
+                clients.add(gateway.client().send("GET / HTTP/1.1\r\nHost: a\r\n\r\n"));
+                Await.until(
+                        () -> "forwarded",
+                        () -> a.requests().size() + b.requests().size() == clients.size());
+                assertThat(a.requests().size() - b.requests().size()).isBetween(-1, 1);
+            }
+        } finally {
+            clients.forEach(WireClient::close);
         }
     }
 }

@@ -31,9 +31,9 @@ public interface EndpointObservations {
             int consecutiveFailures,
             Sample sample) {}
 
-    /** One loop's in-flight counts. Confined to that loop. */
+    /** The node's in-flight counts, as one loop reads them. Confined to that loop. */
     interface LoopLoad {
-        /** This loop's in-flight exchanges at the endpoint. */
+        /** The in-flight exchanges at the endpoint. Those of other loops count only if its upstream balances by load. */
         int inFlight(EndpointStatus endpoint);
     }
 }

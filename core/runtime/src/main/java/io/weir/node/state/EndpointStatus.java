@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ public final class EndpointStatus {
     private volatile boolean draining;
     private volatile boolean movesSessions;
     private volatile int remoteInFlight;
+    private final AtomicInteger nodeInFlight = new AtomicInteger();
     private volatile boolean usesFallback;
     private final PeakLatency latency = new PeakLatency();
     private final FailurePenalty penalty = new FailurePenalty();
@@ -76,6 +78,15 @@ public final class EndpointStatus {
     /** In-flight exchanges from all other nodes that have lasted for a gossip interval. */
     public int remoteInFlight() {
         return remoteInFlight;
+    }
+
+    /** In-flight exchanges of this node; written by the loops, and only if the upstream balances by load. */
+    public int nodeInFlight() {
+        return nodeInFlight.get();
+    }
+
+    public void addNodeInFlight(int change) {
+        nodeInFlight.addAndGet(change);
     }
 
     /** Whether this node connects to {@link EndpointPlan.Origin#fallback}. */

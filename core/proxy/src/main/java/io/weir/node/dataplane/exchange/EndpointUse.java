@@ -48,7 +48,7 @@ final class EndpointUse implements RequestSource {
         slot = taken;
         busy = true;
         sentNanos = 0;
-        loop.counters().begun(endpoint.status());
+        loop.counters().begun(attempts.rules().plan, endpoint.status());
         if (exchange.record.trace != null) {
             span = exchange.record.trace.beginAttempt(endpoint, now);
         }

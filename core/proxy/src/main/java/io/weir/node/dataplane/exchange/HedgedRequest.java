@@ -97,7 +97,7 @@ final class HedgedRequest implements ConnectionRequester {
             rules.onHedge();
             exchange.record.hedge = HedgeResult.LOST;
             second = new Second(endpoint);
-            loop.counters().begun(endpoint.status());
+            loop.counters().begun(upstream, endpoint.status());
             traffic.pools().acquire(upstream, endpoint, this, 0);
         }
     }

@@ -94,7 +94,7 @@ abstract class SideRequest extends TimerEntry implements ConnectionRequester, Re
 
     /** Connects in a later turn of the loop. */
     final void start() {
-        loop.counters().begun(endpoint.status());
+        loop.counters().begun(rules.plan, endpoint.status());
         UpstreamCredentials credentials = rules.plan.credentials();
         CompletionStage<?> pending = credentials == null ? null : credentials.prepare();
         if (pending == null) {

@@ -53,6 +53,9 @@ public final class LoopCounters implements LoopLoad {
     private static final class Tally {
         final EndpointStatus endpoint;
         int inFlight;
+        /** The part of {@link #inFlight} that is in {@link EndpointStatus#nodeInFlight}. */
+        int shared;
+
         int minInFlight;
         long successes;
         long failures;
@@ -106,18 +109,29 @@ public final class LoopCounters implements LoopLoad {
     @Override
     public int inFlight(EndpointStatus endpoint) {
         Tally tally = tallies.get(endpoint);
-        return tally == null ? 0 : tally.inFlight;
+        return endpoint.nodeInFlight() + (tally == null ? 0 : tally.inFlight - tally.shared);
     }
 
-    public void begun(EndpointStatus endpoint) {
+    public void begun(UpstreamPlan upstream, EndpointStatus endpoint) {
         Tally tally = changing(endpoint);
         tally.inFlight++;
+        if (upstream.model().balance().looksAtLoad()) {
+            share(tally);
+        }
     }
 
     /** The attempt is no longer in flight. */
     public void ended(EndpointStatus endpoint) {
         Tally tally = changing(endpoint);
         tally.minInFlight = Math.min(tally.minInFlight, --tally.inFlight);
+        if (tally.shared > tally.inFlight) { // whatever the strategy is by now
+            share(tally);
+        }
+    }
+
+    private static void share(Tally tally) {
+        tally.endpoint.addNodeInFlight(tally.inFlight - tally.shared);
+        tally.shared = tally.inFlight;
     }
 
     /**

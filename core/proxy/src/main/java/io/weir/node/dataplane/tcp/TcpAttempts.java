@@ -179,7 +179,7 @@ final class TcpAttempts {
             skip(target);
             return;
         }
-        loop.counters().begun(target.status());
+        loop.counters().begun(upstream, target.status());
         UpstreamTimeouts timeouts = upstream.model().timeouts();
         restToConnectNanos = timeouts.connect().minus(timeouts.failover()).toNanos();
         begunNanos = System.nanoTime();

@@ -49,9 +49,9 @@ final class LoopCountersTest {
     void endpointsThatAreGoneAreDroppedUnlessTheyHaveARequest() {
         EndpointStatus.EndpointStatuses statuses = new EndpointStatus.EndpointStatuses();
         EndpointStatus busy = statuses.of("app", "busy");
-        counters.begun(busy);
+        counters.begun(upstream, busy);
         EndpointStatus idle = statuses.of("app", "idle");
-        counters.begun(idle);
+        counters.begun(upstream, idle);
         counters.ended(idle);
         Snapshots empty = new Snapshots();
         empty.onRemoval(counters::retain);
@@ -74,7 +74,7 @@ final class LoopCountersTest {
                 EndpointPlan endpoint = upstream.endpoints()[step.charAt(0) - 'A'];
                 String head = "GET /" + step.charAt(2) + " HTTP/1.1\r\nCookie: user=" + step.charAt(1);
                 now += 1_000_000;
-                counters.begun(endpoint.status());
+                counters.begun(upstream, endpoint.status());
                 counters.record(
                         upstream,
                         endpoint,
@@ -202,5 +202,26 @@ final class LoopCountersTest {
                 .plan();
         play(steps, 20);
         assertThat(upstream.endpoints()[0].status().penalty().applies(now)).isEqualTo(slow);
+    }
+
+    @Test
+    void loopsShareTheirRequestsOnlyForBalancingByLoad() {
+        LoopCounters other = new LoopCounters(status -> {});
+        EndpointStatus endpoint = upstream.endpoints()[0].status();
+        counters.begun(upstream, endpoint);
+        assertThat(other.inFlight(endpoint)).isZero();
+
+        UpstreamPlan byLoad = TestUpstream.weights(1)
+                .balance(new Balance(Balance.Kind.LEAST_REQUEST, Optional.empty()))
+                .plan();
+        counters.begun(byLoad, endpoint);
+        assertThat(other.inFlight(endpoint)).isEqualTo(2);
+
+        counters.begun(upstream, endpoint);
+        assertThat(counters.inFlight(endpoint)).isEqualTo(3);
+        for (int i = 0; i < 3; i++) {
+            counters.ended(endpoint);
+        }
+        assertThat(other.inFlight(endpoint)).isZero();
     }
 }
