@@ -41,6 +41,7 @@ class ConcurrencyOverThreeNodesTest {
             upstreams:
               - { name: narrow, endpoints: ["%1$s"], limits: { concurrency: 2, queue: 2, wait: 5m } }
               - { name: wide, endpoints: ["%1$s"] }
+              - { name: adaptive, endpoints: ["%1$s"], limits: { concurrency: adaptive } }
             policies: [{ name: each, concurrency: { key: "header:X-Client", max: 1, wait: 5m } }]
             routes:
               - { name: narrow, match: { path: /narrow/** }, to: narrow }
@@ -48,6 +49,7 @@ class ConcurrencyOverThreeNodesTest {
               - { name: each, match: { path: /each/** }, policies: [each], to: wide }
               - { name: hasty, match: { path: /hasty }, to: wide, timeouts: { total: 100ms } }
               - { name: copy, match: { path: /copy }, to: wide, mirror: [{ to: narrow }] }
+              - { name: adaptive, match: { path: /adaptive/** }, to: adaptive }
               - { name: wide, to: wide }
             """;
 
@@ -226,5 +228,25 @@ class ConcurrencyOverThreeNodesTest {
             finish(kept, "/narrow/kept");
             finish(lost, "/narrow/lost");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Transfer-Encoding: chunked", "Content-Length: 1000"})
+    @Order(2)
+    void openResponsesDoNotUseUpAnAdaptiveLimit(String framing) {
+        String path = "/adaptive/" + framing.charAt(0);
+        response(path).complete("HTTP/1.1 200 OK\r\n" + framing + "\r\n\r\n1\r\nx\r\n");
+        List<WireClient> streams = new ArrayList<>();
+        try {
+            for (int i = 0; i < 6; i++) {
+                streams.add(send(0, path, ""));
+                assertThat(streams.get(i).head().status()).isEqualTo(200);
+            }
+            await("upstream/adaptive", Counts::active, 0);
+        } finally {
+            streams.forEach(WireClient::reset);
+        }
+        Await.until(() -> "their end", () -> GATEWAYS.get(0).inFlight() == 0);
+        await("upstream/adaptive", Counts::active, 0);
     }
 }

@@ -567,6 +567,8 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         if (relay.begin(head, ended)) {
             deadlines.liftTotal();
         }
+        exchange.context.slots.onResponseHead(
+                exchange.record, exchange.bodyReader().data());
         exchange.enter(Phase.RESPOND);
         if (watch == null ? exchange.context.failover != null : !watch.wantsRest()) {
             exchange.context.failover = null;
@@ -603,6 +605,8 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         exchange.enter(Phase.TUNNEL);
         exchange.releaseRevision();
         exchange.record.status = head.status();
+        exchange.context.slots.onResponseHead(
+                exchange.record, exchange.bodyReader().data());
         exchange.client().sendHead(head, BodyReader.Framing.FRAMES, in, start, 0, false);
         WebSocketTunnel begun = new WebSocketTunnel(exchange, this, taken);
         tunnel = begun;

@@ -27,15 +27,28 @@ final class HeldSlots {
         }
     }
 
+    /** Releases those that an open response does not hold. The others keep their positions. */
+    void onResponseHead(ExchangeRecord record, long bodyBytes) {
+        for (int i = 0; i < slots.size(); i++) {
+            if (slots.get(i).endsAtResponseHead()) {
+                slots.set(i, Slot.NONE).release(record.upstreamStartNanos, latency(record, bodyBytes));
+            }
+        }
+    }
+
     void release(ExchangeRecord record, long bodyBytes) {
         if (slots.isEmpty()) {
             return;
         }
-        long latency = bodyBytes > MAX_MEASURED_BODY ? Slot.NO_LATENCY : latency(record);
+        long latency = latency(record, bodyBytes);
         for (int i = 0; i < slots.size(); i++) {
             slots.get(i).release(record.upstreamStartNanos, latency);
         }
         slots.clear();
+    }
+
+    private static long latency(ExchangeRecord record, long bodyBytes) {
+        return bodyBytes > MAX_MEASURED_BODY ? Slot.NO_LATENCY : latency(record);
     }
 
     /** A timeout, or a client that gave up, shows the least that the latency is. Quick errors would hide an overload. */

@@ -7,8 +7,13 @@ public interface Slot {
     /** Of an upstream without a limit. */
     Slot NONE = (sentNanos, latencyNanos) -> {};
 
+    /** Whether to release it when the response begins, instead of at its end. */
+    default boolean endsAtResponseHead() {
+        return false;
+    }
+
     /**
-     * Called once, when the request ends. Any thread, never blocks.
+     * Called once, when the request ends or no longer needs it. Any thread, never blocks.
      *
      * @param sentNanos when it was sent to the endpoint
      * @param latencyNanos of the endpoint, or {@link #NO_LATENCY} if the request is no evidence of its load

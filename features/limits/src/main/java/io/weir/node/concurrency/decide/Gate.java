@@ -88,6 +88,12 @@ final class Gate implements Slot {
         return false;
     }
 
+    /** An adaptive limit is found from the time to the response head, so it says nothing about the number of open responses. */
+    @Override
+    public boolean endsAtResponseHead() {
+        return limit.isAdaptive();
+    }
+
     @Override
     public void release(long sentNanos, long latencyNanos) {
         if (latencyNanos >= 0 && limit.isAdaptive() && sentNanos - maxSinceNanos >= 0) {

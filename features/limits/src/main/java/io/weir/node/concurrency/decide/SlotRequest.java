@@ -66,6 +66,11 @@ public abstract class SlotRequest implements Slot {
         }
     }
 
+    @Override
+    public final boolean endsAtResponseHead() {
+        return state.get() == State.DECIDED && slot != null && slot.endsAtResponseHead();
+    }
+
     public final boolean hasEnded() {
         return state.get() == State.ENDED;
     }
