@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.node.concurrency.decide.GateTable;
 import io.weir.node.concurrency.decide.SlotInbox;
 import io.weir.node.state.InUse;
+import io.weir.node.state.Snapshot;
 import io.weir.node.support.NodeClock;
 import java.util.Map;
 
@@ -35,6 +36,19 @@ public final class ConcurrencyLimits {
 
     Map<String, GateTable> tables() {
         return tables.asMap();
+    }
+
+    /** Applies the limits of upstreams to the requests that already wait. */
+    void activate(Snapshot revision) {
+        if (!ofRegion.equals(this)) {
+            ofRegion.activate(revision);
+        }
+        revision.upstreams().forEach((name, upstream) -> {
+            GateTable table = tables.getIfPresent(UPSTREAM + name);
+            if (table != null && table.wasUsed()) {
+                table.change(upstream.model().limits().concurrency().orElse(null));
+            }
+        });
     }
 
     /** The tables of what was removed leave the reports now, and the heap when nothing refers to them. */

@@ -42,6 +42,7 @@ public final class ConcurrencyModule implements NodeModule {
     public void start(NodeContext node) {
         ClusterConcurrency concurrency =
                 NodeScope.of(node.system()).keep(ClusterConcurrency.class, () -> new ClusterConcurrency(node.system()));
+        node.snapshots().onActivate(concurrency.limits()::activate);
         node.snapshots().onRemoval(concurrency.limits()::retain);
         concurrency.registerMetrics(node.metrics());
         node.provide(ConcurrencyLimits.class, concurrency.limits());

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The backend responds to each path when the test lets it. */
@@ -65,6 +66,9 @@ class ConcurrencyOverThreeNodesTest {
         cluster = InProcessCluster.of(3, folder, system -> NODES.add(new ClusterConcurrency(system)));
         NODES.forEach(node -> GATEWAYS.add(
                 TestGateway.start(ports -> with(ports, node.limits()), CONFIGURATION.formatted(backend.address()))));
+        for (int i = 0; i < NODES.size(); i++) {
+            GATEWAYS.get(i).snapshots().onActivate(NODES.get(i).limits()::activate);
+        }
     }
 
     static CompilerPorts with(CompilerPorts ports, ConcurrencyLimits limits) {
@@ -248,5 +252,28 @@ class ConcurrencyOverThreeNodesTest {
         }
         Await.until(() -> "their end", () -> GATEWAYS.get(0).inFlight() == 0);
         await("upstream/adaptive", Counts::active, 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raised, 'limits: { concurrency: 3, wait: 5m }'", "removed, 'limits: {}'"})
+    @Order(2)
+    void aChangedLimitAdmitsWaitingRequests(String name, String limits) {
+        String before = CONFIGURATION.formatted(backend.address());
+        String path = "/narrow/" + name;
+        try (WireClient one = begin(0, path + 1, "");
+                WireClient two = begin(1, path + 2, "");
+                WireClient three = send(2, path + 3, "")) {
+            await("upstream/narrow", Counts::queued, 1);
+            String after = before.replace("limits: { concurrency: 2, queue: 2, wait: 5m }", limits);
+            GATEWAYS.forEach(gateway -> gateway.change(after));
+
+            awaitAtBackend(path + 3);
+            finish(one, path + 1);
+            finish(two, path + 2);
+            finish(three, path + 3);
+        } finally {
+            GATEWAYS.forEach(gateway -> gateway.change(before));
+        }
+        await("upstream/narrow", Counts::active, 0);
     }
 }

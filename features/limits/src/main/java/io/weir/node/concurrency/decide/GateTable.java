@@ -23,7 +23,7 @@ public final class GateTable {
 
     volatile int held;
 
-    /** The limit of the last request that waited; null if it had none. */
+    /** The limit of the last request that waited, or of the last change; null if it had none. */
     volatile @Nullable Concurrency limit;
 
     private volatile boolean used;
@@ -115,6 +115,12 @@ public final class GateTable {
         used = true;
         limit = request.limit;
         inbox.add(request);
+    }
+
+    /** Sets the limit of an upstream without waiting for a request that has it; null if it has none any more. */
+    public void change(@Nullable Concurrency next) {
+        limit = next;
+        inbox.add(new SlotInbox.LimitChange(this, next));
     }
 
     public Counts counts() {

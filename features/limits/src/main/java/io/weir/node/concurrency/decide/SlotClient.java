@@ -109,11 +109,15 @@ final class SlotClient {
             request.table.add(gate);
             gates.put(gate.key, gate);
         }
+        setLimit(gate, limit);
+        return gate;
+    }
+
+    void setLimit(Gate gate, Concurrency limit) {
         gate.limit = limit;
         if (limit.isAdaptive()) {
             adaptive.add(gate);
         }
-        return gate;
     }
 
     void serve(Gate gate, long nowNanos) {

@@ -1,11 +1,18 @@
 package io.weir.node.concurrency.decide;
 
+import io.weir.config.model.Concurrency;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** What the event loops and the {@link SlotNode} of a node share. Thread-safe, without locks. */
 public final class SlotInbox {
+    /** @param limit null if the upstream has none any more */
+    record LimitChange(GateTable table, @Nullable Concurrency limit) {}
+
+    final Queue<LimitChange> changes = new ConcurrentLinkedQueue<>();
+
     /** Requests that have arrived or ended. */
     final Queue<SlotRequest> requests = new ConcurrentLinkedQueue<>();
     /** Watched gates whose use has changed. */
@@ -30,6 +37,11 @@ public final class SlotInbox {
 
     public void add(SlotRequest request) {
         requests.add(request);
+        wake.run();
+    }
+
+    void add(LimitChange change) {
+        changes.add(change);
         wake.run();
     }
 

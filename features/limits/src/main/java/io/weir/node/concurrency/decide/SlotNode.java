@@ -217,9 +217,27 @@ public final class SlotNode {
                 enqueue(request, nowNanos);
             }
         }
+        while (!inbox.changes.isEmpty()) {
+            change(inbox.changes.remove(), nowNanos);
+        }
         for (int left = inbox.gates.size(); left > 0; left--) {
             client.serve(inbox.gates.remove(), nowNanos);
         }
+    }
+
+    private void change(SlotInbox.LimitChange change, long nowNanos) {
+        Gate gate = change.table().find(0); // the only key of an upstream
+        Concurrency limit = change.limit();
+        if (gate == null || gate.limit.equals(limit)) {
+            return;
+        }
+        if (limit != null) {
+            client.setLimit(gate, limit);
+        }
+        while (limit == null && !gate.queue.isEmpty()) {
+            gate.queue.removeNext().admit(null);
+        }
+        client.serve(gate, nowNanos);
     }
 
     private void drop(SlotRequest request, long nowNanos) {
