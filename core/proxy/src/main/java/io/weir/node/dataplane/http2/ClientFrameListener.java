@@ -92,7 +92,7 @@ final class ClientFrameListener extends Http2EventAdapter {
     @Override
     public void onRstStreamRead(ChannelHandlerContext context, int id, long code) throws Http2Exception {
         Http2ClientStream served = wire.served(id);
-        if (served == null || !served.isResponseSent()) {
+        if (served == null || served.isResetPremature()) {
             connection.errors().countWasted();
         }
     }

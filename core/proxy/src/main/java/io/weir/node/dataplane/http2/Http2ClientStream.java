@@ -38,11 +38,15 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
     /** Some clients, such as curl 7.88, discard a response that arrives together with a reset. */
     private static final long LINGER_NANOS = 500_000_000;
 
+    /** A client that waits this long before each reset cannot start more than {@code limits.streams} requests a second with them. */
+    private static final long PREMATURE_RESET_NANOS = 1_000_000_000;
+
     private final Http2ClientConnection connection;
     private final Http2Stream stream;
     private final OutboundQueue out;
     private final FramedRequestBody request;
     private final Http2ResponseWriter response;
+    private final long openedNanos;
     /** Null until request data arrives. */
     private @Nullable StreamWindow window;
 
@@ -60,6 +64,7 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
         this.request = new FramedRequestBody(webSocket);
         this.out = new OutboundQueue(stream, connection.traffic().loop().memory(), window, this::hasRoomAgain);
         this.response = new Http2ResponseWriter(connection, out);
+        this.openedNanos = connection.traffic().loop().clock().nanos();
     }
 
     Http2Stream stream() {
@@ -250,6 +255,11 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
     /** Whether the whole response has been written. */
     boolean isResponseSent() {
         return out.ended && out.isEmpty();
+    }
+
+    /** Whether a reset by the client counts as a rapid reset now (CVE-2023-44487). */
+    boolean isResetPremature() {
+        return !isResponseSent() && connection.traffic().loop().clock().nanos() - openedNanos < PREMATURE_RESET_NANOS;
     }
 
     /** Rejects a request whose headers exceeded the limit and were discarded. */

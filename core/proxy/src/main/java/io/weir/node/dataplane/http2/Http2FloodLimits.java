@@ -16,7 +16,7 @@ public final class Http2FloodLimits {
     /** PING, SETTINGS, PRIORITY, WINDOW_UPDATE, empty DATA and the like. */
     private static final GcraRate OVERHEAD = GcraRate.of(1_000, 10_000);
 
-    /** Streams wasted by the client: reset before the response, malformed, or over the limit. */
+    /** Streams wasted by the client: reset prematurely, malformed, or over the limit. */
     private static final GcraRate RESETS = GcraRate.of(33, 200);
 
     /** Overhead frames allowed per data frame, for window updates and round-trip probes. */

@@ -21,6 +21,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.policy.api.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -221,6 +222,23 @@ class HostileHttp2Test {
         }
         canary();
         Await.until(() -> "all exchanges are over", () -> gateway.inFlight() == 0);
+    }
+
+    @Test
+    void cancellingManyLongRunningStreamsKeepsTheConnection() {
+        try (TestGateway gateway = gateway("limits: { streams: 1000 }");
+                FrameClient client = FrameClient.plain(gateway.address("public"))) {
+            int[] streams = new int[300];
+            for (int i = 0; i < streams.length; i++) {
+                streams[i] = client.get("/wait");
+            }
+            client.sync();
+            gateway.clock.advance(Duration.ofSeconds(1));
+            for (int stream : streams) {
+                client.reset(stream, CANCEL);
+            }
+            assertThat(client.answer(client.get("/a")).status()).isEqualTo(200);
+        }
     }
 
     /** As behind a proxy, where some of many callers change their minds. */
