@@ -9,6 +9,15 @@ public final class TrailerLine {
 
     /** Whether the line {@code buffer[start, end)}, without its CRLF, may be forwarded. */
     public static boolean isAllowed(byte[] buffer, int start, int end) {
+        return isAllowed(buffer, start, end, false);
+    }
+
+    /** The same for a chunked response, whose lines cannot be removed. Some servers echo {@code X-Request-Id} there. */
+    public static boolean isAllowedInResponse(byte[] buffer, int start, int end) {
+        return isAllowed(buffer, start, end, true);
+    }
+
+    private static boolean isAllowed(byte[] buffer, int start, int end, boolean requestId) {
         int colon = start;
         while (colon < end && Octets.isToken(buffer[colon])) {
             colon++;
@@ -22,6 +31,9 @@ public final class TrailerLine {
         int known = KnownHeader.of(buffer, start, colon);
         boolean credential = Octets.equalsIgnoreCase(buffer, start, colon, AUTHORIZATION)
                 || Octets.equalsIgnoreCase(buffer, start, colon, COOKIE);
-        return !credential && (known == KnownHeader.OTHER || known == KnownHeader.DATE);
+        return !credential
+                && (known == KnownHeader.OTHER
+                        || known == KnownHeader.DATE
+                        || requestId && known == KnownHeader.X_REQUEST_ID);
     }
 }

@@ -74,6 +74,16 @@ final class BodiesTest {
     }
 
     @EveryTransport
+    void aChunkedResponseMayHaveARequestIdAsTrailer(Transport transport) {
+        String response = "HTTP/1.1 200 OK\r\n" + CHUNKED + "\r\n5\r\nhello\r\n0\r\nX-Request-Id: 7\r\n\r\n";
+        withResponse(transport, response, client -> {
+            WireMessage got = client.get("/");
+            assertThat(got.body()).isEqualTo("hello");
+            assertThat(got.trailers()).containsExactly("X-Request-Id: 7");
+        });
+    }
+
+    @EveryTransport
     void aResponseThatEndsWithItsConnectionIsPutIntoChunks(Transport transport) {
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.request();
@@ -249,6 +259,7 @@ final class BodiesTest {
             'ffffffffffffffff5\r\nhello\r\n0\r\n\r\n', overflows
             '5;a\nb\r\nhello\r\n0\r\n\r\n',            a line feed in an extension
             '0\r\nContent-Length: 5\r\n\r\n',          a trailer that frames
+            '0\r\nX-Request-Id: 7\r\n\r\n',            a trailer that the gateway sets
             '0\r\nA : b\r\n\r\n',                      a malformed trailer
             '0\r\n\n',                                 a bare line feed at the end
             """)

@@ -38,12 +38,12 @@ public final class BodyReader {
     public void beginRequest(HeaderTable fields, List<HeaderName> refused) {
         Framing requests =
                 fields.chunked() ? Framing.CHUNKED : fields.contentLength() > 0 ? Framing.LENGTH : Framing.NONE;
-        begin(requests, fields, refused);
+        begin(requests, fields, refused, false);
     }
 
     /** Starts a response body; {@code bodiless} for 204, 304 and responses to HEAD. */
     public void beginResponse(HeaderTable fields, boolean bodiless) {
-        begin(bodiless ? Framing.NONE : responseFraming(fields), fields, List.of());
+        begin(bodiless ? Framing.NONE : responseFraming(fields), fields, List.of(), true);
     }
 
     private static Framing responseFraming(HeaderTable fields) {
@@ -57,7 +57,7 @@ public final class BodyReader {
     public static BodyReader unchunking(boolean keepsTrailers) {
         BodyReader reader = new BodyReader();
         reader.framing = Framing.CHUNKED;
-        reader.chunks.clear(List.of());
+        reader.chunks.clear(List.of(), true);
         if (keepsTrailers) {
             reader.chunks.keepTrailers();
         }
@@ -88,13 +88,13 @@ public final class BodyReader {
         return framing == Framing.CHUNKED ? chunks.trailers() : trailers;
     }
 
-    private void begin(Framing newFraming, HeaderTable fields, List<HeaderName> refused) {
+    private void begin(Framing newFraming, HeaderTable fields, List<HeaderName> refused, boolean response) {
         framing = newFraming;
         left = newFraming == Framing.LENGTH ? fields.contentLength() : 0;
         data = 0;
         trailers = Chunks.NO_TRAILERS;
         if (newFraming == Framing.CHUNKED) {
-            chunks.clear(refused);
+            chunks.clear(refused, response);
         }
     }
 

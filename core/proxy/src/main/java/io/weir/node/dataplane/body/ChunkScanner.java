@@ -48,10 +48,15 @@ final class ChunkScanner {
     private int trailersTotal;
     private long data;
     private List<HeaderName> refused = List.of();
+    private boolean response;
     private @Nullable ByteArrayOutputStream kept;
 
-    /** @param newRefused forbidden trailer names; read when the trailers arrive */
-    void clear(List<HeaderName> newRefused) {
+    /**
+     * @param newRefused forbidden trailer names; read when the trailers arrive
+     * @param isResponse whether to pass over the trailers that only a response may have; they are not retained
+     */
+    void clear(List<HeaderName> newRefused, boolean isResponse) {
+        response = isResponse;
         refused = newRefused;
         kept = null;
         part = Part.SIZE;
@@ -203,6 +208,7 @@ final class ChunkScanner {
             kept.write('\r');
             kept.write('\n');
         }
+        allowed = allowed || response && TrailerLine.isAllowedInResponse(trailer, 0, trailerLength);
         trailerLength = 0;
         return allowed ? Part.TRAILER : Part.BAD;
     }

@@ -102,6 +102,8 @@ final class BodyReaderTest {
                 "5\r\nhello\rX",
                 "0\r\nTransfer-Encoding: chunked\r\n",
                 "0\r\nA b: c\r\n",
+                "0\r\nX-Request-Id : 7\r\n",
+                "0\r\nX-Request-Id: \u0000\r\n",
                 "0\r\n\rX",
                 "0\r\nA: b\n",
                 "5;a\u0000",
@@ -176,5 +178,13 @@ final class BodyReaderTest {
         assertThat(reader.framing()).isEqualTo(BodyReader.Framing.CLOSE);
         assertThat(reader.ended()).isFalse();
         assertThat(reader.data()).isEqualTo(8);
+    }
+
+    @Test
+    void unchunkingOmitsARequestIdFromTheTrailers() {
+        BodyReader reader = BodyReader.unchunking(true);
+        reader.read(bytes("0\r\nx-request-id: 7\r\nA: b\r\n\r\n"), null);
+        assertThat(reader.ended()).isTrue();
+        assertThat(reader.trailers()).asString(StandardCharsets.US_ASCII).isEqualTo("A: b\r\n");
     }
 }
