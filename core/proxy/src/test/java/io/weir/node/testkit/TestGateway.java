@@ -62,6 +62,7 @@ public final class TestGateway implements AutoCloseable {
     private volatile Consumer<ExchangeRecord> observer = exchange -> {};
     private volatile Runnable upstreamOpened = () -> {};
     private final List<EndedExchange> ended = new CopyOnWriteArrayList<>();
+    private final List<Integer> backgroundStatuses = new CopyOnWriteArrayList<>();
     private final List<TlsHandshakeOutcome> handshakes = new CopyOnWriteArrayList<>();
     private final List<TlsHandshakeOutcome> backendHandshakes = new CopyOnWriteArrayList<>();
     private final List<ConnectionRefusal> refusals = new CopyOnWriteArrayList<>();
@@ -177,6 +178,11 @@ public final class TestGateway implements AutoCloseable {
         public void exchangeEnded(ExchangeRecord exchange) {
             observer.accept(exchange);
             ended.add(EndedExchange.of(exchange));
+        }
+
+        @Override
+        public void backgroundEnded(EndpointPlan endpoint, ExchangeRecord exchange) {
+            backgroundStatuses.add(exchange.status == 0 ? 0 : exchange.backendStatus);
         }
 
         @Override
@@ -466,6 +472,11 @@ public final class TestGateway implements AutoCloseable {
     public List<EndedExchange> ended() {
         awaitLoops();
         return ended;
+    }
+
+    /** The statuses that endpoints returned to the gateway's own requests; 0 without a response. */
+    public List<Integer> backgroundStatuses() {
+        return backgroundStatuses;
     }
 
     /** Connections of tcp listeners that are over, as recorders were told. */

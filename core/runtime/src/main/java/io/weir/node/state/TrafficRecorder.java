@@ -9,6 +9,9 @@ public interface TrafficRecorder {
     /** At DONE, once for each exchange. {@code exchange} is reused afterwards: copy what is kept. */
     void exchangeEnded(ExchangeRecord exchange);
 
+    /** A request of the gateway itself to an endpoint, such as a refresh of the cache, has ended. {@code exchange} has no head. */
+    default void backgroundEnded(EndpointPlan endpoint, ExchangeRecord exchange) {}
+
     /** Null while tracing is off. Does not change. */
     default OtlpSettings.@Nullable Sampling sampling() {
         return null;

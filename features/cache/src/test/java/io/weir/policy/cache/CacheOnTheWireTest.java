@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** RFC 9111 over real sockets, against a backend that remembers what it was asked. */
 @ExtendWith(NoLeaks.class)
@@ -233,6 +234,23 @@ final class CacheOnTheWireTest {
             Await.until(
                     () -> "the new one is given",
                     () -> !scene.client.get("/a").body().equals("v0"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 304, 500})
+    void refreshesInTheBackgroundCountAsResponsesOfTheEndpoint(int status) {
+        AtomicInteger asked = new AtomicInteger();
+        String fields = "Cache-Control: max-age=1, stale-while-revalidate=60\r\nETag: \"a\"\r\n";
+        try (Scene scene = Scene.of(request -> asked.getAndIncrement() == 0
+                ? answer(fields + "Age: 11\r\n", "old")
+                : "HTTP/1.1 " + status + " X\r\n" + fields + "Content-Length: 0\r\n\r\n")) {
+            scene.client.get("/a");
+            scene.client.get("/a");
+            Await.until(
+                    () -> "the refresh",
+                    () -> !scene.gateway.backgroundStatuses().isEmpty());
+            assertEquals(List.of(status), scene.gateway.backgroundStatuses());
         }
     }
 

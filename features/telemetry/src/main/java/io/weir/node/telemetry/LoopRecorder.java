@@ -187,6 +187,12 @@ final class LoopRecorder implements TrafficRecorder {
         }
     }
 
+    @Override
+    public void backgroundEnded(EndpointPlan endpoint, ExchangeRecord exchange) {
+        refresh();
+        endpoint(endpoint).add(exchange);
+    }
+
     private void count(ExchangeRecord exchange) {
         refresh();
         RoutePlan plan = exchange.route;

@@ -175,6 +175,18 @@ class TelemetryTest {
     }
 
     @Test
+    void aBackgroundRequestCountsOnlyForItsEndpoint() {
+        var endpoint = SampleExchange.endpoint(statuses, "shop", "h:1");
+        telemetry
+                .forLoop(0)
+                .backgroundEnded(endpoint, new SampleExchange().at(endpoint).answered(500, null));
+
+        assertThat(telemetry.metricsText(false))
+                .contains("weir_upstream_responses_total{status=\"5xx\"")
+                .doesNotContain("weir_requests_total{");
+    }
+
+    @Test
     void cacheMissesDoNotFallWhenARevalidationSucceeds() {
         List<Caches.Stats> stats = new ArrayList<>(List.of(cacheStats(5, 0)));
         telemetry.watchCaches(() -> stats);

@@ -839,6 +839,9 @@ public final class Exchange {
         context.end();
         context.slots.release(record, progress.decided ? body.data() : 0);
         if (progress.background) {
+            if (record.endpoint != null) {
+                loop.recorder().backgroundEnded(record.endpoint, record);
+            }
             return;
         }
         if (progress.accepted) {
