@@ -28,6 +28,7 @@ final class PathSpellingsTest {
               - { name: admin, match: { path: "/app/admin/**" }, policies: [in, admins], to: backend }
               - { name: secret, match: { path: /app/secret }, policies: [in, admins], to: backend }
               - { name: item, match: { path: "/app/items/{id}" }, policies: [in, items], to: backend }
+              - { name: caret, match: { path: /app/a%%5Eb }, policies: [in, admins], to: backend }
               - { name: app, match: { path: "/app/**" }, to: backend }
               - { name: hidden, match: { path: "/files/hidden/**" }, respond: { status: 404 } }
               - { name: docs, match: { path: /files/docs }, redirect: { status: 308, location: /files/docs/ } }
@@ -106,6 +107,9 @@ final class PathSpellingsTest {
                 "/orders/Other/            | user | /orders/Other/ | the plan's own paths",
                 "/club/Staff/x             | user | 400 | nor does the rule for their group",
                 "/rooms/Suite/             | user | /rooms/Suite/ | the route of a plan takes its other spellings",
+                "/app/a^b                  | user | 403 | a caret is its escape",
+                "/app/a^b                  | boss | /app/a%5Eb | ",
+                "/app/%41^/./^%2541?q=^    |      | /app/A%5E/%5E%2541?q=^ | decoded once, and the query stays",
                 "/app/Secret               | user | 403 | an exact path",
                 "/app/secret/              | user | 403 | a slash at its end",
                 "/app/secret//             | user | 403 | several",

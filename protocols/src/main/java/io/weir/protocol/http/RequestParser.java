@@ -14,6 +14,9 @@ public final class RequestParser {
     private static final byte[] HTTPS = Octets.ascii("https://");
     private static final byte[] VERSION = Octets.ascii("HTTP/1.");
 
+    /** In place of the end of a path that needs {@link #escapeTarget}. Its bytes are still as sent. */
+    private static final int UNESCAPED = -2;
+
     private final ParsedRequest head;
     private final boolean acceptsHiddenParents;
     private int limit;
@@ -139,7 +142,7 @@ public final class RequestParser {
             requestLineRead = end > start;
             fault = end > start ? requestLine(start, end) : null;
             if (fault == HeadFault.BAD_TARGET) {
-                fault = requestLine(start, escapeQuery(start, end));
+                fault = requestLine(start, escapeTarget(start, end));
             }
         } else if (end == start) {
             head.headers.endAt(start);
@@ -152,20 +155,21 @@ public final class RequestParser {
     }
 
     /**
-     * Percent-encodes the bytes beyond ASCII in the query of a request line, and returns the line's new end. curl sends them raw. Once
-     * they are encoded, policies and backends cannot read them differently. All later bytes move.
+     * Percent-encodes {@code ^} in the path of a request line and the bytes beyond ASCII in its query, and returns the line's new end.
+     * curl sends them raw. Once they are encoded, policies and backends cannot read them differently. All later bytes move.
      */
-    private int escapeQuery(int start, int end) {
+    private int escapeTarget(int start, int end) {
+        int target = Octets.indexOf(head.buffer, ' ', start, end);
         int query = Octets.indexOf(head.buffer, '?', start, end);
         int more = 0;
-        for (int i = query; i < end; i++) {
-            more += head.buffer[i] < 0 ? 2 : 0;
+        for (int i = target; i < end; i++) {
+            more += needsEscape(head.buffer[i], i > query) ? 2 : 0;
         }
         reserve(more);
         byte[] bytes = head.buffer;
         System.arraycopy(bytes, end, bytes, end + more, limit - end);
         for (int in = end - 1, out = end + more; out > in + 1; in--) {
-            if (bytes[in] < 0) {
+            if (needsEscape(bytes[in], in > query)) {
                 out -= 3;
                 PathNormalizer.write(bytes, out, bytes[in] & 0xff);
             } else {
@@ -176,6 +180,10 @@ public final class RequestParser {
         scan += more;
         line += more;
         return end + more;
+    }
+
+    private static boolean needsEscape(byte b, boolean inQuery) {
+        return inQuery ? b < 0 : b == '^';
     }
 
     private @Nullable HeadFault requestLine(int start, int end) {
@@ -268,12 +276,18 @@ public final class RequestParser {
         head.pathEnd = mark > start ? path(start, mark) : head.authorityStart;
         head.queryStart = Math.min(mark + 1, end);
         head.queryEnd = end;
+        if (head.pathEnd == UNESCAPED) {
+            return HeadFault.BAD_TARGET;
+        }
         return head.pathEnd == PathNormalizer.BAD ? HeadFault.BAD_PATH : null;
     }
 
     private int path(int start, int end) {
         if (PathNormalizer.isPlain(head.buffer, start, end)) {
             return end;
+        }
+        if (Octets.indexOf(head.buffer, '^', start, end) < end) {
+            return UNESCAPED;
         }
         head.keepSentPath(start, end);
         int normalEnd = PathNormalizer.normalise(head.buffer, start, end);
