@@ -253,7 +253,7 @@ public final class ListenerSet {
             if (kept == null) {
                 opening.add(bound);
             }
-            bound.gate().update(listener, lists, fronts.get(listener.name()));
+            bound.gate().update(listener, wanted, lists, fronts.get(listener.name()));
             next.put(Key.of(listener), bound);
             addresses.put(listener.name(), bound.local());
         }

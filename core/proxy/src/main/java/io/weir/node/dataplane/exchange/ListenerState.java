@@ -26,6 +26,11 @@ public final class ListenerState {
     /** As configured; null for an internal listener. */
     private volatile @Nullable HostPort address;
 
+    private volatile @Nullable Activated activated;
+
+    /** The listeners of the revision of the last {@link #update}, and this one's name among them. */
+    private record Activated(List<Listener> listeners, String name) {}
+
     /** What a listener expects on a new connection. Its connections cannot follow a change of this. */
     public record Framing(boolean proxied, boolean tcp, boolean secure) {}
 
@@ -130,8 +135,9 @@ public final class ListenerState {
         settings = Settings.of(listener, AddressLists.NONE, null, own);
     }
 
-    /** Applies a new revision. */
-    public void update(Listener listener, AddressLists lists, @Nullable ListenerTlsContext newTls) {
+    /** Applies a new revision, which has {@code listener} among {@code all}. */
+    public void update(Listener listener, List<Listener> all, AddressLists lists, @Nullable ListenerTlsContext newTls) {
+        activated = new Activated(all, listener.name());
         settings = Settings.of(listener, lists, newTls, null);
         tls = newTls;
         address = listener.address();
@@ -156,10 +162,15 @@ public final class ListenerState {
     }
 
     /** The name of this listener in a revision, which goes live shortly before {@link #update} or {@link #remove}; null if it lacks it. */
+    @SuppressWarnings("ReferenceEquality") // comparing the lists would cost more than the search
     public @Nullable String nameIn(Snapshot revision) {
+        List<Listener> listeners = revision.listeners();
+        Activated last = activated;
+        if (last != null && last.listeners == listeners) {
+            return last.name;
+        }
         String name = name();
         String renamed = null;
-        List<Listener> listeners = revision.listeners();
         for (int i = 0; i < listeners.size(); i++) {
             Listener one = listeners.get(i);
             if (one.name().equals(name)) {
