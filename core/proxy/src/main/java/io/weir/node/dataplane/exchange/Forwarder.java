@@ -576,7 +576,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         }
         answered();
         attempts.releaseBudget();
-        if (relay.sendHead(head, framing, in, start, length, ended)) {
+        if (relay.sendHead(connection, head, framing, in, start, length, ended)) {
             afterPart(ended);
         } else {
             cutOff(ended);

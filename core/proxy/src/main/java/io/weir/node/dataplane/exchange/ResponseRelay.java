@@ -3,6 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.EventStream;
+import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,14 +40,15 @@ final class ResponseRelay {
 
     private ResponseLength responseLength = ResponseLength.KNOWN;
 
-    private boolean chunked;
-    private @Nullable BodyReader chunks;
+    /** Where a chunked response comes from; null for other framings. */
+    private @Nullable UpstreamStream chunked;
 
     ResponseRelay(Exchange exchange) {
         this.exchange = exchange;
     }
 
     void clear() {
+        chunked = null;
         responseLength = ResponseLength.KNOWN;
     }
 
@@ -63,16 +65,19 @@ final class ResponseRelay {
 
     /** Returns false if no buffer could be allocated for the client. */
     boolean sendHead(
-            ParsedResponse head, BodyReader.Framing framing, ByteBuf in, int start, int length, boolean ended) {
+            @Nullable UpstreamStream from,
+            ParsedResponse head,
+            BodyReader.Framing framing,
+            ByteBuf in,
+            int start,
+            int length,
+            boolean ended) {
         WatchedResponse watch = exchange.response.watched;
-        chunked = framing == BodyReader.Framing.CHUNKED;
-        if (chunked) {
-            chunks().beginResponse(head.headers(), false);
-        }
+        chunked = framing == BodyReader.Framing.CHUNKED ? from : null;
         exchange.record.bytesOut = 0;
         parts = 0;
         exchange.loop.shedder().onResponding();
-        count(in, start, length);
+        count(length);
         try {
             exchange.client().sendHead(head, framing, in, start, length, ended);
         } catch (OutOfMemoryError e) {
@@ -92,7 +97,7 @@ final class ResponseRelay {
         } else {
             exchange.loop.shedder().onStreaming();
         }
-        count(in, start, length);
+        count(length);
         try {
             exchange.client().sendPart(in, start, length, ended);
         } catch (OutOfMemoryError e) {
@@ -106,22 +111,8 @@ final class ResponseRelay {
     }
 
     /** The parts of a chunked body include its framing, which does not count. */
-    private void count(ByteBuf in, int start, int length) {
-        if (!chunked) {
-            exchange.record.bytesOut += length;
-        } else if (length > 0) {
-            int read = in.readerIndex();
-            chunks().read(in.readerIndex(start), null);
-            in.readerIndex(read);
-            exchange.record.bytesOut = chunks().data();
-        }
-    }
-
-    private BodyReader chunks() {
-        if (chunks == null) {
-            chunks = new BodyReader();
-        }
-        return chunks;
+    private void count(int length) {
+        exchange.record.bytesOut = chunked == null ? exchange.record.bytesOut + length : chunked.unchunkedBytes();
     }
 
     void sendTrailers(byte[] lines) {

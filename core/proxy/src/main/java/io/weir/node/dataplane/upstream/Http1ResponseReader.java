@@ -50,6 +50,11 @@ final class Http1ResponseReader {
         return headRead;
     }
 
+    /** Without framing. The count lasts until the next head arrives. */
+    long bodyBytes() {
+        return body.data();
+    }
+
     boolean isTunnel() {
         return tunnel;
     }

@@ -146,6 +146,11 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     }
 
     @Override
+    public long unchunkedBytes() {
+        return response.bodyBytes();
+    }
+
+    @Override
     public boolean useFor(@Nullable Channel newClient, ParsedRequest request) {
         client = newClient;
         bound |= BoundConnections.hasCredentials(request);

@@ -47,6 +47,11 @@ public interface UpstreamStream {
     /** Pauses or resumes reading the response. */
     void setReading(boolean reading);
 
+    /** The bytes of a chunked response so far, without framing. Valid during the calls of the sink, also during the last one. */
+    default long unchunkedBytes() {
+        return 0;
+    }
+
     /** Ends the exchange before its response is complete. */
     void abandon();
 
