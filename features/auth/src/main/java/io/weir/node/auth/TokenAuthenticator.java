@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Authenticates bearer tokens (RFC 6750). A cached token costs one hash and two lookups, without allocation; a new one
- * is validated first.
+ * Authenticates bearer tokens (RFC 6750). A busy token costs one hash and two lookups, without allocation. The claims of
+ * another cached one are parsed again, and a new one is validated first.
  */
 public final class TokenAuthenticator implements Authenticator, CoreContext.AcceptedToken {
     private static final String JWT = "jwt";
@@ -149,16 +149,17 @@ public final class TokenAuthenticator implements Authenticator, CoreContext.Acce
                 : Result.UNAVAILABLE;
     }
 
-    /** Cached until the configuration, a stored consumer or the revocation list changes. */
+    /** A busy token keeps it until the configuration, a stored consumer or the revocation list changes. */
     private Result result(VerifiedToken token, FilterContext exchange) {
         long version = revocations.version();
         Object concluded = token.cachedResult(this, version, NOTHING);
         if (concluded == NOTHING) {
-            OwnIssuer own = ownIssuers.get(Claims.text(token.claims(), "iss"));
+            Map<String, Object> claims = token.claims();
+            OwnIssuer own = ownIssuers.get(Claims.text(claims, "iss"));
             if (own != null && own.publicKeys().isEmpty()) {
                 return Result.UNAVAILABLE;
             }
-            concluded = own == null ? ofOtherIssuer(token) : ofOwnIssuer(token, own);
+            concluded = own == null ? ofOtherIssuer(token, claims) : ofOwnIssuer(token, claims, own);
             token.cacheResult(this, version, concluded);
         }
         if (concluded instanceof ForKey bound) {
@@ -168,16 +169,15 @@ public final class TokenAuthenticator implements Authenticator, CoreContext.Acce
         return (Result) concluded;
     }
 
-    private Result ofOtherIssuer(VerifiedToken token) {
-        Identity identity = identities.of(token.claims());
+    private Result ofOtherIssuer(VerifiedToken token, Map<String, Object> claims) {
+        Identity identity = identities.of(claims);
         return identity == null
-                ? Result.InvalidCredential.because(identities.denial(token.claims()))
+                ? Result.InvalidCredential.because(identities.denial(claims))
                 : new Result.ValidCredential(identity.limitedTo(CredentialLifetime.ENDLESS.until(token.endMillis())));
     }
 
     /** Such a token stands for an API key. It has the key's consumer, ends with the key, and loses the scopes that the key loses. */
-    private Object ofOwnIssuer(VerifiedToken token, OwnIssuer issuer) {
-        Map<String, Object> claims = token.claims();
+    private Object ofOwnIssuer(VerifiedToken token, Map<String, Object> claims, OwnIssuer issuer) {
         ConsumerIndex.Key key = consumers.keyOf(Claims.text(claims, "sub"), issuer.issuedFor(claims));
         if (key == null || identities.isRevoked(claims)) {
             return Result.InvalidCredential.because(DenialReason.REVOKED);

@@ -166,15 +166,16 @@ class TokenAuthenticatorTest {
     }
 
     @Test
-    void aTokenThatWasSeenBeforeAllocatesNothing() {
+    void aBusyTokenAllocatesNothing() {
         TokenAuthenticator authenticator = authenticator(ClaimMapping.DEFAULT);
         Map<String, Object> claims = claims();
         claims.put("sub", "acme");
         claims.put("padding", "x".repeat(500));
         TestExchange exchange = bearing(KEY.sign(claims));
-        Result first = examine(authenticator, exchange);
-        assertThat(first).isInstanceOf(Result.ValidCredential.class);
-        assertThat(authenticator.authenticate(exchange, later -> {})).isSameAs(first);
+        assertThat(examine(authenticator, exchange)).isInstanceOf(Result.ValidCredential.class);
+        Result second = authenticator.authenticate(exchange, later -> {});
+        assertThat(second).isInstanceOf(Result.ValidCredential.class);
+        assertThat(authenticator.authenticate(exchange, later -> {})).isSameAs(second);
         Authenticator.AuthCallback nobody = later -> {};
         long bytes = Allocations.leastOf(() -> {
             for (int i = 0; i < 100; i++) {

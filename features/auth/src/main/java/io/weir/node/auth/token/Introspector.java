@@ -67,6 +67,7 @@ final class Introspector implements TokenValidator {
     private final TokenRules rules;
     private final long cacheSeconds;
     private final TokenCache<VerifiedToken> active = new TokenCache<>(REMEMBERED);
+    private final PackedToken.BusyTokens busy;
     private final TokenCache<Refusal> inactive = new TokenCache<>(REFUSALS_REMEMBERED);
     private final Map<ByteBuffer, List<Consumer<Outcome>>> pending = new ConcurrentHashMap<>();
     private final AtomicInteger activeCalls = new AtomicInteger();
@@ -76,6 +77,7 @@ final class Introspector implements TokenValidator {
         this.policy = policy;
         this.calls = calls;
         this.clock = clock;
+        this.busy = new PackedToken.BusyTokens(REMEMBERED, clock);
         this.counters = counters;
         this.rules = new TokenRules(List.of(), new HashSet<>(policy.audience()), policy.requiredClaims(), 0, 0, "");
         this.cacheSeconds = policy.cache().toSeconds();
@@ -193,7 +195,8 @@ final class Introspector implements TokenValidator {
         VerifiedToken token = new Introspected(
                 hash,
                 claims,
-                new TokenVerdict.Valid(now - LEEWAY_SECONDS, Math.min(times.untilSeconds(), now + cacheSeconds)));
+                new TokenVerdict.Valid(now - LEEWAY_SECONDS, Math.min(times.untilSeconds(), now + cacheSeconds)),
+                busy);
         active.put(token, now);
         return new Outcome.Good(token);
     }
@@ -205,11 +208,11 @@ final class Introspector implements TokenValidator {
     }
 
     /** A cached result; the token itself may be valid for longer. */
-    private static final class Introspected extends VerifiedToken {
+    private static final class Introspected extends PackedToken {
         private final long endMillis;
 
-        Introspected(byte[] hash, Map<String, Object> claims, TokenVerdict.Valid times) {
-            super(hash, claims, times);
+        Introspected(byte[] hash, Map<String, Object> claims, TokenVerdict.Valid times, BusyTokens busy) {
+            super(hash, StrictJson.bytes(claims), times, busy);
             Long end = Claims.seconds(claims.get("exp"));
             endMillis = end == null ? Long.MAX_VALUE : millis(end);
         }

@@ -54,6 +54,7 @@ final class JwtVerifier implements TokenValidator {
     private final TokenClock clock;
     private final int longest;
     private final TokenCache<SignedToken> verified;
+    private final PackedToken.BusyTokens busy;
     private final TokenCache<Refusal> refused = new TokenCache<>(REFUSALS_REMEMBERED);
 
     /** @param algorithms that may have signed tokens; empty: those that suit the keys */
@@ -76,6 +77,7 @@ final class JwtVerifier implements TokenValidator {
             int remembered) {
         this.longest = longest;
         this.verified = new TokenCache<>(remembered);
+        this.busy = new PackedToken.BusyTokens(remembered, clock);
         this.source = source;
         this.algorithms = algorithms;
         this.rules = rules;
@@ -212,7 +214,7 @@ final class JwtVerifier implements TokenValidator {
         if (now >= times.untilSeconds()) {
             return reject(question, keys, now, DenialReason.TOKEN_EXPIRED);
         }
-        SignedToken token = new SignedToken(question.hash, claims, times, key, keys);
+        SignedToken token = new SignedToken(question.hash, question.token.payload(), times, busy, key, keys);
         if (!token.isValidAt(now)) {
             // Not cached, because it will become valid.
             return new Outcome.Bad(DenialReason.TOKEN_NOT_YET_VALID);
@@ -228,13 +230,13 @@ final class JwtVerifier implements TokenValidator {
     }
 
     /** A token with a verified signature. Thread-safe. */
-    private static final class SignedToken extends VerifiedToken {
+    private static final class SignedToken extends PackedToken {
         private final JwsKey key;
         /** The last key set known to contain the key. */
         private volatile KeySet keys;
 
-        SignedToken(byte[] hash, Map<String, Object> claims, TokenVerdict.Valid times, JwsKey key, KeySet keys) {
-            super(hash, claims, times);
+        SignedToken(byte[] hash, byte[] claims, TokenVerdict.Valid times, BusyTokens busy, JwsKey key, KeySet keys) {
+            super(hash, claims, times, busy);
             this.key = key;
             this.keys = keys;
         }

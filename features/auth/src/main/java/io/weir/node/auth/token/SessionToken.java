@@ -2,6 +2,7 @@ package io.weir.node.auth.token;
 
 import io.weir.node.auth.Revocations;
 import io.weir.node.auth.decide.TokenRules.TokenVerdict;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A login session decoded from its cookie. Thread-safe. */
 public final class SessionToken extends VerifiedToken {
+    private final Map<String, Object> claims;
     private final String id;
     private final long started;
     private final long seen;
@@ -97,7 +99,8 @@ public final class SessionToken extends VerifiedToken {
             byte[] accessTokenLine,
             List<String> names,
             Selected selected) {
-        super(hash, claims, new TokenVerdict.Valid(Long.MIN_VALUE, end));
+        super(hash, new TokenVerdict.Valid(Long.MIN_VALUE, end));
+        this.claims = Collections.unmodifiableMap(claims);
         this.id = id;
         this.started = started;
         this.seen = seen;
@@ -108,6 +111,11 @@ public final class SessionToken extends VerifiedToken {
         this.names = names;
         this.selected = selected;
         use.until(end);
+    }
+
+    @Override
+    public Map<String, Object> claims() {
+        return claims;
     }
 
     /** Names the session, for its revocation. */

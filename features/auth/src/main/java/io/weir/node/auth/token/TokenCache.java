@@ -29,7 +29,7 @@ final class TokenCache<E extends TokenCache.Entry> {
     private final int setMask;
 
     /**
-     * The size for a cache that grows with the heap. A place that is not in use costs four bytes, and a token about 2 kB.
+     * The size for a cache that grows with the heap. A place that is not in use costs four bytes, a token 150 bytes and its claims, and a busy one about 2 kB.
      *
      * @param min a power of two: the size for a heap of 256 MiB
      */

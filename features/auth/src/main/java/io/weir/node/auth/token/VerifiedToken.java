@@ -1,21 +1,19 @@
 package io.weir.node.auth.token;
 
 import io.weir.node.auth.decide.TokenRules.TokenVerdict;
-import java.util.Collections;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A verified token with its validity period. Thread-safe. */
-public class VerifiedToken extends TokenCache.Entry {
-    private final Map<String, Object> claims;
+public abstract class VerifiedToken extends TokenCache.Entry {
     private final TokenVerdict.Valid times;
-    private volatile Seen seen = new Seen(new Object(), new Object(), 0);
+    private volatile @Nullable Seen seen;
 
     /** A result derived from the token at one version of the revocation list. */
     private record Seen(Object by, Object conclusion, long version) {}
 
-    VerifiedToken(byte[] hash, Map<String, Object> claims, TokenVerdict.Valid times) {
+    VerifiedToken(byte[] hash, TokenVerdict.Valid times) {
         super(hash, times.untilSeconds());
-        this.claims = Collections.unmodifiableMap(claims);
         this.times = times;
     }
 
@@ -29,9 +27,7 @@ public class VerifiedToken extends TokenCache.Entry {
     }
 
     /** As JSON values; not to be modified. */
-    public final Map<String, Object> claims() {
-        return claims;
-    }
+    public abstract Map<String, Object> claims();
 
     final boolean isValidAt(long nowSeconds) {
         return times.holdsAt(nowSeconds);
@@ -40,10 +36,18 @@ public class VerifiedToken extends TokenCache.Entry {
     /** The result that {@code by} cached at this revocation version, or {@code orElse}. Allocates nothing. */
     public final Object cachedResult(Object by, long version, Object orElse) {
         Seen last = seen;
-        return last.by == by && last.version == version ? last.conclusion : orElse;
+        return last != null && last.by == by && last.version == version ? last.conclusion : orElse;
     }
 
-    public final void cacheResult(Object by, long version, Object conclusion) {
+    public void cacheResult(Object by, long version, Object conclusion) {
         seen = new Seen(by, conclusion, version);
+    }
+
+    final boolean hasResult() {
+        return seen != null;
+    }
+
+    final void dropResult() {
+        seen = null;
     }
 }

@@ -12,10 +12,14 @@ import io.weir.node.testkit.TestKey;
 import io.weir.policy.api.BoundedWork;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -156,6 +160,56 @@ class JwtVerifierTest {
         assertThat(verify(verifier, token)).isInstanceOf(Outcome.Bad.class);
         assertThat(verifier.cached(Sha256.of(token.getBytes(StandardCharsets.US_ASCII))))
                 .isNull();
+    }
+
+    private VerifiedToken verified(JwtVerifier verifier, String subject) {
+        Map<String, Object> claims = claims();
+        claims.put("sub", subject);
+        return ((Outcome.Good) verify(verifier, EC.sign(claims))).token();
+    }
+
+    @Test
+    void aTokenThatIsSeldomUsedKeepsFewObjects() throws ReflectiveOperationException {
+        JwtVerifier verifier = verifier(jwks(EC.jwk()), joe());
+        List<Set<Object>> reachable = new ArrayList<>();
+        for (String subject : List.of("ada", "bo")) {
+            VerifiedToken token = verified(verifier, subject);
+            token.cacheResult(this, 1, token.claims());
+            seconds.addAndGet(2);
+            token.cacheResult(this, 1, token.claims());
+            assertThat(token.claims()).containsEntry("sub", subject);
+            reachable.add(Collections.newSetFromMap(new IdentityHashMap<>()));
+            for (Class<?> type = token.getClass(); type != Object.class; type = type.getSuperclass()) {
+                for (Field field : type.getDeclaredFields()) {
+                    field.setAccessible(true);
+                    if (!field.getType().isPrimitive() && field.get(token) != null) {
+                        reachable.get(reachable.size() - 1).add(field.get(token));
+                    }
+                }
+            }
+        }
+        reachable.get(0).removeAll(reachable.get(1));
+        assertThat(reachable.get(0))
+                .as("what it does not share, none of which refers to anything")
+                .extracting(own -> own.getClass().getSimpleName())
+                .containsExactlyInAnyOrder("byte[]", "byte[]", "Valid");
+    }
+
+    @Test
+    void onlyTheLatestBusyTokensKeepTheirResult() {
+        BoundedWork work = new BoundedWork(Runnable::run, 1, 10);
+        JwtVerifier verifier = JwtVerifier.ofIssuer(new Fixed(jwks(EC.jwk())), joe(), work, clock);
+        List<VerifiedToken> tokens = Stream.of("ada", "bo", "cy")
+                .map(name -> verified(verifier, name))
+                .toList();
+        for (VerifiedToken token : tokens) {
+            for (int version = 1; version <= 5; version++) {
+                token.cacheResult(this, version, "kept");
+            }
+        }
+        assertThat(tokens)
+                .extracting(token -> token.cachedResult(this, 5, "dropped"))
+                .containsExactly("dropped", "kept", "kept");
     }
 
     @Test
