@@ -1,5 +1,6 @@
 package io.weir.node.log;
 
+import io.weir.node.support.BackgroundPace;
 import io.weir.protocol.hash.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -68,6 +69,7 @@ public final class FixedState implements AutoCloseable {
      */
     long digest(Map<LayeredTable, Known> known) {
         MessageDigest sha256 = Sha256.digest();
+        BackgroundPace pace = new BackgroundPace();
         long sum = 0;
         for (Change entry : entries) {
             sum += hash(sha256, bytes(entry.set()), bytes(entry.id()), bytes(entry.text()));
@@ -78,7 +80,10 @@ public final class FixedState implements AutoCloseable {
             if (last == null || last.writes != part.writes) {
                 byte[] name = bytes(part.live.base.table());
                 long[] own = {0};
-                part.rows.forEach(row -> own[0] += hash(sha256, name, row.key(), row.value()));
+                part.rows.forEach(row -> {
+                    own[0] += hash(sha256, name, row.key(), row.value());
+                    pace.step();
+                });
                 last = new Known(part.writes, own[0]);
                 known.put(part.live, last);
             }

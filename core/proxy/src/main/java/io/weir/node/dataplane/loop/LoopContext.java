@@ -9,6 +9,7 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.TrafficRecorder;
+import io.weir.node.support.BackgroundPace;
 import io.weir.node.support.LogThrottle;
 import io.weir.node.support.NodeClock;
 import io.weir.node.support.PeriodicWork;
@@ -124,6 +125,7 @@ public final class LoopContext {
 
     private void endTurn() {
         long start = System.nanoTime();
+        BackgroundPace.onLoopBehind(start);
         if (shedder.endTurn()) {
             endTurnIn(start + LoadShedder.MIN_TURN - System.nanoTime());
         }
