@@ -24,6 +24,7 @@ final class Bench {
             case "budget" -> new BudgetBench(options).run();
             case "customers" -> new CustomersBench(options).run();
             case "steady" -> new SteadyBench(options).run();
+            case "changes" -> new ChangeBench(options).run();
             case "loops" -> new LoopsBench(options).run();
             case "kubernetes" -> new KubernetesBench(options).run();
             case "overload" -> new OverloadBench(options).run();
