@@ -36,7 +36,7 @@ record Api(Connection connection) {
     private static final int CONNECT_MILLIS = 5_000;
     private static final int READ_MILLIS = 30_000;
     /** Longer than the admin API lets a change take. */
-    private static final int CHANGE_MILLIS = 100_000;
+    private static final int CHANGE_MILLIS = 400_000;
 
     record Response(String body, Function<String, Optional<String>> headers) {
         Optional<String> header(String name) {

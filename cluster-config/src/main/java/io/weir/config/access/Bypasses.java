@@ -4,6 +4,7 @@ import io.weir.config.expression.Variables;
 import io.weir.config.model.AccessRule;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
+import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.PolicyKind;
@@ -61,7 +62,10 @@ public final class Bypasses {
     }
 
     public static List<String> warnings(GatewayConfig config, List<RouteDescription> routes) {
+        boolean hasRewrites = config.policies().stream().anyMatch(RewritePolicy.class::isInstance);
         if (routes.stream()
+                .filter(route -> hasRewrites
+                        || route.route().filter(Bypasses::keepsPaths).isEmpty())
                 .noneMatch(route -> !route.adaptations().isEmpty()
                         || BackendPaths.of(route).filter(BackendPaths::isMapped).isPresent())) {
             return List.of();
@@ -71,6 +75,11 @@ public final class Bypasses {
                 .flatMap(route -> Stream.ofNullable(bypasses.byName.get(route.name())))
                 .flatMap(own -> Stream.concat(bypasses.ofGuards(own).stream(), ofPathRules(own)))
                 .toList();
+    }
+
+    /** Unless a policy changes them. */
+    private static boolean keepsPaths(Route route) {
+        return route.rewrite().isEmpty() && !(route.action() instanceof Route.Action.Split);
     }
 
     /** The other routes through which the backend of this one gets the same requests. */

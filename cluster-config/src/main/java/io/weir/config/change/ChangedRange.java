@@ -8,8 +8,8 @@ import java.util.Objects;
  *
  * @param start the length of the common start
  */
-record ChangedRange<T>(int start, List<T> before, List<T> after) {
-    static <T> ChangedRange<T> of(List<T> before, List<T> after) {
+public record ChangedRange<T>(int start, List<T> before, List<T> after) {
+    public static <T> ChangedRange<T> of(List<T> before, List<T> after) {
         int max = Math.min(before.size(), after.size());
         int start = 0;
         while (start < max && Objects.equals(before.get(start), after.get(start))) {

@@ -1,20 +1,23 @@
 package io.weir.config.change;
 
+import java.util.Arrays;
+
 /** The lengths of the common start and the common end of two texts. They do not overlap. */
 public record CommonEnds(int start, int end) {
     private static final int BLOCK = 1024;
 
     public static CommonEnds of(String a, String b) {
         int max = Math.min(a.length(), b.length());
+        Blocks blocks = new Blocks();
         int start = 0;
-        while (start + BLOCK <= max && isSameBlock(a, start, b, start)) {
+        while (start + BLOCK <= max && blocks.areSame(a, start, b, start)) {
             start += BLOCK;
         }
         while (start < max && a.charAt(start) == b.charAt(start)) {
             start++;
         }
         int end = 0;
-        while (start + end + BLOCK <= max && isSameBlock(a, a.length() - end - BLOCK, b, b.length() - end - BLOCK)) {
+        while (start + end + BLOCK <= max && blocks.areSame(a, a.length() - end - BLOCK, b, b.length() - end - BLOCK)) {
             end += BLOCK;
         }
         while (start + end < max && a.charAt(a.length() - 1 - end) == b.charAt(b.length() - 1 - end)) {
@@ -23,8 +26,15 @@ public record CommonEnds(int start, int end) {
         return new CommonEnds(start, end);
     }
 
-    /** Unlike {@code regionMatches} in Java 17, {@code equals} compares many characters at once. */
-    private static boolean isSameBlock(String a, int inA, String b, int inB) {
-        return a.substring(inA, inA + BLOCK).equals(b.substring(inB, inB + BLOCK));
+    /** Unlike {@code regionMatches} in Java 17, these calls handle many characters at once. */
+    private static final class Blocks {
+        private final char[] ofA = new char[BLOCK];
+        private final char[] ofB = new char[BLOCK];
+
+        boolean areSame(String a, int inA, String b, int inB) {
+            a.getChars(inA, inA + BLOCK, ofA, 0);
+            b.getChars(inB, inB + BLOCK, ofB, 0);
+            return Arrays.equals(ofA, ofB);
+        }
     }
 }

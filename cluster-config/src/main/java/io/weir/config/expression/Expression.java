@@ -22,7 +22,10 @@ import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelRuntimeFactory;
 import io.weir.config.expression.Variables.VariableTypes;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -43,6 +46,7 @@ public final class Expression {
 
     static final int MAX_ITERATIONS = 256;
     private static final int MAX_DEPTH = 32;
+    private static final int MAX_REMEMBERED = 5_000;
     private static final Optional<Boolean> HOLDS = Optional.of(true);
     private static final Optional<Boolean> DOES_NOT_HOLD = Optional.of(false);
 
@@ -60,6 +64,15 @@ public final class Expression {
     private static final CelCompiler COMPILER = compiler();
     private static final CelRuntime RUNTIME =
             CelRuntimeFactory.standardCelRuntimeBuilder().setOptions(OPTIONS).build();
+
+    /** Each change of a configuration parses its policies again, and a check takes milliseconds. */
+    private static final Map<String, Checked> CHECKED =
+            Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
+                @Override
+                protected boolean removeEldestEntry(Map.Entry<String, Checked> eldest) {
+                    return size() > MAX_REMEMBERED;
+                }
+            });
 
     private final CelRuntime.Program program;
 
@@ -96,6 +109,15 @@ public final class Expression {
     public record Checked(List<String> mistakes, Set<String> variables) {}
 
     public static Checked check(String text) {
+        Checked known = CHECKED.get(text);
+        if (known == null) {
+            known = compileAndCheck(text);
+            CHECKED.put(text, known);
+        }
+        return known;
+    }
+
+    private static Checked compileAndCheck(String text) {
         CelValidationResult checked = COMPILER.compile(text);
         if (checked.hasError()) {
             return new Checked(

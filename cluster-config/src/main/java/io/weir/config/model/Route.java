@@ -53,9 +53,12 @@ public record Route(
 
     /** The name of the policy that responds for it, such as {@code @portal/NAME}. */
     public Optional<String> target() {
-        return policies.stream()
-                .filter(policy -> Policy.isImplied(policy) && policy.endsWith("/" + name))
-                .findFirst();
+        for (int i = 0; i < policies.size(); i++) {
+            if (Policy.isImplied(policies.get(i)) && policies.get(i).endsWith("/" + name)) {
+                return Optional.of(policies.get(i));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Where its requests go, for people. */
@@ -291,6 +294,11 @@ public record Route(
         public Match withPlainPath(String otherPath) {
             return new Match(
                     hosts, otherPath, methods, headers, query, listeners, cookies, Optional.empty(), priority, extras);
+        }
+
+        /** A quick test before {@link #addressLists}. */
+        public boolean mayHaveAddressLists() {
+            return !extras.addresses().isEmpty() || !extras.not().isEmpty();
         }
 
         /** Whether it names listeners or sites. */

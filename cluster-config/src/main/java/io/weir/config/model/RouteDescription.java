@@ -121,8 +121,13 @@ public record RouteDescription(
      * names the callers, nor where the gateway serves its customers itself, as in a portal.
      */
     public boolean needsRuleForCustomers() {
-        return policies(Policy.Authenticate.class)
-                        .anyMatch(policy -> policy.consumerGroups().isEmpty())
+        return needsRuleForCustomers(policies);
+    }
+
+    public static boolean needsRuleForCustomers(List<Policy> policies) {
+        return policies.stream()
+                        .anyMatch(policy -> policy instanceof Policy.Authenticate authenticate
+                                && authenticate.consumerGroups().isEmpty())
                 && policies.stream().noneMatch(Plan::admitsCustomers);
     }
 

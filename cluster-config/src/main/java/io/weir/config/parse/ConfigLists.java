@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -149,8 +150,10 @@ final class ConfigLists implements ListItemSink {
 
     /** Adds the targets of routes to the policies. Call after all items are read. */
     void keepTargets() {
-        Set<String> reused =
-                routes.reused.stream().flatMap(route -> route.target().stream()).collect(Collectors.toSet());
+        Set<String> reused = new HashSet<>();
+        for (Route route : routes.reused) {
+            route.target().ifPresent(reused::add);
+        }
         before.document().policies().stream()
                 .filter(policy -> reused.contains(policy.name()))
                 .forEach(targets::add);

@@ -1,6 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.adapt.RulePlaces;
+import io.weir.config.change.ChangedRange;
 import io.weir.config.model.AdaptationRule;
 import io.weir.config.model.AdaptationRule.ValuePlace;
 import io.weir.config.model.Api;
@@ -8,6 +9,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.RouteDescription;
+import io.weir.config.model.ShapeMap;
 import io.weir.config.model.Step;
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Use;
@@ -40,6 +42,9 @@ public final class Conflicts {
     /** By the lists of a {@link RouteDescription.Describer}, which most routes share. */
     private final IdentityHashMap<List<Policy>, List<Use>> declared = new IdentityHashMap<>();
 
+    /** The shapes of routes that have no conflict. */
+    private final ShapeMap<Boolean> clean = new ShapeMap<>();
+
     /** @param rejects false if it only gets a warning */
     public record Conflict(String message, String expected, boolean rejects) {}
 
@@ -53,12 +58,14 @@ public final class Conflicts {
 
     static List<Conflict> of(List<RouteDescription> routes, List<Upstream> upstreams) {
         Conflicts search = new Conflicts(upstreams);
-        return routes.stream().flatMap(route -> search.of(route).stream()).toList();
+        List<Conflict> all = new ArrayList<>();
+        routes.forEach(route -> all.addAll(search.of(route)));
+        return all;
     }
 
     /** @throws InvalidTextException if {@code next} has a conflict that rejects it, and that {@code live} does not have */
     public static void requireNoNew(GatewayConfig live, Configuration next, String fileName) {
-        Set<String> added = of(next.document()).stream()
+        Set<String> added = of(affected(live, next.document()), next.document().upstreams()).stream()
                 .filter(Conflict::rejects)
                 .map(Conflict::message)
                 .collect(Collectors.toCollection(HashSet::new));
@@ -73,7 +80,31 @@ public final class Conflicts {
         }
     }
 
+    /** Leaves out routes whose conflicts cannot have changed. */
+    private static List<RouteDescription> affected(GatewayConfig live, GatewayConfig next) {
+        if (!live.policies().equals(next.policies())
+                || !live.upstreams().equals(next.upstreams())
+                || !live.apis().equals(next.apis())) {
+            return RouteDescription.of(next);
+        }
+        RouteDescription.Describer describer = new RouteDescription.Describer(next.policies());
+        return ChangedRange.of(live.routes(), next.routes()).after().stream()
+                .map(describer::of)
+                .toList();
+    }
+
     List<Conflict> of(RouteDescription route) {
+        if (route.route().isPresent() && clean.get(route.route().get()) != null) {
+            return List.of();
+        }
+        List<Conflict> found = search(route);
+        if (found.isEmpty()) {
+            route.route().ifPresent(own -> clean.put(own, true));
+        }
+        return found;
+    }
+
+    private List<Conflict> search(RouteDescription route) {
         Set<Conflict> found = new LinkedHashSet<>();
         for (RouteDescription branch : route.branches()) {
             List<Use> uses = uses(branch);

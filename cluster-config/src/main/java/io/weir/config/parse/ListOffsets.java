@@ -137,9 +137,12 @@ record ListOffsets<K>(String text, Map<K, int[]> starts) {
                 .filter(run -> run.at <= common.start())
                 .mapToInt(Run::length)
                 .sum();
-        return text.substring(0, omitted + common.start())
-                + edited.substring(common.start(), edited.length() - common.end())
-                + text.substring(omitted + shortened.text.length() - common.end());
+        // Unlike the operator, join copies a long text only once.
+        return String.join(
+                "",
+                text.substring(0, omitted + common.start()),
+                edited.substring(common.start(), edited.length() - common.end()),
+                text.substring(omitted + shortened.text.length() - common.end()));
     }
 
     /** Collects the offsets of one list during parsing. */

@@ -40,7 +40,9 @@ public final class RevisionReader {
             last = changed.get();
             return ParseResult.of(last.document());
         }
-        last = ParsedText.NONE; // frees its memory
+        // Frees its memory. That of the live revision is in use anyway, and is the base of the change after a rejected
+        // one.
+        last = before.document().equals(live) ? before : ParsedText.NONE;
         ReadContext reading = ReadContext.tolerant(fileName);
         ConfigLists lists = new ConfigLists(reading, HeapGuard.start());
         ParseResult result =

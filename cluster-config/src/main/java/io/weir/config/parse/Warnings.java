@@ -99,12 +99,11 @@ public final class Warnings {
                 .forEach(match -> withCatchAll.add(match.hosts()));
         for (Route route : document.routes()) {
             Route.Match match = route.match();
-            String owner = "route \"" + route.name() + "\": ";
+            int before = lines.size();
             String path = match.path();
             if (match.pathRegex().isPresent()) {
                 if (match.pathRegex().get().pattern().startsWith("/")) {
-                    lines.add(
-                            owner + "the regex matches anywhere in the path; begin it with ^ to match from the start");
+                    lines.add("the regex matches anywhere in the path; begin it with ^ to match from the start");
                 }
                 if (firstPrefix.isPresent()
                         && match.priority() == 0
@@ -113,34 +112,36 @@ public final class Warnings {
                         && route.files().isEmpty()
                         && route.action() instanceof Action.Respond fixed
                         && fixed.status() >= 400) {
-                    lines.add(owner + "routes with a path prefix, such as \""
+                    lines.add("routes with a path prefix, such as \""
                             + firstPrefix.get().name()
                             + "\", win over this regex; to reject their paths too, set `priority: 1`");
                 }
                 rival(route, rivals)
                         .filter(other -> match.extras().rank() == 0)
-                        .ifPresent(other -> lines.add(owner + "if a path also matches the regex of route \""
-                                + other.name() + "\", the earlier route is used; set `priority` to choose"));
+                        .ifPresent(other -> lines.add("if a path also matches the regex of route \"" + other.name()
+                                + "\", the earlier route is used; set `priority` to choose"));
             } else if (path.equals("/") && !withCatchAll.contains(match.hosts())) {
-                lines.add(owner + "`path: /` matches only / itself; for every path, write /**");
+                lines.add("`path: /` matches only / itself; for every path, write /**");
             } else if (path.length() > 1
                     && path.endsWith("/")
                     && !path.contains("{")
                     && !path.contains("/:")
                     && (route.action() instanceof Action.Forward
                             || route.files().isPresent())) {
-                lines.add(owner + "the path " + path + " matches only itself; for everything below it, write " + path
-                        + "**");
+                lines.add("the path " + path + " matches only itself; for everything below it, write " + path + "**");
             } else if (path.contains("/:") || path.contains(".+") || path.endsWith("$")) {
                 PathPattern.translated(path)
-                        .ifPresent(own -> lines.add(
-                                owner + "the path " + path + " is matched literally; did you mean " + own + "?"));
+                        .ifPresent(own ->
+                                lines.add("the path " + path + " is matched literally; did you mean " + own + "?"));
             }
             if (!match.hosts().isEmpty()
                     && match.hosts().stream()
                             .anyMatch(host ->
                                     host.startsWith(Route.Match.REGEX) && !host.contains("^") && !host.contains("$"))) {
-                lines.add(owner + "the regex matches anywhere in the host; enclose it in ^ and $ to match all of it");
+                lines.add("the regex matches anywhere in the host; enclose it in ^ and $ to match all of it");
+            }
+            for (int i = before; i < lines.size(); i++) {
+                lines.set(i, "route \"" + route.name() + "\": " + lines.get(i));
             }
         }
         return lines.stream().map(line -> new Warning("", line)).toList();
@@ -148,7 +149,13 @@ public final class Warnings {
 
     private static List<Route> branches(GatewayConfig document) {
         List<Route> all = new ArrayList<>(document.routes().size());
-        document.routes().forEach(route -> all.addAll(route.branches()));
+        for (Route route : document.routes()) {
+            if (route.action() instanceof Action.Split) {
+                all.addAll(route.branches());
+            } else {
+                all.add(route);
+            }
+        }
         return all;
     }
 
@@ -259,6 +266,9 @@ public final class Warnings {
 
     private static List<Warning> ofStickyCookies(GatewayConfig document) {
         List<Warning> found = new ArrayList<>();
+        if (document.upstreams().stream().allMatch(upstream -> upstream.sticky().isEmpty())) {
+            return found;
+        }
         Map<Upstream.Sticky.Cookie, String> first = new HashMap<>();
         // In a split, one cookie is right: it names the side too.
         Set<String> inSplits = document.routes().stream()

@@ -8,6 +8,7 @@ import io.weir.node.dataplane.accept.ListenerSet;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.routing.FormerRouteTable;
 import io.weir.node.routing.SnapshotCompiler;
+import io.weir.node.state.Compilation;
 import io.weir.node.state.Occasion;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
@@ -70,11 +71,12 @@ final class GatewayStager implements Stager {
 
     @Override
     public CompletionStage<Staged> stage(
-            long revision, String documentHash, GatewayConfig document, Occasion occasion) {
+            long revision, String documentHash, GatewayConfig document, Occasion occasion, Compilation compilation) {
         return CompletableFuture.supplyAsync(
                 () -> {
+                    compilation.workOn("its files and certificates");
                     node.checkRevision(document, snapshots.current().document(), occasion);
-                    return prepare(revision, documentHash, document, occasion);
+                    return prepare(revision, documentHash, document, occasion, compilation);
                 },
                 blocking);
     }
@@ -132,7 +134,8 @@ final class GatewayStager implements Stager {
         pending.forEach(Staged::discard);
     }
 
-    private synchronized Staged prepare(long revision, String documentHash, GatewayConfig document, Occasion occasion) {
+    private synchronized Staged prepare(
+            long revision, String documentHash, GatewayConfig document, Occasion occasion, Compilation compilation) {
         if (ended) {
             throw new IllegalStateException("this node joins the cluster again");
         }
@@ -141,13 +144,13 @@ final class GatewayStager implements Stager {
             WatchedFiles read = new WatchedFiles();
             Snapshot snapshot;
             try {
-                snapshot = read.recording(() -> compiler.compile(revision, documentHash, document));
+                snapshot = read.recording(() -> compiler.compile(revision, documentHash, document, compilation));
             } catch (StagingException e) {
                 if (files.changedSinceUse().isEmpty() || compilesLive()) {
                     throw e;
                 }
                 read = files.withPreviousContents();
-                snapshot = read.recording(() -> compiler.compile(revision, documentHash, document));
+                snapshot = read.recording(() -> compiler.compile(revision, documentHash, document, compilation));
             }
             return staged(loaded, snapshot, read, dataPlane.stage(snapshot));
         } catch (RuntimeException e) {

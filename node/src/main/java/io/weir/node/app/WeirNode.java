@@ -7,7 +7,6 @@ import io.weir.config.model.SecretRef;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.NamedFiles;
-import io.weir.config.parse.Warnings;
 import io.weir.node.admin.AdminListenerSettings;
 import io.weir.node.admin.AdminServer;
 import io.weir.node.admin.AdminToken;
@@ -36,6 +35,7 @@ import io.weir.node.membership.JoinWatch;
 import io.weir.node.membership.Membership;
 import io.weir.node.membership.ReleaseGuard;
 import io.weir.node.plugins.Plugins;
+import io.weir.node.routing.CompiledCache;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.routing.SnapshotCompiler;
 import io.weir.node.secrets.Sealer;
@@ -44,7 +44,6 @@ import io.weir.node.state.HostResolver;
 import io.weir.node.state.LocalSecrets;
 import io.weir.node.state.MaintenanceService;
 import io.weir.node.state.Secrets;
-import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.storage.ClusterStorage;
 import io.weir.node.support.OnDemandTask;
@@ -389,15 +388,17 @@ final class WeirNode implements RejoinLoop.Node {
                 ownTls -> Periodic.startBlocking(own.system(), "admin-tls-files", FILE_POLL_INTERVAL, ownTls::refresh));
         control.joined(dataPlane, keys, secrets);
         NodeContext node = control.node;
-        SnapshotCompiler compiler = new SnapshotCompiler(new CompilerPorts(
-                process.statuses,
-                node.get(HostResolver.class),
-                certificates,
-                backendTls,
-                secrets,
-                files,
-                CryptoWorkers.start(),
-                node.services()));
+        SnapshotCompiler compiler = new SnapshotCompiler(
+                new CompilerPorts(
+                        process.statuses,
+                        node.get(HostResolver.class),
+                        certificates,
+                        backendTls,
+                        secrets,
+                        files,
+                        CryptoWorkers.start(),
+                        node.services()),
+                process.scope.keep(CompiledCache.class, () -> new CompiledCache(process.scope.clock())));
         GatewayStager stager =
                 new GatewayStager(certificates, node, compiler, dataPlane, snapshots, blocking, process.scope.clock());
         StoredConsumers stored = node.get(StoredConsumers.class);
@@ -423,15 +424,6 @@ final class WeirNode implements RejoinLoop.Node {
                 CoreLog.get(own.system()).listening();
                 logListeners();
                 snapshot.document().upstreams().forEach(WeirNode::warnIfUnverified);
-                // Checking a large configuration is slow. The change may still be under way, and others may follow at
-                // once.
-                long revision = snapshot.revision();
-                CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, blocking).execute(() -> {
-                    Snapshot live = snapshots.current();
-                    if (live.revision() == revision) {
-                        Warnings.of(live.document(), stored::has).forEach(LOG::warn);
-                    }
-                });
             }
         });
         lifecycle.starting("the cluster's revocations");

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Registers kinds of policies: their names, readers and rules in {@link #kinds}, their filters in {@link #addFilters}. The node
@@ -56,6 +57,21 @@ public interface PolicyModule extends PolicyKind.Provider {
         GatewayConfig configuration();
 
         ConfigFiles files();
+
+        /**
+         * Keeps what is expensive to compile, so that other revisions with the same content reuse it. A {@link StagingException} is kept
+         * too.
+         *
+         * @param name for readiness and the log, such as {@code file:api.json}
+         * @param content all that the result depends on, as values that {@code equals} compares. A file is given by the hash of its bytes
+         * @param compile reads nothing else. Its result is thread-safe, and refers to no service of the gateway
+         */
+        default <T> T compiled(String name, Class<T> type, List<?> content, Supplier<T> compile) {
+            return compile.get();
+        }
+
+        /** Long work calls this between its steps. It throws if the revision is no longer wanted. */
+        default void checkCancelled() {}
 
         /** The node's wall clock. Use it in place of the system's, so that tests can set the date. */
         default InstantSource clock() {

@@ -34,7 +34,7 @@ public final class AdminServer {
     private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(2);
 
     /** Longer than reading a large document, staging it everywhere and activating it may take. */
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration REQUEST_TIMEOUT = ConfigService.MAX_COMPILATION.plusSeconds(90);
 
     private final ActorSystem<?> system;
     private final AdminListenerSettings listening;
@@ -128,6 +128,8 @@ public final class AdminServer {
                 .withDefaultHostHeader(Host.create("localhost"))
                 .withParsingErrorHandler(MalformedRequests.class.getName())
                 .withTimeouts(settings.getTimeouts()
+                        // A connection also counts as idle while its client waits for a response.
+                        .withIdleTimeout(FiniteDuration.apply(REQUEST_TIMEOUT.toSeconds() + 1, TimeUnit.SECONDS))
                         .withRequestTimeout(FiniteDuration.apply(
                                 NodeScope.clock(system).timeout(REQUEST_TIMEOUT).toSeconds(), TimeUnit.SECONDS)));
     }

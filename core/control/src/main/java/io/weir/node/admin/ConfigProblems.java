@@ -118,7 +118,9 @@ public final class ConfigProblems {
         ConfigService.Live live = config.live();
         if (live.revision() == 0 && !config.ready()) {
             String reason = config.failure().isEmpty()
-                    ? "it has not received the configuration of the cluster yet"
+                    ? config.compiling()
+                            .map(what -> "it is waiting for " + what)
+                            .orElse("it has not received the configuration of the cluster yet")
                     : config.failure();
             throw AdminException.of(503, "starting", "The node is starting", sentence(reason));
         }

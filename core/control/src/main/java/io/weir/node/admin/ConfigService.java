@@ -10,9 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** Reads and changes the cluster's configuration. Thread-safe; blocks only where noted. */
 public interface ConfigService {
+    /** How long a change waits for nodes that are compiling it. */
+    Duration MAX_COMPILATION = Duration.ofMinutes(5);
+
     /** Parses a configuration. An edited copy of a large text parses much faster than the original. Blocks. */
     ParseResult read(String text, String fileName);
 
@@ -49,6 +53,22 @@ public interface ConfigService {
             return new Origin(author, message, retries, Duration.ZERO, Duration.ZERO, true);
         }
     }
+
+    /** For a rollback that waits before its {@link #put}: until it is done, changes that compile slowly are cancelled. */
+    void noteRollback(CompletionStage<?> done);
+
+    /** The longest {@link Origin#waited} that leaves a change enough of its deadline. */
+    Duration maxWait();
+
+    /** Names the revision and the part of it that this node is compiling; empty if there is none. */
+    Optional<String> compiling();
+
+    /**
+     * The warnings about a configuration that this node proposes. Blocks.
+     *
+     * @param isStored whether there is a consumer of that name outside of the configuration
+     */
+    List<String> warnings(GatewayConfig document, Predicate<String> isStored);
 
     /** This node's live configuration. */
     Live live();
@@ -115,7 +135,13 @@ public interface ConfigService {
         record Refused(String node, String reason) implements Outcome {}
 
         /** It could not be made now, and nothing was changed. */
-        record Unavailable(String reason) implements Outcome {}
+        record Unavailable(String reason) implements Outcome {
+            /** @param compiling see {@link ConfigService#compiling} */
+            public static Unavailable timedOut(Optional<String> compiling) {
+                return new Unavailable("the change timed out in the queue"
+                        + compiling.map(what -> ", behind " + what).orElse(""));
+            }
+        }
 
         /**
          * It is unknown whether the change was applied.

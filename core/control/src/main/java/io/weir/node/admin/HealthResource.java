@@ -175,7 +175,7 @@ final class HealthResource {
             missing.add(
                     config.ready()
                             ? "a configuration: there is none yet; send one with PUT /v1/config"
-                            : "the cluster's configuration");
+                            : config.compiling().orElse("the cluster's configuration"));
         }
     }
 

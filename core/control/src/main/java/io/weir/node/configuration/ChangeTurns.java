@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /**
@@ -21,19 +22,41 @@ final class ChangeTurns {
     private static final Duration CALL_TIMEOUT = HOLD.multipliedBy(3);
     private static final NodeCalls.Topic<Claim, Boolean> CLAIM =
             new NodeCalls.Topic<>("config-turn", Claim.class, Boolean.class);
+    /** The reply says whether a rollback is waiting. */
+    private static final NodeCalls.Topic<Claim, Boolean> KEEP =
+            new NodeCalls.Topic<>("config-keep-turn", Claim.class, Boolean.class);
 
     private final NodeCalls calls;
+    /** Those that wait on this node, or are being made. */
+    private final AtomicInteger rollbacks = new AtomicInteger();
     /** The first has the turn. */
     private final Map<String, Place> line = new LinkedHashMap<>();
 
-    /** @param millis how long the node needs the turn from now on; 0 gives it up */
-    record Claim(String node, long millis) {}
+    /**
+     * @param millis how long the node needs the turn from now on; 0 gives it up
+     * @param hasRollback whether a rollback is waiting on the node
+     */
+    record Claim(String node, long millis, boolean hasRollback) {}
 
-    private record Place(long endNanos, CompletableFuture<Boolean> granted) {}
+    private record Place(long endNanos, boolean hasRollback, CompletableFuture<Boolean> granted) {}
 
     ChangeTurns(NodeCalls calls) {
         this.calls = calls;
         calls.serve(CLAIM, this::onClaim);
+        calls.serve(KEEP, claim -> CompletableFuture.completedFuture(onKeep(claim)));
+    }
+
+    /** Until the rollback is done, {@link #keep} reports it to the node that has the turn. */
+    void noteRollback(CompletionStage<?> done) {
+        rollbacks.incrementAndGet();
+        done.whenComplete((result, failure) -> rollbacks.decrementAndGet());
+    }
+
+    /** Prolongs this node's turn. Completes with whether a rollback is waiting on any node. */
+    CompletionStage<Boolean> keep(Duration time) {
+        return calls.call(keeper(), KEEP, new Claim(calls.self(), time.toMillis(), false), CALL_TIMEOUT)
+                .exceptionally(failure -> false)
+                .thenApply(elsewhere -> elsewhere || rollbacks.get() > 0);
     }
 
     /**
@@ -57,13 +80,26 @@ final class ChangeTurns {
     }
 
     private CompletionStage<Boolean> claim(long millis) {
-        String keeper = calls.nodes().stream()
+        return calls.call(keeper(), CLAIM, new Claim(calls.self(), millis, rollbacks.get() > 0), CALL_TIMEOUT)
+                .exceptionally(failure -> true);
+    }
+
+    private String keeper() {
+        return calls.nodes().stream()
                 .filter(node -> node.core() && node.reachable())
                 .map(NodeCalls.Node::name)
                 .findFirst()
                 .orElseGet(calls::self);
-        return calls.call(keeper, CLAIM, new Claim(calls.self(), millis), CALL_TIMEOUT)
-                .exceptionally(failure -> true);
+    }
+
+    private synchronized boolean onKeep(Claim claim) {
+        long now = calls.clock().nanos();
+        line.computeIfPresent(
+                claim.node(),
+                (node, place) ->
+                        new Place(now + TimeUnit.MILLISECONDS.toNanos(claim.millis()), false, place.granted()));
+        return line.values().stream()
+                .anyMatch(place -> place.hasRollback() && !calls.clock().isMissed(now - place.endNanos()));
     }
 
     private synchronized CompletionStage<Boolean> onClaim(Claim claim) {
@@ -73,7 +109,8 @@ final class ChangeTurns {
                 .map(NodeCalls.Node::name)
                 .collect(Collectors.toSet());
         line.entrySet().removeIf(place -> !reachable.contains(place.getKey()));
-        Place own = new Place(now + TimeUnit.MILLISECONDS.toNanos(claim.millis()), new CompletableFuture<>());
+        Place own = new Place(
+                now + TimeUnit.MILLISECONDS.toNanos(claim.millis()), claim.hasRollback(), new CompletableFuture<>());
         if (claim.millis() == 0) {
             line.remove(claim.node());
         } else {

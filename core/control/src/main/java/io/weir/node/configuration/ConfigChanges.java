@@ -16,7 +16,6 @@ import io.weir.config.parse.ParseResult.InvalidTextException;
 import io.weir.config.parse.Parts;
 import io.weir.config.parse.Parts.Pending;
 import io.weir.config.parse.UnknownNames;
-import io.weir.config.parse.Warnings;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminRequest;
 import io.weir.node.admin.AdminRequest.AdminCaller;
@@ -78,7 +77,12 @@ public final class ConfigChanges {
 
     /** @param usage by route before the change, if it is to be confirmed */
     private record Waiting(
-            ConfigChange change, Optional<UsageReport> usage, long sinceNanos, CompletableFuture<Applied> result) {}
+            ConfigChange change, Optional<UsageReport> usage, long sinceNanos, CompletableFuture<Applied> result) {
+        /** A whole text replaces later changes too, so it has one deadline from its arrival on. Others can wait for their turn. */
+        boolean isPatient() {
+            return change.target().isPresent() || change.undoesAfter().isPresent();
+        }
+    }
 
     private record Edited(Waiting waiting, String diff) {}
 
@@ -151,11 +155,33 @@ public final class ConfigChanges {
             throw unavailable("too many changes are waiting");
         }
         queue.add(waiting);
+        // Otherwise a backlog would spend all its time on parsing texts that are then too late, while their clients
+        // retry.
+        Runnable cancel = clock.onDeadline(waiting.isPatient() ? MAX_WAIT : config.maxWait(), () -> expire(waiting));
+        waiting.result.whenComplete((applied, failure) -> cancel.run());
+        if (waiting.change.undoesAfter().isPresent()
+                && !waiting.change.options().dryRun()) {
+            config.noteRollback(waiting.result);
+        }
         if (!running) {
             running = true;
             blocking.execute(this::drain);
         }
         return waiting.result;
+    }
+
+    private void expire(Waiting waiting) {
+        if (leaveQueue(waiting)) {
+            waiting.result.completeExceptionally(timedOut());
+        }
+    }
+
+    private synchronized boolean leaveQueue(Waiting waiting) {
+        return queue.remove(waiting);
+    }
+
+    private AdminException timedOut() {
+        return ConfigProblems.of(Outcome.Unavailable.timedOut(config.compiling()), OptionalLong.empty());
     }
 
     private void drain() {
@@ -202,12 +228,10 @@ public final class ConfigChanges {
             throw unavailable("this node cannot reach a majority of the cluster");
         }
         ChangeOptions options = batch.get(0).change.options();
-        // A whole text replaces later changes too, so it has one deadline from its arrival on. An object can wait for
-        // its turn.
-        boolean isObject = batch.get(0).change.target().isPresent();
+        boolean isPatient = batch.get(0).isPatient();
         Duration age = Duration.ofNanos(clock.nanos() - batch.get(0).sinceNanos);
-        Duration waited = isObject ? Duration.ZERO : age;
-        Duration patience = isObject && age.compareTo(MAX_WAIT) < 0 ? MAX_WAIT.minus(age) : Duration.ZERO;
+        Duration waited = isPatient ? Duration.ZERO : age;
+        Duration patience = isPatient && age.compareTo(MAX_WAIT) < 0 ? MAX_WAIT.minus(age) : Duration.ZERO;
         Live base = config.newest();
         List<Edited> edited = new ArrayList<>();
         Optional<Configuration> next = Optional.empty();
@@ -349,7 +373,7 @@ public final class ConfigChanges {
 
     private Parts edit(Waiting waiting, Parts before) {
         if (clock.isMissed(clock.nanos() - waiting.sinceNanos - MAX_WAIT.toNanos())) {
-            throw unavailable("the change timed out in the queue");
+            throw timedOut();
         }
         if (before.pending().isPresent() && waiting.change.options().confirm().isPresent()) {
             throw ConfigProblems.pending(before.pending().get(), "only one change can be pending");
@@ -394,7 +418,7 @@ public final class ConfigChanges {
     private void complete(List<Edited> edited, Outcome.Accepted accepted, Live base, Configuration next) {
         List<ResourceChange> changes = ConfigDiff.between(base.document(), next.document());
         StoredConsumers stored = ports.consumers().consumers();
-        List<String> warnings = new ArrayList<>(Warnings.of(next.document(), stored::has));
+        List<String> warnings = new ArrayList<>(config.warnings(next.document(), stored::has));
         warnings.addAll(ConsumerMove.warnings(stored, next.document()));
         warnings.addAll(ports.checks().warnings(base.document(), next.document()));
         warnings.addAll(PlanChanges.warnings(base.document(), next.document()));

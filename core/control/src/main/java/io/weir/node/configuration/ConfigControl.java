@@ -1,6 +1,7 @@
 package io.weir.node.configuration;
 
 import io.weir.config.formation.NodeSettings;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.admin.ConfigService;
@@ -20,9 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
@@ -41,7 +45,9 @@ public final class ConfigControl implements ConfigService {
     private final RevisionStaging staging;
     private final ConfigFollower follower;
     private final ConfigProposer proposer;
+    private final RevisionWarnings warnings = new RevisionWarnings();
     private final AtomicBoolean proposingInitial = new AtomicBoolean();
+    private volatile String initialObstacle = "";
     private volatile Optional<StartFile> startFile = Optional.empty();
 
     private ConfigControl(
@@ -54,7 +60,8 @@ public final class ConfigControl implements ConfigService {
         staging = new RevisionStaging(system, store, stager, liveState);
         ConfigMark stored = store.live().map(RevisionStore.Stored::mark).orElse(ConfigMark.NONE);
         follower = new ConfigFollower(system, calls, staging, liveState, stored);
-        proposer = new ConfigProposer(ClusterLog.get(system), calls, follower, liveState, blocking);
+        proposer = new ConfigProposer(
+                ClusterLog.get(system), calls, follower, liveState, blocking, Periodic.scheduler(system));
     }
 
     /**
@@ -81,6 +88,10 @@ public final class ConfigControl implements ConfigService {
                     String reason = "weir.node.document cannot be used on " + refused.node() + ": " + refused.reason();
                     LOG.error(reason);
                     liveState.initialRefused(reason);
+                } else if (outcome instanceof Outcome.Unavailable unavailable
+                        && !unavailable.reason().equals(initialObstacle)) {
+                    initialObstacle = unavailable.reason();
+                    LOG.info("weir.node.document is not live yet, and is proposed again: {}", initialObstacle);
                 }
                 proposingInitial.set(false);
             });
@@ -99,6 +110,32 @@ public final class ConfigControl implements ConfigService {
             copier.rewind();
             copying.wakeAfter(Duration.ZERO);
         }));
+    }
+
+    /** Logs the warnings of the first revision that this node runs, and of those that it proposes. */
+    public void logWarnings(Predicate<String> isStored) {
+        AtomicBoolean due = new AtomicBoolean(true);
+        liveState.onActivate(() -> {
+            Live activated = liveState.live();
+            if (liveState.proposed(activated.hash()).isPresent()) {
+                due.set(true);
+            }
+            long revision = activated.revision();
+            if (revision > 0 && due.get()) {
+                // The change may still be under way, and others may follow at once.
+                CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, blocking).execute(() -> {
+                    Live live = liveState.live();
+                    if (live.revision() == revision && due.getAndSet(false)) {
+                        warnings(live.document(), isStored).forEach(LOG::warn);
+                    }
+                });
+            }
+        });
+    }
+
+    @Override
+    public List<String> warnings(GatewayConfig document, Predicate<String> isStored) {
+        return warnings.of(document, isStored);
     }
 
     /** Runs the listener now and after each activation. It must not block. */
@@ -159,6 +196,21 @@ public final class ConfigControl implements ConfigService {
     public CompletionStage<Outcome> put(
             Configuration configuration, OptionalLong ifMatch, boolean dryRun, Origin origin) {
         return proposer.put(new ConfigProposer.Proposal(configuration, ifMatch, dryRun, origin));
+    }
+
+    @Override
+    public void noteRollback(CompletionStage<?> done) {
+        proposer.noteRollback(done);
+    }
+
+    @Override
+    public Duration maxWait() {
+        return proposer.maxWait();
+    }
+
+    @Override
+    public Optional<String> compiling() {
+        return liveState.compiling().map(LiveConfigState.Compiling::describe);
     }
 
     @Override

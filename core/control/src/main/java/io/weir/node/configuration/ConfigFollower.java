@@ -8,6 +8,7 @@ import io.weir.node.cluster.Periodic;
 import io.weir.node.configuration.RevisionStaging.StagedRevision;
 import io.weir.node.log.Change;
 import io.weir.node.log.Position;
+import io.weir.node.state.Compilation;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.state.Occasion;
 import io.weir.node.support.Failures;
@@ -17,9 +18,11 @@ import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -35,6 +38,10 @@ import org.slf4j.LoggerFactory;
 final class ConfigFollower {
     static final NodeCalls.Topic<Stage, Verdict> STAGE =
             new NodeCalls.Topic<>("config-stage", Stage.class, Verdict.class);
+    /** The reply names what the node is compiling for the change; it is empty if there is nothing. */
+    static final NodeCalls.Topic<Prolong, String> PROLONG =
+            new NodeCalls.Topic<>("config-prolong", Prolong.class, String.class);
+
     static final NodeCalls.Topic<ConfigMark, Boolean> DISCARD =
             new NodeCalls.Topic<>("config-discard", ConfigMark.class, Boolean.class);
     static final NodeCalls.Topic<Confirm, Boolean> CONFIRM =
@@ -58,6 +65,7 @@ final class ConfigFollower {
     private final OnDemandTask.Scheduler scheduler;
     private final OnDemandTask retries;
     private final Backoff backoff = new Backoff();
+    private final Map<ConfigMark, Offer> offers = new ConcurrentHashMap<>();
     private volatile LoggedRevision logged = LoggedRevision.NONE;
     private volatile Runnable proposeInitial = () -> {};
     private volatile boolean following;
@@ -70,6 +78,7 @@ final class ConfigFollower {
      * @param base a position of the log that includes the parent of the revision
      * @param change from the text of the parent; null if it is large, and the text has to be fetched from the proposer
      * @param restores see {@link Occasion#ROLLBACK}
+     * @param urgent whether the node stops compiling the revision that this one replaces
      */
     record Stage(
             ConfigMark mark,
@@ -78,7 +87,11 @@ final class ConfigFollower {
             @Nullable Change change,
             int length,
             long millis,
-            boolean restores) {}
+            boolean restores,
+            boolean urgent) {}
+
+    /** The proposer is still waiting for a node, and decides within this time unless it calls again. */
+    record Prolong(ConfigMark mark, long millis) {}
 
     /** @param rejected the node cannot use the revision; otherwise a reason only says why it has not staged it */
     record Verdict(boolean rejected, String reason) {
@@ -120,7 +133,8 @@ final class ConfigFollower {
         });
         calls.serve(
                 LIVE, any -> CompletableFuture.completedFuture(liveState.live().revision()));
-        calls.serve(DISCARD, mark -> step(() -> discard(mark)));
+        calls.serve(DISCARD, this::withdraw);
+        calls.serve(PROLONG, request -> CompletableFuture.completedFuture(prolong(request)));
         calls.serve(CONFIRM, this::confirm);
         calls.serve(STAGE, this::stage);
         log.whenCaughtUp().thenRun(this::catchUp);
@@ -196,7 +210,12 @@ final class ConfigFollower {
             store(next);
             return CompletableFuture.completedFuture(null);
         }
-        return staged(next)
+        if (!holds(next.mark()) && isAboutToBeRolledBack(next.mark())) {
+            retries.wakeAfter(Backoff.FIRST);
+            return CompletableFuture.completedFuture(null);
+        }
+        Compilation compilation = new Compilation();
+        return staged(next, compilation)
                 .thenAcceptAsync(
                         held -> {
                             store(next); // first, so that the history has each revision that a client can see
@@ -205,21 +224,32 @@ final class ConfigFollower {
                         },
                         blocking)
                 .whenComplete((done, failure) -> {
-                    if (failure != null) {
+                    if (failure != null && compilation.isCancelled()) {
+                        retries.wakeAfter(Backoff.FIRST); // the rollback may still fail
+                    } else if (failure != null) {
                         failed(next.mark(), failure);
                     }
                 });
     }
 
-    private CompletionStage<StagedRevision> staged(LoggedRevision next) {
-        Optional<StagedRevision> held = candidate.filter(own -> own.mark().same(next.mark()));
-        if (held.isPresent()) {
+    private boolean holds(ConfigMark mark) {
+        return candidate.filter(own -> own.mark().same(mark)).isPresent();
+    }
+
+    private boolean isAboutToBeRolledBack(ConfigMark mark) {
+        return offers.values().stream()
+                .anyMatch(
+                        offer -> offer.request.urgent() && offer.request.mark().follows(mark));
+    }
+
+    private CompletionStage<StagedRevision> staged(LoggedRevision next, Compilation compilation) {
+        if (holds(next.mark())) {
+            StagedRevision held = candidate.orElseThrow();
             candidate = Optional.empty();
-            return CompletableFuture.completedFuture(held.get());
+            return CompletableFuture.completedFuture(held);
         }
         release();
-        return CompletableFuture.completedFuture(next)
-                .thenCompose(decided -> staging.stage(decided.mark(), decided.text(), Occasion.DECIDED));
+        return staging.stage(next.mark(), next.text(), Occasion.DECIDED, compilation);
     }
 
     /** For the history. The log has the revision in any case. */
@@ -247,10 +277,17 @@ final class ConfigFollower {
 
     private CompletionStage<Verdict> stage(Stage request) {
         Duration left = Duration.ofMillis(request.millis());
-        long endNanos = log.clock().nanos() + left.plus(CANDIDATE_GRACE).toNanos();
+        Offer offer = new Offer(request);
+        offers.put(request.mark(), offer);
+        offer.keep(left);
+        liveState
+                .compiling()
+                .filter(earlier -> request.urgent()
+                        && earlier.mark().number() < request.mark().number())
+                .ifPresent(earlier -> earlier.compilation().cancel());
         return log.await(request.base(), left)
                 .thenComposeAsync(reached -> text(request), blocking)
-                .thenCompose(text -> step(() -> hold(request, text, endNanos)))
+                .thenCompose(text -> step(() -> hold(offer, text)))
                 .handle((held, failure) -> failure == null
                         ? Verdict.STAGED
                         : new Verdict(Failures.unwrap(failure) instanceof StagingException, reason(failure)));
@@ -287,23 +324,34 @@ final class ConfigFollower {
                         .thenCompose(slice -> fetch(request, text.append(slice)));
     }
 
-    private CompletionStage<Void> hold(Stage request, String text, long endNanos) {
-        ConfigMark mark = request.mark();
-        if (log.clock().isMissed(log.clock().nanos() - endNanos)
-                || logged.mark().number() >= mark.number()) {
+    private CompletionStage<Void> hold(Offer offer, String text) {
+        ConfigMark mark = offer.request.mark();
+        if (offer.compilation.isCancelled() || logged.mark().number() >= mark.number()) {
             throw new IllegalStateException("the change is over");
         }
         release();
-        return staging.stage(mark, text, request.restores() ? Occasion.ROLLBACK : Occasion.CHANGE)
-                .thenAccept(held -> {
-                    candidate = Optional.of(held);
-                    // The proposer may die, and the candidate holds ports.
-                    log.clock()
-                            .onDeadline(
-                                    Duration.ofNanos(
-                                            Math.max(1, endNanos - log.clock().nanos())),
-                                    () -> step(() -> discard(mark)));
-                });
+        Occasion occasion = offer.request.restores() ? Occasion.ROLLBACK : Occasion.CHANGE;
+        return staging.stage(mark, text, occasion, offer.compilation).thenAccept(held -> candidate = Optional.of(held));
+    }
+
+    /** Another node that is busy with an earlier revision is not waited for. The proposer has to stage the change itself. */
+    private String prolong(Prolong request) {
+        Offer offer = offers.get(request.mark());
+        if (offer == null) {
+            return "";
+        }
+        offer.keep(Duration.ofMillis(request.millis()));
+        return liveState
+                .compiling()
+                .filter(now -> now.mark().equals(request.mark())
+                        || offer.request.proposer().equals(calls.self()))
+                .map(now -> now.compilation().work())
+                .orElse("");
+    }
+
+    private CompletionStage<Boolean> withdraw(ConfigMark mark) {
+        Offer offer = offers.get(mark);
+        return offer == null ? CompletableFuture.completedFuture(true) : offer.end();
     }
 
     /** Compares the whole mark: the same text may be proposed again. */
@@ -333,6 +381,30 @@ final class ConfigFollower {
         String reason = String.valueOf(Failures.unwrap(failure).getMessage());
         // A configuration can have many errors.
         return reason.length() <= MAX_REASON ? reason : reason.substring(0, MAX_REASON) + " ...";
+    }
+
+    /** A proposed revision, until it is withdrawn or its proposer falls silent. The proposer may die, and the candidate holds ports. */
+    private final class Offer {
+        final Stage request;
+        final Compilation compilation = new Compilation();
+        private final Deadline deadline = new Deadline(log.clock(), this::end);
+
+        Offer(Stage request) {
+            this.request = request;
+        }
+
+        void keep(Duration time) {
+            deadline.setAfter(time.plus(CANDIDATE_GRACE));
+        }
+
+        CompletionStage<Boolean> end() {
+            deadline.cancel();
+            ConfigMark mark = request.mark();
+            if (!logged.mark().same(mark)) {
+                compilation.cancel();
+            }
+            return offers.remove(mark, this) ? step(() -> discard(mark)) : CompletableFuture.completedFuture(true);
+        }
     }
 
     /** Exponential retry backoff from 1 s to 30 s. */

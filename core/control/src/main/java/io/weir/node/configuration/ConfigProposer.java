@@ -4,8 +4,9 @@ import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.GatewayConfig;
-import io.weir.config.model.Policy;
+import io.weir.config.model.Route;
 import io.weir.config.parse.Configuration;
+import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Origin;
 import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.node.cluster.ClusterLog;
@@ -14,11 +15,10 @@ import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.node.log.Position;
 import io.weir.node.state.NodeCalls;
-import io.weir.node.support.Failures;
+import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,13 +28,12 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Makes this node's changes, one at a time: all reachable nodes stage the revision, the log decides, and the nodes confirm. A node that
- * is away or slow delays a change at most for its deadline, and is named. Thread-safe.
+ * is away or silent delays a change at most for its deadline, and is named. Thread-safe.
  */
 final class ConfigProposer {
     static final int MAX_QUEUED = 16;
@@ -44,12 +43,12 @@ final class ConfigProposer {
 
     private static final Duration TIMEOUT_PER_MEBIBYTE = Duration.ofSeconds(2);
     private static final Duration PATIENCE_PER_CERTIFICATE = Duration.ofMillis(2);
-    private static final Duration PATIENCE_PER_OPERATION = Duration.ofMillis(20);
     /** Longer than the first download of a list. */
     private static final Duration PATIENCE_PER_SOURCE = Duration.ofSeconds(15);
 
     private static final int MAX_SOURCES = 3;
-    private static final int MAX_OPERATIONS = 1_500;
+    /** A change that has waited keeps at least this much time, in which the nodes can report that they work on it. */
+    private static final Duration MIN_LEFT = Duration.ofSeconds(1);
     /** The proposer gets a reply at most this long after the time to decide. */
     private static final Duration REPLY_GRACE = Duration.ofMillis(800);
     /** Others wait this long for a node that redoes a stale change, or a faster node could overtake it for ever. */
@@ -59,20 +58,34 @@ final class ConfigProposer {
 
     private static final int SLICE_CHARACTERS = 4 << 20;
 
+    private static final Outcome CANCELLED =
+            new Outcome.Unavailable("a rollback has cancelled the compilation of this change");
+
     private final ClusterLog log;
     private final NodeCalls calls;
     private final ConfigFollower follower;
     private final LiveConfigState liveState;
     private final ChangeTurns turns;
     private final Executor blocking;
+    private final OnDemandTask.Scheduler scheduler;
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
     private int queued;
 
     /** @param ifMatch the base revision; empty for any */
-    record Proposal(Configuration configuration, OptionalLong ifMatch, boolean dryRun, Origin origin) {}
+    record Proposal(Configuration configuration, OptionalLong ifMatch, boolean dryRun, Origin origin) {
+        boolean isRollback() {
+            return origin.restores() && !dryRun;
+        }
+    }
 
     ConfigProposer(
-            ClusterLog log, NodeCalls calls, ConfigFollower follower, LiveConfigState liveState, Executor blocking) {
+            ClusterLog log,
+            NodeCalls calls,
+            ConfigFollower follower,
+            LiveConfigState liveState,
+            Executor blocking,
+            OnDemandTask.Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.log = log;
         this.calls = calls;
         this.follower = follower;
@@ -90,8 +103,21 @@ final class ConfigProposer {
     }
 
     CompletionStage<Outcome> put(Proposal proposal) {
-        return CompletableFuture.supplyAsync(() -> new Round(proposal), blocking)
+        CompletionStage<Outcome> outcome = CompletableFuture.supplyAsync(() -> new Round(proposal), blocking)
                 .thenCompose(this::enqueue);
+        if (proposal.isRollback()) {
+            turns.noteRollback(outcome);
+        }
+        return outcome;
+    }
+
+    void noteRollback(CompletionStage<?> done) {
+        turns.noteRollback(done);
+    }
+
+    /** See {@link ConfigService#maxWait}. */
+    Duration maxWait() {
+        return timeout(liveState.live().configuration()).minus(MIN_LEFT);
     }
 
     private synchronized CompletionStage<Outcome> enqueue(Round round) {
@@ -99,13 +125,35 @@ final class ConfigProposer {
             return unavailable("too many changes are waiting");
         }
         queued++;
-        CompletableFuture<Outcome> outcome = last.thenComposeAsync(ready -> round.run(), blocking);
-        last = outcome.handle((done, failure) -> done).thenCompose(done -> {
+        // The change before it may be compiled for minutes.
+        CompletableFuture<Boolean> begun =
+                log.clock().completeOnTimeout(last.handle((done, failure) -> true), false, round.left());
+        CompletableFuture<Outcome> outcome =
+                begun.thenComposeAsync(inTime -> inTime ? round.run() : timedOut(), blocking);
+        CompletableFuture<?> ended = outcome.handle((done, failure) -> done).thenCompose(done -> {
             dequeue();
-            return turns.end(
-                    done instanceof Outcome.Stale && round.proposal.origin().retries() ? REDO : Duration.ZERO);
+            boolean again =
+                    done instanceof Outcome.Stale && round.proposal.origin().retries();
+            return begun.join()
+                    ? turns.end(again ? REDO : Duration.ZERO).thenApply(any -> true)
+                    : CompletableFuture.completedFuture(true);
         });
+        last = CompletableFuture.allOf(last.handle((done, failure) -> true), ended);
         return outcome;
+    }
+
+    private CompletionStage<Outcome> timedOut() {
+        return CompletableFuture.completedFuture(
+                Outcome.Unavailable.timedOut(liveState.compiling().map(LiveConfigState.Compiling::describe)));
+    }
+
+    /** Nodes must fetch and store the configuration. Those of 0.5.0 do not report that they are compiling it. */
+    private Duration timeout(Configuration configuration) {
+        return log.roundTrips()
+                .extend(log.decideWithin(), ROUND_TRIPS)
+                .plus(TIMEOUT_PER_MEBIBYTE.multipliedBy(configuration.text().length() >> 20))
+                .plus(PATIENCE_PER_CERTIFICATE.multipliedBy(
+                        configuration.document().certificates().size()));
     }
 
     /** The address lists and databases that nodes have yet to load. */
@@ -123,7 +171,9 @@ final class ConfigProposer {
                         document.policies().stream().flatMap(policy -> policy.networks().stream()),
                         document.listeners().stream().flatMap(listener -> listener.trusted().stream()),
                         document.routes().stream()
-                                .flatMap(route -> route.match().addressLists()))
+                                .map(Route::match)
+                                .filter(Route.Match::mayHaveAddressLists)
+                                .flatMap(Route.Match::addressLists))
                 .flatMap(entries -> entries)
                 .filter(AddressPolicy::isList);
         return Stream.concat(lists, document.defaults().geo().databases().stream());
@@ -147,7 +197,7 @@ final class ConfigProposer {
     }
 
     /** One proposal, from its turn to its outcome. Its steps run one after the other. */
-    private final class Round {
+    private final class Round implements StagingWait.Proposer {
         final Proposal proposal;
         private final String text;
         private final String hash;
@@ -158,35 +208,22 @@ final class ConfigProposer {
             this.proposal = proposal;
             text = proposal.configuration().text();
             hash = Sha256.hex(text);
-            // Nodes must parse, compile and store the configuration.
-            timeout = log.roundTrips()
-                    .extend(log.decideWithin(), ROUND_TRIPS)
+            timeout = timeout(proposal.configuration())
                     .plus(PATIENCE_PER_SOURCE.multipliedBy(
-                            newSources(proposal.configuration().document())))
-                    .plus(TIMEOUT_PER_MEBIBYTE.multipliedBy(text.length() >> 20))
-                    .plus(PATIENCE_PER_OPERATION.multipliedBy(
-                            describedRoutes(proposal.configuration().document())))
-                    .plus(PATIENCE_PER_CERTIFICATE.multipliedBy(
-                            proposal.configuration().document().certificates().size()));
+                            newSources(proposal.configuration().document())));
             untilNanos = log.clock().nanos()
-                    + timeout.minus(proposal.origin().waited())
-                            .plus(proposal.origin().patience())
-                            .toNanos();
+                    + Math.max(timeout.minus(proposal.origin().waited()).toNanos(), MIN_LEFT.toNanos())
+                    + proposal.origin().patience().toNanos();
         }
 
-        /** Nodes also compile OpenAPI files. These are not in the text, so their routes stand for their size. */
-        private static long describedRoutes(GatewayConfig document) {
-            if (document.policies().isEmpty()) {
-                return 0;
-            }
-            Set<String> described = document.policies().stream()
-                    .filter(policy -> policy.apiDescription().isPresent())
-                    .map(Policy::name)
-                    .collect(Collectors.toSet());
-            return document.routes().stream()
-                    .filter(route -> !Collections.disjoint(described, route.policies()))
-                    .limit(MAX_OPERATIONS)
-                    .count();
+        @Override
+        public void restartDeadline() {
+            untilNanos = log.clock().nanos() + timeout.toNanos();
+        }
+
+        @Override
+        public CompletionStage<Boolean> keepTurn() {
+            return turns.keep(timeout).thenApply(rollbackWaits -> rollbackWaits && !proposal.isRollback());
         }
 
         private Duration left() {
@@ -196,7 +233,7 @@ final class ConfigProposer {
         CompletionStage<Outcome> run() {
             liveState.propose(hash, proposal.configuration());
             return turns.take(untilNanos, timeout)
-                    .thenCompose(taken -> taken ? begin() : unavailable("the change timed out in the queue"))
+                    .thenCompose(taken -> taken ? begin() : timedOut())
                     .whenComplete((outcome, failure) -> liveState.withdraw(hash));
         }
 
@@ -233,12 +270,15 @@ final class ConfigProposer {
                     change.text().length() <= MAX_CHANGE_CHARACTERS ? change : null,
                     text.length(),
                     left().toMillis(),
-                    proposal.origin().restores());
-            Duration patience = left().multipliedBy(3).dividedBy(4);
-            return calls.gather(node -> stage(node, request, node.equals(calls.self()) ? left() : patience))
-                    .thenCompose(verdicts -> obstacle(verdicts.byNode(), mark)
-                            .map(outcome -> discard(mark, verdicts.byNode(), outcome))
-                            .orElseGet(() -> commit(base.replaceBy(mark, change), mark, verdicts.byNode())));
+                    proposal.origin().restores(),
+                    proposal.isRollback());
+            StagingWait staging = new StagingWait(calls, scheduler, request, timeout, this);
+            return staging.run()
+                    .thenComposeAsync(
+                            verdicts -> (staging.hasYielded() ? Optional.of(CANCELLED) : obstacle(verdicts, mark))
+                                    .map(outcome -> discard(mark, verdicts, outcome))
+                                    .orElseGet(() -> commit(base.replaceBy(mark, change), mark, verdicts)),
+                            blocking);
         }
 
         private ConfigMark mark(ConfigMark base) {
@@ -259,19 +299,6 @@ final class ConfigProposer {
                     log.clock().millis(),
                     proposal.origin().author(),
                     note);
-        }
-
-        /** Fails for a node that is still starting. */
-        private CompletionStage<Verdict> stage(String node, ConfigFollower.Stage request, Duration timeout) {
-            return calls.call(node, ConfigFollower.STAGE, request, timeout)
-                    .exceptionallyCompose(failure -> isAway(node, failure)
-                            ? CompletableFuture.completedFuture(new Verdict(false, "did not stage it in time"))
-                            : CompletableFuture.failedFuture(failure));
-        }
-
-        private boolean isAway(String node, Throwable failure) {
-            return Failures.unwrap(failure) instanceof TimeoutException
-                    || calls.nodes().stream().anyMatch(one -> one.name().equals(node) && !one.reachable());
         }
 
         /** The outcome, unless the revision is to be written. No revision goes live that no node has tried. */
@@ -335,7 +362,7 @@ final class ConfigProposer {
             return calls.gather(node -> away.contains(node)
                             ? CompletableFuture.completedFuture(false)
                             : calls.call(node, ConfigFollower.CONFIRM, request, timeout)
-                                    .exceptionally(failure -> !isAway(node, failure)))
+                                    .exceptionally(failure -> !StagingWait.isAway(calls, node, failure)))
                     .thenApply(replies -> new Outcome.Accepted(
                             mark.number(),
                             hash,

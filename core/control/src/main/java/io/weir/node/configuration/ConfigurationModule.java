@@ -1,6 +1,7 @@
 package io.weir.node.configuration;
 
 import io.weir.node.consumers.ConsumerStore;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
@@ -16,6 +17,7 @@ public final class ConfigurationModule implements NodeModule {
     @Override
     public void open(NodeContext node) {
         node.get(ConfigControl.class).watch(node.get(ClusterUsage.class), node.get(Rollbacks.class));
+        node.get(ConfigControl.class).logWarnings(node.get(StoredConsumers.class)::has);
     }
 
     @Override

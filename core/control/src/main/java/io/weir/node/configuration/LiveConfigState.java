@@ -2,6 +2,9 @@ package io.weir.node.configuration;
 
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.ConfigService;
+import io.weir.node.state.Compilation;
+import io.weir.node.state.Occasion;
+import io.weir.protocol.cluster.ConfigMark;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +20,15 @@ final class LiveConfigState {
     private volatile boolean caughtUp;
     private volatile boolean awaitsInitial;
     private volatile String failure = "";
+    private volatile Optional<Compiling> compiling = Optional.empty();
+
+    /** The revision that this node is staging. */
+    record Compiling(ConfigMark mark, Occasion occasion, Compilation compilation) {
+        String describe() {
+            String work = compilation.work();
+            return "the compilation of revision " + mark.number() + (work.isEmpty() ? "" : ": " + work);
+        }
+    }
 
     /** @param awaitsInitial the node has a configuration to propose if the cluster has none */
     LiveConfigState(boolean awaitsInitial) {
@@ -51,6 +63,18 @@ final class LiveConfigState {
 
     Optional<Configuration> proposed(String hash) {
         return Optional.ofNullable(proposed.get(hash));
+    }
+
+    void beginCompiling(Compiling next) {
+        compiling = Optional.of(next);
+    }
+
+    void endCompiling() {
+        compiling = Optional.empty();
+    }
+
+    Optional<Compiling> compiling() {
+        return compiling;
     }
 
     void caughtUp() {

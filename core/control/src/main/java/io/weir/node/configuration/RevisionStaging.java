@@ -9,11 +9,15 @@ import io.weir.config.parse.RevisionReader;
 import io.weir.config.size.HeapGuard.HeapFullException;
 import io.weir.config.size.MemoryEstimate;
 import io.weir.node.admin.ConfigService;
+import io.weir.node.cluster.Periodic;
+import io.weir.node.state.Compilation;
 import io.weir.node.state.Occasion;
+import io.weir.node.support.OnDemandTask;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.cluster.ConfigMark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,8 +34,11 @@ final class RevisionStaging {
     private static final Logger LOG = LoggerFactory.getLogger(RevisionStaging.class);
 
     private static final int MAX_LOGGED_CHANGES = 5;
+    private static final Duration FIRST_REPORT = Duration.ofSeconds(2);
+    private static final Duration NEXT_REPORT = Duration.ofSeconds(10);
 
     private final Executor blocking;
+    private final OnDemandTask.Scheduler scheduler;
     private final RevisionStore store;
     private final Stager stager;
     private final LiveConfigState liveState;
@@ -52,6 +59,7 @@ final class RevisionStaging {
         this.heapBytes = heapBytes;
 
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        this.scheduler = Periodic.scheduler(system);
         this.store = store;
         this.stager = stager;
         this.liveState = liveState;
@@ -92,14 +100,33 @@ final class RevisionStaging {
         return reader.read(text, fileName, liveState.live().document());
     }
 
-    /** Blocks. See {@link Stager#stage}. */
-    CompletionStage<StagedRevision> stage(ConfigMark mark, String text, Occasion occasion) {
+    /** Blocks. One at a time. See {@link Stager#stage}. */
+    CompletionStage<StagedRevision> stage(ConfigMark mark, String text, Occasion occasion, Compilation compilation) {
+        LiveConfigState.Compiling compiling = new LiveConfigState.Compiling(mark, occasion, compilation);
+        liveState.beginCompiling(compiling);
+        scheduler.schedule(() -> report(compiling), FIRST_REPORT);
+        return CompletableFuture.completedFuture(text)
+                .thenCompose(whole -> compile(mark, whole, occasion, compilation))
+                .whenComplete((staged, failure) -> liveState.endCompiling());
+    }
+
+    private void report(LiveConfigState.Compiling compiling) {
+        if (liveState.compiling().filter(compiling::equals).isPresent()) {
+            LOG.info("waiting for {}", compiling.describe());
+            scheduler.schedule(() -> report(compiling), NEXT_REPORT);
+        }
+    }
+
+    private CompletionStage<StagedRevision> compile(
+            ConfigMark mark, String text, Occasion occasion, Compilation compilation) {
+        compilation.workOn("its text");
         GatewayConfig document = read(mark, text);
         MemoryEstimate need = MemoryEstimate.of(document, text.length());
         need.rejectionReason(liveNeed, heapBytes).ifPresent(reason -> {
             throw new StagingException(reason);
         });
-        return stager.stage(mark.number(), mark.hash(), document, occasion)
+        compilation.workOn("");
+        return stager.stage(mark.number(), mark.hash(), document, occasion, compilation)
                 .thenApply(staged -> new StagedRevision(mark, new Configuration(text, document), need, staged));
     }
 

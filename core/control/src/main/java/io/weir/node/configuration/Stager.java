@@ -1,13 +1,19 @@
 package io.weir.node.configuration;
 
 import io.weir.config.model.GatewayConfig;
+import io.weir.node.state.Compilation;
 import io.weir.node.state.Occasion;
 import java.util.concurrent.CompletionStage;
 
 /** Prepares a revision on this node without any effect on traffic: compiles it, binds new listeners. Thread-safe. */
 public interface Stager {
-    /** Fails with a {@link StagingException} that gives the cause. */
-    CompletionStage<Staged> stage(long revision, String documentHash, GatewayConfig document, Occasion occasion);
+    /**
+     * Fails with a {@link StagingException} that gives the cause.
+     *
+     * @param compilation is told what is being done. Without that, the node counts as silent
+     */
+    CompletionStage<Staged> stage(
+            long revision, String documentHash, GatewayConfig document, Occasion occasion, Compilation compilation);
 
     /** A revision that can go live at once. Exactly one of the two is called. */
     interface Staged {

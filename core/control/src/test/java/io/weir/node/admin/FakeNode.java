@@ -1,9 +1,11 @@
 package io.weir.node.admin;
 
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.Warnings;
 import io.weir.node.admin.AdminServices.NodeInfo;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.configuration.Rollbacks;
@@ -35,6 +37,7 @@ import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** The ports of a node of a cluster of two, played by values. */
 public final class FakeNode implements ClusterView, ConfigService {
@@ -209,6 +212,24 @@ public final class FakeNode implements ClusterView, ConfigService {
     public CompletionStage<Optional<String>> revision(String id) {
         return CompletableFuture.completedFuture(
                 id.equals("11-0123abcd") ? Optional.of(live.configuration().text()) : Optional.empty());
+    }
+
+    @Override
+    public void noteRollback(CompletionStage<?> done) {}
+
+    @Override
+    public Duration maxWait() {
+        return Duration.ofSeconds(3);
+    }
+
+    @Override
+    public Optional<String> compiling() {
+        return Optional.empty();
+    }
+
+    @Override
+    public List<String> warnings(GatewayConfig document, Predicate<String> isStored) {
+        return Warnings.of(document, isStored);
     }
 
     @Override

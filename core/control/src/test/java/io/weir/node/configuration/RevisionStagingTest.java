@@ -3,6 +3,7 @@ package io.weir.node.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weir.node.state.Compilation;
 import io.weir.node.state.Occasion;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;
@@ -44,8 +45,9 @@ class RevisionStagingTest {
 
     @Test
     void aStagedRevisionIsNotInUseUntilItIsActivated() {
-        RevisionStaging.StagedRevision held =
-                work.stage(MARK, TEXT, Occasion.CHANGE).toCompletableFuture().join();
+        RevisionStaging.StagedRevision held = work.stage(MARK, TEXT, Occasion.CHANGE, new Compilation())
+                .toCompletableFuture()
+                .join();
         assertThat(liveState.live().revision()).isZero();
         work.activate(held, MARK);
         assertThat(liveState.live().revision()).isEqualTo(5);
@@ -57,7 +59,9 @@ class RevisionStagingTest {
     void aConfigurationThatNeedsMoreThanTheHeapIsRefusedBeforeItIsStaged() throws IOException {
         RevisionStaging small =
                 new RevisionStaging(kit.system(), RevisionStore.open(directory), stager, liveState, 1 << 20);
-        assertThatThrownBy(() -> small.stage(MARK, TEXT, Occasion.CHANGE))
+        assertThatThrownBy(() -> small.stage(MARK, TEXT, Occasion.CHANGE, new Compilation())
+                        .toCompletableFuture()
+                        .join())
                 .hasMessageContaining("this node has 1 MiB")
                 .hasMessageContaining("-Xmx");
         assertThat(stager.staged).hasValue(0);

@@ -1,5 +1,7 @@
 package io.weir.node.log;
 
+import io.weir.config.change.CommonEnds;
+
 /**
  * Sets the text of one entry.
  *
@@ -17,16 +19,9 @@ public record Change(String set, String id, String text, int keepStart, int keep
 
     /** Carries only the part that differs. Its command needs a condition under which the entry is {@code before}. */
     public static Change between(String set, String id, String before, String after) {
-        int shorter = Math.min(before.length(), after.length());
-        int start = 0;
-        while (start < shorter && before.charAt(start) == after.charAt(start)) {
-            start++;
-        }
-        int end = 0;
-        while (end < shorter - start
-                && before.charAt(before.length() - 1 - end) == after.charAt(after.length() - 1 - end)) {
-            end++;
-        }
+        CommonEnds common = CommonEnds.of(before, after);
+        int start = common.start();
+        int end = common.end();
         // Half of a surrogate pair cannot be encoded.
         start -= start > 0 && Character.isHighSurrogate(after.charAt(start - 1)) ? 1 : 0;
         end -= end > 0 && Character.isLowSurrogate(after.charAt(after.length() - end)) ? 1 : 0;
@@ -37,7 +32,8 @@ public record Change(String set, String id, String text, int keepStart, int keep
         if (keepStart == 0 && keepEnd == 0) {
             return text;
         }
-        return before.substring(0, keepStart) + text + before.substring(before.length() - keepEnd);
+        // Unlike the operator, join copies a long text only once.
+        return String.join("", before.substring(0, keepStart), text, before.substring(before.length() - keepEnd));
     }
 
     boolean fits(int lengthBefore) {

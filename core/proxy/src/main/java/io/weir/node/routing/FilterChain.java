@@ -15,10 +15,12 @@ import io.weir.config.model.RouteDescription;
 import io.weir.config.model.StaticFiles;
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Webhook;
+import io.weir.config.parse.PolicyKind;
 import io.weir.node.networks.ListOpener;
 import io.weir.node.routing.decide.GuardedRoute.Guards;
 import io.weir.node.routing.decide.RouteTable;
 import io.weir.node.state.Callers;
+import io.weir.node.state.Compilation;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.DataSources;
 import io.weir.node.state.DenyFilter;
@@ -68,13 +70,22 @@ final class FilterChain implements CoreModule.CoreGateway {
     private final GatewayConfig document;
     private final CompilerPorts ports;
     private final Map<Class<?>, Object> lasting;
+    private final Compilation compilation;
+    private final CompiledCache.Use compiled;
     private final Set<String> opensAll;
     private final SharedCounts sharedCounts;
     private NodeServices services;
 
     /** @param lasting the state of modules that outlives revisions */
     FilterChain(
-            GatewayConfig document, CompilerPorts ports, Map<Class<?>, Object> lasting, List<PolicyModule> modules) {
+            GatewayConfig document,
+            CompilerPorts ports,
+            Map<Class<?>, Object> lasting,
+            CompiledCache cache,
+            Compilation compilation,
+            List<PolicyModule> modules) {
+        this.compilation = compilation;
+        compiled = cache.new Use(compilation);
         this.document = document;
         this.ports = ports;
         this.lasting = lasting;
@@ -87,11 +98,7 @@ final class FilterChain implements CoreModule.CoreGateway {
                 .with(
                         DataSources.OfRevision.class,
                         ports.services().get(DataSources.class).of(document));
-        factories.anyRoute(
-                Stage.ENTITY_TAGS,
-                route -> route.changeResponses()
-                        ? Optional.of(new EntityTagFilter(route.digest(), clock()))
-                        : Optional.empty());
+        factories.optional(Stage.ENTITY_TAGS, this::entityTags);
         modules.forEach(module -> module.addFilters(factories, this));
         document.policies().forEach(policy -> factories.require(policy.getClass()));
         if (!document.webhooks().isEmpty()) {
@@ -100,6 +107,15 @@ final class FilterChain implements CoreModule.CoreGateway {
         if (Plan.areBilled(document.plans())) {
             factories.require(Plan.Price.class);
         }
+    }
+
+    private Optional<Filter> entityTags(CoreModule.CoreRoute route) {
+        boolean mayChange = route.version().isPresent()
+                || route.allPolicies().stream()
+                        .anyMatch(policy -> PolicyKind.of(policy).has(PolicyKind.Rule.CHANGES_BODIES));
+        return mayChange && route.rules().changeResponses()
+                ? Optional.of(new EntityTagFilter(route.rules().digest(), clock()))
+                : Optional.empty();
     }
 
     SharedCounts sharedCounts() {
@@ -154,6 +170,20 @@ final class FilterChain implements CoreModule.CoreGateway {
     }
 
     @Override
+    public <T> T compiled(String name, Class<T> type, List<?> content, Supplier<T> compile) {
+        return compiled.get(name, type, content, compile);
+    }
+
+    @Override
+    public void checkCancelled() {
+        compilation.checkCancelled();
+    }
+
+    CompiledCache.Use compiled() {
+        return compiled;
+    }
+
+    @Override
     public Secrets secrets() {
         return ports.secrets();
     }
@@ -203,18 +233,15 @@ final class FilterChain implements CoreModule.CoreGateway {
     }
 
     /** In the order of {@link Stage}. */
-    Filter[] filters(RouteDescription described, UpstreamPlan[] targets) {
-        if (described.version().filter(RouteDescription.Version::isAdapted).isPresent()) {
+    Filter[] filters(RouteFilters route) {
+        if (route.version().filter(RouteDescription.Version::isAdapted).isPresent()) {
             factories.require(Adaptation.class);
         }
-        RouteFilters route = new RouteFilters(
-                this,
-                described,
-                described.policyNames(),
-                described.backendPolicies().stream().map(Policy::name).toList(),
-                targets,
-                RouteRules.of(described));
         return chains.computeIfAbsent(factories.filters(route), same -> same.toArray(Filter[]::new));
+    }
+
+    boolean mayHaveSideRoutes() {
+        return !factories.sideRoutes.isEmpty();
     }
 
     /** The routes that these policies add beside theirs. */

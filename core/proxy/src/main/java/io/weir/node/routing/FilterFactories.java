@@ -17,6 +17,7 @@ import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.Stage;
 import io.weir.policy.api.StagingException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -38,7 +39,7 @@ final class FilterFactories implements CoreModule.CoreFilters {
     private final Map<Stage, List<Factory>> stages = new EnumMap<>(Stage.class);
 
     /** By a route's own policies and those behind it. Most routes share a few combinations, which need few factories. */
-    private final Map<List<List<String>>, List<Factory>> applicable = new HashMap<>();
+    private final Map<List<List<String>>, List<Step>> applicable = new HashMap<>();
     /** The policy that each filter was made for. */
     final IdentityHashMap<Filter, Policy> owners = new IdentityHashMap<>();
 
@@ -157,20 +158,17 @@ final class FilterFactories implements CoreModule.CoreFilters {
     private <P extends Policy> void ofPolicies(
             Stage stage, Class<P> type, Comparator<P> order, BiFunction<P, RouteFilters, Filter> factory) {
         types.add(type);
-        add(
-                stage,
-                route -> !route.chain().policies(route.policiesAt(stage), type).isEmpty(),
-                (route, filters) -> {
-                    List<P> policies = new ArrayList<>(route.chain().policies(route.policiesAt(stage), type));
-                    policies.sort(order);
-                    for (P policy : policies) {
-                        Filter filter = factory.apply(policy, route);
-                        if (!filter.equals(CoreModule.NO_FILTER)) {
-                            owners.put(filter, policy);
-                            filters.add(filter);
-                        }
-                    }
-                });
+        add(stage, route -> !route.chain.policies(route.policiesAt(stage), type).isEmpty(), (route, filters) -> {
+            List<P> policies = new ArrayList<>(route.chain.policies(route.policiesAt(stage), type));
+            policies.sort(order);
+            for (P policy : policies) {
+                Filter filter = factory.apply(policy, route);
+                if (!filter.equals(CoreModule.NO_FILTER)) {
+                    owners.put(filter, policy);
+                    filters.add(filter);
+                }
+            }
+        });
     }
 
     private void ofRoute(Stage stage, Function<RouteFilters, Optional<Filter>> factory) {
@@ -195,15 +193,41 @@ final class FilterFactories implements CoreModule.CoreFilters {
 
     List<Filter> filters(RouteFilters route) {
         List<Filter> filters = new ArrayList<>();
-        List<Factory> factories =
-                applicable.computeIfAbsent(List.of(route.policies(), route.behind()), any -> stages.values().stream()
+        List<Step> steps =
+                applicable.computeIfAbsent(List.of(route.policies(), route.behind), any -> stages.values().stream()
                         .flatMap(List::stream)
                         .filter(factory -> factory.applies.test(route))
+                        .map(Step::new)
                         .toList());
-        for (Factory factory : factories) {
-            factory.addFilters.accept(route, filters);
+        for (Step step : steps) {
+            step.addFilters(route, filters);
         }
         return filters;
+    }
+
+    /** A factory for the routes with one combination of policies. */
+    private static final class Step {
+        private final Factory factory;
+
+        /** Its filters, once it has made them from the policies alone. */
+        private Filter @Nullable [] ofAllRoutes;
+
+        Step(Factory factory) {
+            this.factory = factory;
+        }
+
+        void addFilters(RouteFilters route, List<Filter> filters) {
+            if (ofAllRoutes != null && route.version().isEmpty()) {
+                Collections.addAll(filters, ofAllRoutes);
+                return;
+            }
+            int before = filters.size();
+            route.beginFactory();
+            factory.addFilters.accept(route, filters);
+            if (route.dependsOnlyOnPolicies()) {
+                ofAllRoutes = filters.subList(before, filters.size()).toArray(Filter[]::new);
+            }
+        }
     }
 
     /** @param applies depends only on the policies of the route */

@@ -1,7 +1,9 @@
 package io.weir.node.routing;
 
+import io.weir.config.change.ChangedRange;
 import io.weir.config.model.Api;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Route;
 import io.weir.config.model.Route.Match;
 import io.weir.node.routing.decide.RouteTable;
 import io.weir.node.routing.decide.RouteTable.RouteSpec;
@@ -10,6 +12,7 @@ import io.weir.node.state.Snapshot;
 import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.http.RequestHead;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +41,20 @@ public final class FormerRouteTable implements FormerRoutes {
     }
 
     public static FormerRoutes after(FormerRoutes earlier, Snapshot before, Snapshot after, long nowMillis) {
-        Map<Match, Former> all = matches(before.document(), after.revision(), nowMillis);
-        Map<Match, Former> present = matches(after.document(), 0, 0);
+        // Routes outside of the range are still there.
+        List<Route> changed = ChangedRange.of(
+                        before.document().routes(), after.document().routes())
+                .before();
+        Map<Match, Former> all = matches(changed, before.document().apis(), after.revision(), nowMillis);
+        Set<String> paths = new HashSet<>();
+        all.keySet().forEach(match -> paths.add(match.path()));
+        if (earlier instanceof FormerRouteTable known) {
+            known.entries.forEach(entry -> paths.add(entry.getKey().path()));
+        }
+        List<Route> rivals = after.document().routes().stream()
+                .filter(route -> paths.contains(route.match().path()))
+                .toList();
+        Map<Match, Former> present = matches(rivals, after.document().apis(), 0, 0);
         Set<String> narrowed = narrowedApis(before.document(), after.document());
         all.entrySet()
                 .removeIf(entry -> present.containsKey(entry.getKey())
@@ -58,13 +73,11 @@ public final class FormerRouteTable implements FormerRoutes {
                         .toList());
     }
 
-    private static Map<Match, Former> matches(GatewayConfig document, long revision, long nowMillis) {
+    private static Map<Match, Former> matches(List<Route> routes, List<Api> apis, long revision, long nowMillis) {
         Map<Match, Former> all = new LinkedHashMap<>();
-        document.routes()
-                .forEach(route -> all.put(
-                        route.match(),
-                        new Former(route.name(), "", route.match().path(), revision, nowMillis)));
-        for (Api api : document.apis()) {
+        routes.forEach(route -> all.put(
+                route.match(), new Former(route.name(), "", route.match().path(), revision, nowMillis)));
+        for (Api api : apis) {
             api.versions()
                     .forEach(version -> all.putIfAbsent(
                             api.matchOf(version),

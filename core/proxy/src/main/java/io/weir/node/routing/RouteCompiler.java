@@ -12,6 +12,7 @@ import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Match;
 import io.weir.config.model.RouteDescription;
+import io.weir.config.model.ShapeMap;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.size.HeapGuard;
@@ -92,6 +93,15 @@ final class RouteCompiler {
     /** By their conditions, of which the first is kept. Each has its full name. */
     private final Map<Match, SideRoute> sideRoutes = new LinkedHashMap<>();
 
+    private final ShapeMap<Compiled> shapes = new ShapeMap<>();
+
+    /**
+     * What holds for all routes of a shape.
+     *
+     * @param asSent see {@link #asSent}; null if they do not forward paths as sent
+     */
+    private record Compiled(RoutePlan plan, GuardedRoute guarded, @Nullable Boolean asSent) {}
+
     /** A cache key: most routes share one of a few combinations. */
     private record Guarding(List<String> policies, Action action, List<String> chosen) {}
 
@@ -113,7 +123,9 @@ final class RouteCompiler {
         sideRoutes.values().forEach(this::add);
         chain.service(ListOpener.class)
                 .open(specs.stream()
-                        .flatMap(spec -> spec.match().addressLists())
+                        .map(RouteSpec::match)
+                        .filter(Match::mayHaveAddressLists)
+                        .flatMap(Match::addressLists)
                         .distinct()
                         .toList());
         plans.replaceAll(this::withSecrets);
@@ -130,7 +142,8 @@ final class RouteCompiler {
                 chain.listenerPages(),
                 chain.listenerGuard(),
                 chain.inspector(lookup.specs, plans),
-                RouteInspector.routingHeaders(document));
+                RouteInspector.routingHeaders(document),
+                chain.compiled());
     }
 
     private RoutePlan withSecrets(RoutePlan plan) {
@@ -212,12 +225,34 @@ final class RouteCompiler {
 
     private void add(Route route) {
         guard.check();
-        RouteDescription described = describer.of(route);
-        noteSideRoutes(described);
-        specs.add(RouteSpec.of(route.match(), plans.size()));
+        chain.checkCancelled();
+        if (chain.mayHaveSideRoutes()) {
+            noteSideRoutes(describer.of(route));
+        }
+        int id = plans.size();
+        specs.add(RouteSpec.of(route.match(), id));
         if (route.action() instanceof Action.Split split) {
-            add(route, described, split);
-        } else if (route.files().isPresent()) {
+            add(route, describer.of(route), split);
+            return;
+        }
+        Compiled known = shapes.get(route);
+        if (known != null) {
+            String path = route.match().path();
+            plans.add(known.plan.forRoute(id, route.name(), path, RouteTable.parameterNames(path)));
+            guarded.add(known.guarded);
+            if (known.asSent != null) {
+                asSent.put(id, known.asSent);
+            }
+            return;
+        }
+        guard(route, describer.of(route));
+        if (addPlan(route)) {
+            shapes.put(route, new Compiled(plans.get(id), guarded.get(id), asSent.get(id)));
+        }
+    }
+
+    private void guard(Route route, RouteDescription described) {
+        if (route.files().isPresent()) {
             // Some file systems ignore case, unless the defaults say otherwise.
             guarded.add(GuardedRoute.forwarding(
                             chain.guards(route.policies()),
@@ -227,11 +262,9 @@ final class RouteCompiler {
                                             aspect, document.defaults().paths()))
                                     .collect(Collectors.toSet()))
                     .withCustomers(described, hasPortal));
-            addPlan(route);
         } else {
             guard(described, route.action());
             noteAsSent(described, route.action());
-            addPlan(route);
         }
     }
 
@@ -294,16 +327,19 @@ final class RouteCompiler {
                 route.response());
     }
 
-    private void addPlan(Route route) {
+    /** Returns whether the plan holds for all routes of its shape. */
+    private boolean addPlan(Route route) {
         WeightedTargets targets = targets(route.action());
         FieldEdits response = chain.response(route.policies(), route.response());
         Action action = typed(route.action(), response);
-        Filter[] filters = chain.filters(describer.of(route), targets.upstreams());
+        RouteFilters inputs = new RouteFilters(chain, describer.of(route), targets.upstreams());
+        Filter[] filters = chain.filters(inputs);
+        Filter[] all = chain.withTargets(filters, route, action);
         plans.add(new RoutePlan(
                 plans.size(),
                 route.name(),
                 route.match().path(),
-                chain.withTargets(filters, route, action),
+                all,
                 action,
                 targets,
                 route.rewrite(),
@@ -316,6 +352,7 @@ final class RouteCompiler {
                 null,
                 SecretHeaders.NONE,
                 hasBills && route.policies().contains(Plan.POLICY)));
+        return inputs.dependsOnlyOnShape() && all.length == filters.length;
     }
 
     /** Header edits may override the content type of a fixed response. */
@@ -378,7 +415,7 @@ final class RouteCompiler {
             request = HeaderEditMerger.merge(List.of(request, chain.request(end.policies(), end.request())));
             response = HeaderEditMerger.merge(List.of(chain.responseOfOther(end.policies(), end.response()), response));
         }
-        Filter[] filters = chain.filters(described, targets.upstreams());
+        Filter[] filters = chain.filters(new RouteFilters(chain, described, targets.upstreams()));
         return new RoutePlan(
                 plans.size(),
                 described.name(),
@@ -497,6 +534,10 @@ final class RouteCompiler {
         /** Indexed like {@link #plans}; null if no route has branches. */
         private final @Nullable SplitPlan @Nullable [] splits;
 
+        /** Keeps what was compiled for this revision in the cache. */
+        @SuppressWarnings("UnusedVariable")
+        private final CompiledCache.Use compiled;
+
         private final RoutePlan ambiguousPath;
         private final Routing.@Nullable ErrorPages listenerPages;
         private final @Nullable ListenerGuard listenerGuard;
@@ -510,7 +551,9 @@ final class RouteCompiler {
                 Routing.@Nullable ErrorPages listenerPages,
                 @Nullable ListenerGuard listenerGuard,
                 RouteInspector inspector,
-                List<HeaderName> headers) {
+                List<HeaderName> headers,
+                CompiledCache.Use compiled) {
+            this.compiled = compiled;
             this.inspector = inspector;
             this.headers = headers;
             this.lookup = lookup;

@@ -72,7 +72,9 @@ public final class RouteInspector {
     public static Set<String> matchedHeaders(GatewayConfig document) {
         Set<String> names = new TreeSet<>();
         for (Route route : document.routes()) {
-            addHeaders(route.match(), names);
+            if (route.match().fieldCount() > 0) {
+                addHeaders(route.match(), names);
+            }
         }
         document.apis().forEach(api -> DeprecationHeaders.varies(api)
                 .ifPresent(name -> names.add(name.toLowerCase(Locale.ROOT))));

@@ -14,13 +14,15 @@ final class SignedBodyFilter implements Filter {
 
     /** The same plan if none of its upstreams signs bodies. */
     static RoutePlan addTo(RoutePlan plan) {
-        if (Stream.of(plan.targets().upstreams()).allMatch(upstream -> maxBytes(upstream) == 0)) {
-            return plan;
+        for (UpstreamPlan upstream : plan.targets().upstreams()) {
+            if (maxBytes(upstream) != 0) {
+                return plan.with(
+                        Stream.concat(Stream.of(plan.filters()), Stream.of(new SignedBodyFilter()))
+                                .toArray(Filter[]::new),
+                        plan.secrets());
+            }
         }
-        return plan.with(
-                Stream.concat(Stream.of(plan.filters()), Stream.of(new SignedBodyFilter()))
-                        .toArray(Filter[]::new),
-                plan.secrets());
+        return plan;
     }
 
     private static int maxBytes(UpstreamPlan upstream) {

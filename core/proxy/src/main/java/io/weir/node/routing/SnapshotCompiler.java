@@ -6,6 +6,7 @@ import io.weir.config.model.Listener.ListenerTcp;
 import io.weir.config.model.Upstream;
 import io.weir.config.size.HeapGuard.HeapFullException;
 import io.weir.node.networks.ListOpener;
+import io.weir.node.state.Compilation;
 import io.weir.node.state.DataSources;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.HostResolver;
@@ -14,6 +15,7 @@ import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshot.TcpPlan;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.state.decide.ServerNameTable;
+import io.weir.node.support.NodeClock;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.StagingException;
@@ -21,11 +23,13 @@ import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Compiles a valid configuration into a snapshot. May block on DNS, so must not run on an event loop. Thread-safe. */
 public final class SnapshotCompiler {
     private final CompilerPorts ports;
+    private final CompiledCache cache;
     private final Map<Class<?>, Object> ofModules = new ConcurrentHashMap<>();
 
     /** Weak, so that a discarded revision takes no memory. */
@@ -35,7 +39,12 @@ public final class SnapshotCompiler {
     private volatile Map<String, EndpointTable> tables = Map.of();
 
     public SnapshotCompiler(CompilerPorts ports) {
+        this(ports, new CompiledCache(ports.services().get(NodeClock.class)));
+    }
+
+    public SnapshotCompiler(CompilerPorts ports, CompiledCache cache) {
         this.ports = ports;
+        this.cache = cache;
     }
 
     /**
@@ -44,16 +53,24 @@ public final class SnapshotCompiler {
      * @throws StagingException when something outside the document that it refers to cannot be used
      */
     public Snapshot compile(long revision, String documentHash, GatewayConfig document) {
+        return compile(revision, documentHash, document, new Compilation());
+    }
+
+    /** @throws CancellationException if the compilation is cancelled */
+    public Snapshot compile(long revision, String documentHash, GatewayConfig document, Compilation compilation) {
         try {
-            return compiled(revision, documentHash, document);
+            return compiled(revision, documentHash, document, compilation);
         } catch (HeapFullException e) {
             throw new StagingException(e.reason());
         }
     }
 
-    private Snapshot compiled(long revision, String documentHash, GatewayConfig document) {
-        FilterChain chain = new FilterChain(document, ports, ofModules, PolicyModule.all());
+    private Snapshot compiled(long revision, String documentHash, GatewayConfig document, Compilation compilation) {
+        compilation.workOn("its policies");
+        FilterChain chain = new FilterChain(document, ports, ofModules, cache, compilation, PolicyModule.all());
+        compilation.workOn("its upstreams");
         Map<String, UpstreamPlan> upstreams = upstreams(document, chain);
+        compilation.workOn("its routes");
         RouteCompiler.CompiledRouting routing = new RouteCompiler(document, upstreams, chain).compile(previous.get());
         previous = new WeakReference<>(routing);
         ListOpener lists = chain.service(ListOpener.class);
@@ -102,19 +119,23 @@ public final class SnapshotCompiler {
     }
     /** Compiles for replays, without touching the caches, endpoints and TLS contexts of the live revision. */
     public Snapshot compileCandidate(GatewayConfig document) {
-        return new SnapshotCompiler(new CompilerPorts(
-                        new EndpointStatus.EndpointStatuses(),
-                        HostResolver.NONE,
-                        ports.certificates(),
-                        (upstream, endpoint) -> null,
-                        ports.secrets(),
-                        ports.files(),
-                        ports.workers(),
-                        ports.services()
-                                .with(Caches.class, Caches.NONE)
-                                .with(
-                                        DataSources.class,
-                                        ports.services().get(DataSources.class).forReplays())))
+        return new SnapshotCompiler(
+                        new CompilerPorts(
+                                new EndpointStatus.EndpointStatuses(),
+                                HostResolver.NONE,
+                                ports.certificates(),
+                                (upstream, endpoint) -> null,
+                                ports.secrets(),
+                                ports.files(),
+                                ports.workers(),
+                                ports.services()
+                                        .with(Caches.class, Caches.NONE)
+                                        .with(
+                                                DataSources.class,
+                                                ports.services()
+                                                        .get(DataSources.class)
+                                                        .forReplays())),
+                        cache)
                 .compile(0, "", document);
     }
 }

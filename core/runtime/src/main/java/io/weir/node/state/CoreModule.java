@@ -11,6 +11,7 @@ import io.weir.config.parse.PolicyKind;
 import io.weir.node.support.NodeClock;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.PolicyModule;
+import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.Stage;
 import java.util.Comparator;
 import java.util.List;
@@ -99,7 +100,7 @@ public interface CoreModule extends PolicyModule {
         /** Filters of routes that reject every request, such as that for unknown versions of an API. */
         <P extends Policy> void beforeRejections(Class<P> type, Function<P, Filter> factory);
 
-        /** A filter after all stages, which responds in place of the route's action. It gets that with its final content type. */
+        /** A filter after all stages, which responds in place of the route's action. It gets that with its final content type. Whether there is one depends only on the shape of the route. */
         void target(BiFunction<Route, Route.Action, Optional<Filter>> factory);
 
         /** The pages for requests without a route, and for routes without pages of their own. */
@@ -126,11 +127,23 @@ public interface CoreModule extends PolicyModule {
      */
     record SideRoute(String name, Route.Match match, Filter filter) {}
 
-    /** A route, or a version of an API. */
+    /**
+     * A route, or a version of an API. What a factory reads of it decides which routes share the result. Those with the same policies do,
+     * unless it reads {@link #hosts} or {@link #targets}. No routes do if it reads {@link #description}, {@link #rules} or {@link #key}.
+     * So a factory looks at the policies first, and its filter does not keep this object.
+     */
     interface CoreRoute {
         RouteDescription description();
 
+        RouteRules rules();
+
+        /** Empty for a route. Versions share nothing. */
+        Optional<RouteDescription.Version> version();
+
         List<String> policies();
+
+        /** See {@link RouteDescription#allPolicies}. */
+        List<Policy> allPolicies();
 
         /** With those of the backend's version, from the stage on at which they apply too. */
         List<String> policiesAt(Stage stage);

@@ -76,6 +76,27 @@ public record RoutePlan(
                 billed);
     }
 
+    /** For another route of the same shape. */
+    public RoutePlan forRoute(int otherId, String otherName, String otherPath, List<String> otherParameterNames) {
+        return new RoutePlan(
+                otherId,
+                otherName,
+                otherPath,
+                filters,
+                action,
+                targets,
+                rewrite,
+                request,
+                response,
+                missing,
+                responseLines,
+                otherParameterNames,
+                api,
+                version,
+                secrets,
+                billed);
+    }
+
     /** For a request that has passed the filters. They may refer to most of their revision, such as all its consumers. */
     public RoutePlan decided() {
         return with(

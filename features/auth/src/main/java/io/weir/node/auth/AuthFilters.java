@@ -127,18 +127,22 @@ public final class AuthFilters {
     }
 
     Optional<Filter> grant(CoreRoute route) {
-        RouteDescription described = route.description();
-        if (!described.needsRuleForCustomers()) {
+        if (!RouteDescription.needsRuleForCustomers(gateway.policies(route.policies(), Policy.class))) {
             return Optional.empty();
         }
-        return Optional.of(new GrantFilter(described
-                .policies(Policy.Authorize.class)
+        return Optional.of(new GrantFilter(gateway.policies(route.policies(), Policy.Authorize.class).stream()
                 .map(policy -> authorize(policy, route))
                 .toList()));
     }
 
     AuthorizeFilter authorize(Policy.Authorize policy, CoreRoute route) {
-        AccessCondition decision = decisions.computeIfAbsent(policy.name(), name -> AccessCondition.of(policy.rule()));
+        AccessCondition decision = decisions.computeIfAbsent(
+                policy.name(),
+                name -> gateway.compiled(
+                        "policy \"" + name + "\"",
+                        AccessCondition.class,
+                        List.of(policy.rule()),
+                        () -> AccessCondition.of(policy.rule())));
         Optional<Policy.Authenticate> who = gateway.firstPolicy(route.policies(), Policy.Authenticate.class);
         return authorize.computeIfAbsent(
                 List.of(policy.name(), who.map(Policy::name).orElse("")),

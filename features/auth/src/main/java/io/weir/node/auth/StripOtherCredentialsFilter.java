@@ -97,8 +97,14 @@ public final class StripOtherCredentialsFilter implements Filter {
                     authenticate.add(policy.name());
                 }
             }
+            Route previous = null;
             for (Route route : document.routes()) {
-                add(route.match().possibleHosts(), route.policies());
+                if (previous == null
+                        || !previous.policies().equals(route.policies())
+                        || !previous.match().hosts().equals(route.match().hosts())) {
+                    add(route.match().possibleHosts(), route.policies());
+                }
+                previous = route;
             }
             for (Api api : document.apis()) {
                 add(api.hosts(), api.policies());

@@ -43,8 +43,10 @@ public final class CacheModule implements PolicyModule {
             filters.perPolicy(Stage.CACHE, CachePolicy.class, policy -> exchange -> Filter.Outcome.CONTINUE);
             return;
         }
+        if (gateway.configuration().policies().stream().noneMatch(CachePolicy.class::isInstance)) {
+            return;
+        }
         CachedPaths cached = new CachedPaths(gateway.configuration());
-
         Set<String> sharingUrls = sharingUrls(gateway.configuration());
         filters.perRoute(Stage.CACHE, CachePolicy.class, (policy, route) -> {
             RouteKey key = RouteKey.of(

@@ -7,9 +7,9 @@ import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.model.EnumNames;
 import io.weir.policy.api.BoundedWork;
-import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.PolicyModule;
 import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
 import io.weir.policy.graphql.PersistedQueries.QueryInliner;
 import io.weir.policy.graphql.QueryChecker.Found;
@@ -50,13 +50,13 @@ public final class GraphqlFilter implements Filter {
     private final QueryChecker examination;
     private final BoundedWork workers;
 
-    public GraphqlFilter(GraphqlPolicy policy, ConfigFiles files, BoundedWork workers) {
+    public GraphqlFilter(GraphqlPolicy policy, PolicyModule.Gateway gateway, BoundedWork workers) {
         this.policy = policy;
         this.workers = workers;
         json = new JsonLimits(64, 10_000, 100_000, policy.bodyBytes(), 1_000, false);
         Set<String> lists = Set.copyOf(policy.lists());
         QueryReader reader = new QueryReader(policy.tokens(), new FieldCosts(policy.fieldCosts(), lists));
-        PersistedQueries persisted = PersistedQueries.of(policy.name(), policy.persisted(), reader, files);
+        PersistedQueries persisted = PersistedQueries.of(policy, reader, gateway);
         QueryLimits limits = new QueryLimits(policy.depth(), policy.cost(), policy.introspection());
         examination = new QueryChecker(new QueryCache(reader, persisted), persisted, limits, lists);
     }

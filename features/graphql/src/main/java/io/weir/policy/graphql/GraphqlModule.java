@@ -27,7 +27,6 @@ public final class GraphqlModule implements PolicyModule {
     @Override
     public void addFilters(Filters filters, Gateway gateway) {
         BoundedWork workers = gateway.bodyWorkers();
-        filters.perPolicy(
-                Stage.GRAPHQL, GraphqlPolicy.class, policy -> new GraphqlFilter(policy, gateway.files(), workers));
+        filters.perPolicy(Stage.GRAPHQL, GraphqlPolicy.class, policy -> new GraphqlFilter(policy, gateway, workers));
     }
 }

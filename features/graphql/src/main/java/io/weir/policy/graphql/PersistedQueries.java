@@ -4,10 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.support.ContractSource;
-import io.weir.policy.graphql.GraphqlPolicy.Persisted;
 import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
 import io.weir.policy.graphql.QueryReader.ParsedQuery;
 import io.weir.protocol.hash.Sha256;
@@ -20,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A policy's persisted queries, by id and by hash. Immutable. */
@@ -37,12 +35,15 @@ final class PersistedQueries {
     }
 
     /** @throws io.weir.policy.api.StagingException when one of them is none */
-    static PersistedQueries of(String policy, Optional<Persisted> persisted, QueryReader reader, ConfigFiles files) {
-        PersistedQueries queries = new PersistedQueries(
-                persisted.map(Persisted::only).orElse(false),
-                persisted.map(Persisted::automatic).orElse(false));
-        persisted.ifPresent(some -> queries.add(ContractSource.read(policy, some.queries(), files), reader));
-        return queries;
+    static PersistedQueries of(GraphqlPolicy policy, QueryReader reader, PolicyModule.Gateway gateway) {
+        return policy.persisted()
+                .map(persisted -> ContractSource.compiled(
+                        gateway, policy.name(), persisted.queries(), PersistedQueries.class, policy, source -> {
+                            PersistedQueries queries = new PersistedQueries(persisted.only(), persisted.automatic());
+                            queries.add(source, reader);
+                            return queries;
+                        }))
+                .orElseGet(() -> new PersistedQueries(false, false));
     }
 
     private void add(ContractSource source, QueryReader reader) {

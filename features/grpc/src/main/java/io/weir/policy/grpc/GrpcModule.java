@@ -40,8 +40,6 @@ public final class GrpcModule implements PolicyModule {
         filters.perPolicy(
                 Stage.GRPC_WEB_BODY, GrpcPolicy.Web.class, policy -> new WebBodyFilter(policy.messageBytes()));
         filters.perPolicy(
-                Stage.TRANSCODE,
-                GrpcPolicy.Transcode.class,
-                policy -> TranscodeFilter.of(policy, gateway.files(), workers));
+                Stage.TRANSCODE, GrpcPolicy.Transcode.class, policy -> TranscodeFilter.of(policy, gateway, workers));
     }
 }

@@ -5,9 +5,9 @@ import com.google.protobuf.Message;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.policy.api.BoundedWork;
-import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.RequestIds;
 import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.StagingException;
@@ -21,6 +21,7 @@ import io.weir.policy.grpc.decide.BindingTable.Found;
 import io.weir.policy.grpc.decide.BindingTable.Lookup;
 import io.weir.policy.grpc.decide.BindingTable.Missed;
 import io.weir.protocol.grpc.GrpcFrames;
+import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.Problem;
@@ -53,10 +54,20 @@ public final class TranscodeFilter implements Filter {
     private final BoundedWork workers;
 
     /** @throws StagingException when the policy's descriptor set cannot be used */
-    public static TranscodeFilter of(GrpcPolicy.Transcode policy, ConfigFiles files, BoundedWork workers) {
-        byte[] set = files.read(policy.descriptors(), MAX_DESCRIPTORS);
+    public static TranscodeFilter of(GrpcPolicy.Transcode policy, PolicyModule.Gateway gateway, BoundedWork workers) {
+        byte[] set = gateway.files().read(policy.descriptors(), MAX_DESCRIPTORS);
+        return new TranscodeFilter(
+                gateway.compiled(
+                        policy.descriptors(),
+                        Transcoder.class,
+                        List.of(policy, Sha256.hex(set)),
+                        () -> compile(policy, set)),
+                workers);
+    }
+
+    private static Transcoder compile(GrpcPolicy.Transcode policy, byte[] set) {
         try {
-            return new TranscodeFilter(Transcoder.of(set, policy), workers);
+            return Transcoder.of(set, policy);
         } catch (InvalidDescriptorsException e) {
             throw new StagingException(policy.descriptors() + ": " + e.getMessage());
         }

@@ -16,6 +16,7 @@ import io.weir.node.state.CoreModule;
 import io.weir.policy.api.Stage;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -75,6 +76,10 @@ public final class HeadersModule implements CoreModule {
         filters.serves(Policy.Headers.class);
         filters.perPolicy(Stage.CORS, AddHeadersPolicy.class, AddHeadersFilter::new);
         filters.perPolicy(Stage.REWRITE, RewritePolicy.class, RewriteFilter::new);
-        filters.anyRoute(Stage.REWRITE, RewriteFilter::locations);
+        filters.optional(
+                Stage.REWRITE,
+                route -> route.allPolicies().stream().anyMatch(RewritePolicy.class::isInstance)
+                        ? RewriteFilter.locations(route.rules())
+                        : Optional.empty());
     }
 }

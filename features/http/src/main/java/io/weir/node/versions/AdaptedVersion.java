@@ -7,9 +7,10 @@ import io.weir.config.model.Api.Adaptation;
 import io.weir.config.parse.ExampleFile;
 import io.weir.config.parse.ParseResult.Mistake;
 import io.weir.policy.api.BoundedWork;
-import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
+import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.StagingException;
+import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.HeaderName;
 import java.util.List;
 import java.util.Optional;
@@ -36,8 +37,21 @@ record AdaptedVersion(
      * @param version one of the api's, an adaptation
      * @throws io.weir.policy.api.StagingException when an example in a file does not hold
      */
-    static AdaptedVersion of(Api api, Api.Version version, ConfigFiles files) {
-        verifyExamples(version, files);
+    static AdaptedVersion of(Api api, Api.Version version, PolicyModule.Gateway gateway) {
+        Optional<String> file = version.adapt().flatMap(Adaptation::exampleFile);
+        String examples = file.map(reference -> gateway.files().text(reference, MAX_EXAMPLE_BYTES))
+                .orElse("");
+        return gateway.compiled(
+                file.orElse("API \"" + api.name() + "\""),
+                AdaptedVersion.class,
+                List.of(api, version.name(), Sha256.hex(examples)),
+                () -> {
+                    file.ifPresent(reference -> verifyExamples(version.adapt().orElseThrow(), reference, examples));
+                    return of(api, version);
+                });
+    }
+
+    private static AdaptedVersion of(Api api, Api.Version version) {
         List<Api.Version> versions = api.chain(version);
         List<Adaptation> adaptations = versions.stream()
                 .map(Api.Version::adapt)
@@ -67,19 +81,8 @@ record AdaptedVersion(
         return new AdaptFilter(this, workers);
     }
 
-    /**
-     * Verifies an adaptation's example file.
-     *
-     * @throws StagingException if the file cannot be read or an example fails
-     */
-    private static void verifyExamples(Api.Version version, ConfigFiles files) {
-        version.adapt()
-                .ifPresent(adaptation ->
-                        adaptation.exampleFile().ifPresent(reference -> verifyExamples(adaptation, reference, files)));
-    }
-
-    private static void verifyExamples(Adaptation adaptation, String reference, ConfigFiles files) {
-        String text = files.text(reference, MAX_EXAMPLE_BYTES);
+    /** @throws StagingException if an example fails */
+    private static void verifyExamples(Adaptation adaptation, String reference, String text) {
         List<Mistake> mistakes = ExampleFile.verify(adaptation, text, reference);
         if (!mistakes.isEmpty()) {
             throw new StagingException(mistakes.get(0).toString());

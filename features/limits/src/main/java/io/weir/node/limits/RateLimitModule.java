@@ -82,7 +82,7 @@ public final class RateLimitModule implements NodeModule {
         filters.withRoute(
                 Stage.FAULT,
                 Policy.RateLimit.class,
-                (policy, route) -> servesItself(route) && hasQuota(policy) ? QuotaUse.Served.MARK : NO_FILTER);
+                (policy, route) -> hasQuota(policy) && servesItself(route) ? QuotaUse.Served.MARK : NO_FILTER);
     }
 
     private static boolean servesItself(CoreRoute route) {
@@ -97,7 +97,7 @@ public final class RateLimitModule implements NodeModule {
     }
 
     private static Filter oncePerCall(Policy.RateLimit limit, CoreRoute route, RateLimitFilter filter) {
-        boolean readsMcp = route.description().allPolicies().stream()
+        boolean readsMcp = route.allPolicies().stream()
                 .anyMatch(other -> PolicyKind.of(other).has(PolicyKind.Rule.READS_MCP));
         return readsMcp && hasQuota(limit) ? new OncePerCall(filter, filter.withoutQuota()) : filter;
     }
@@ -123,7 +123,7 @@ public final class RateLimitModule implements NodeModule {
 
     /** The policy of the route whose replays must not use this quota. */
     private static Optional<Replaying> replaying(Policy.RateLimit limit, CoreRoute route) {
-        return route.description().allPolicies().stream()
+        return route.allPolicies().stream()
                 .filter(Replaying.class::isInstance)
                 .map(Replaying.class::cast)
                 .filter(any -> hasQuota(limit) && route.policies().contains(limit.name()))

@@ -64,6 +64,9 @@ public final class McpModule implements CoreModule {
                                 : NO_FILTER);
         filters.perPolicy(Stage.MCP_TOOLS, McpPolicy.class, policy -> new QuestionFilter());
         filters.optional(Stage.MCP_TOOLS, route -> toolLists(gateway, route, workers));
+        if (gateway.configuration().policies().stream().noneMatch(McpPolicy.class::isInstance)) {
+            return;
+        }
         filters.besideRoutes((match, names) -> gateway.firstPolicy(names, McpPolicy.class)
                 .flatMap(policy -> ResourceMetadata.of(policy, gateway.policies(names, Policy.class)))
                 .map(metadata -> new SideRoute("resource-metadata", metadata.beside(match), metadata)));

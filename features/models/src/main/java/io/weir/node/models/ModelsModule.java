@@ -37,9 +37,9 @@ public final class ModelsModule implements NodeModule {
     @Override
     public List<String> warnings(GatewayConfig config, List<RouteDescription> routes) {
         return routes.stream()
-                .filter(route -> !route.chosenUpstreams().isEmpty()
-                        && route.action() instanceof Route.Action.Forward forward
-                        && forward.targets().size() > 1)
+                .filter(route -> route.action() instanceof Route.Action.Forward forward
+                        && forward.targets().size() > 1
+                        && !route.chosenUpstreams().isEmpty())
                 .map(
                         route -> route.label()
                                 + ": the weights of `to` do not apply to requests for a model, because `models` chooses their upstream")
@@ -79,7 +79,10 @@ public final class ModelsModule implements NodeModule {
                         lendsCredentials(route)));
         filters.optional(Stage.MODELS, route -> {
             Optional<ModelsPolicy> policy = gateway.firstPolicy(route.policiesAt(Stage.MODELS), ModelsPolicy.class);
-            List<Priced> budgets = Priced.of(route.description());
+            List<Priced> budgets =
+                    policy.isPresent() || route.allPolicies().stream().anyMatch(Priced.class::isInstance)
+                            ? Priced.of(route.description())
+                            : List.of();
             return policy.isEmpty() && budgets.isEmpty()
                     ? Optional.empty()
                     : Optional.of(new ModelListFilter(policy.orElse(null), budgets, gateway.workers(100)));

@@ -12,7 +12,7 @@ import io.weir.config.model.Route;
 import io.weir.config.model.Route.Match.FieldMatch;
 import io.weir.node.budget.BudgetPolicy;
 import io.weir.node.state.PublicAddress;
-import io.weir.policy.api.ConfigFiles;
+import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.support.ContractSource;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -108,14 +108,20 @@ final class Catalog {
     }
 
     /** Reads files, so it blocks. */
-    Catalog(GatewayConfig configuration, ConfigFiles reader, Instant now) {
-        this(configuration, now);
+    Catalog(PolicyModule.Gateway gateway, Instant now) {
+        this(gateway.configuration(), now);
         entries.stream()
                 .filter(entry -> !entry.plans.isEmpty())
                 .flatMap(entry -> entry.described().stream())
-                .forEach(policy -> files.computeIfAbsent(policy.name(), name -> ContractSource.read(
-                                name, policy.apiDescription().orElseThrow().source(), reader)
-                        .tree()));
+                .forEach(policy -> files.computeIfAbsent(
+                        policy.name(),
+                        name -> ContractSource.compiled(
+                                gateway,
+                                name,
+                                policy.apiDescription().orElseThrow().source(),
+                                ObjectNode.class,
+                                Catalog.class,
+                                ContractSource::tree)));
     }
 
     /** Without the files, and so without {@link #documents}. */

@@ -108,7 +108,7 @@ public final class PortalModule implements NodeModule {
             PortalApi api = new PortalApi(
                     portal,
                     login,
-                    new Catalog(configuration, gateway.files(), gateway.clock().instant()),
+                    new Catalog(gateway, gateway.clock().instant()),
                     services,
                     gateway.service(Revocations.class));
             return new PortalFilter(

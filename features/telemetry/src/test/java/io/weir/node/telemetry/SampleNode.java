@@ -1,18 +1,22 @@
 package io.weir.node.telemetry;
 
 import io.weir.config.formation.NodeSettings;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
+import io.weir.config.parse.Warnings;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.health.HealthService;
 import io.weir.node.health.decide.DrainMode;
 import io.weir.node.support.ReplicationResult;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** A node whose cluster, document and endpoints are values. */
 final class SampleNode implements ClusterView, ConfigService, HealthService {
@@ -48,6 +52,24 @@ final class SampleNode implements ClusterView, ConfigService, HealthService {
     @Override
     public String failure() {
         return "";
+    }
+
+    @Override
+    public void noteRollback(CompletionStage<?> done) {}
+
+    @Override
+    public Duration maxWait() {
+        return Duration.ofSeconds(3);
+    }
+
+    @Override
+    public Optional<String> compiling() {
+        return Optional.empty();
+    }
+
+    @Override
+    public List<String> warnings(GatewayConfig document, Predicate<String> isStored) {
+        return Warnings.of(document, isStored);
     }
 
     @Override

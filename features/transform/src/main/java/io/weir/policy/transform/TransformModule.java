@@ -43,12 +43,22 @@ public final class TransformModule implements PolicyModule {
         }
     }
 
+    private record Edits(List<BodyEdits> all) {
+        Filter filter(Transform policy, BoundedWork workers) {
+            return TransformFilter.of(policy, all, workers);
+        }
+    }
+
     @Override
     public void addFilters(Filters filters, Gateway gateway) {
         // Every projection needs a worker, however small its body.
         BoundedWork workers = gateway.bodyWorkers();
-        Function<Transform, Filter> factory = policy ->
-                TransformFilter.of(policy, BodyEdits.of(policy).stream().toList(), workers);
+        Function<Transform, Filter> factory = policy -> gateway.compiled(
+                        "policy \"" + policy.name() + "\"",
+                        Edits.class,
+                        List.of(policy),
+                        () -> new Edits(BodyEdits.of(policy).stream().toList()))
+                .filter(policy, workers);
         filters.perPolicy(Stage.TRANSFORM, Transform.class, factory);
         filters.perPolicy(Stage.BACKEND_TRANSFORM, Transform.class, factory);
     }

@@ -161,7 +161,9 @@ public final class ClusterRollouts {
                         new Configuration(text, config.read(text, Parts.MAIN).orThrow()),
                         OptionalLong.of(live.revision()),
                         false,
-                        new ConfigService.Origin(AUTHOR, message, false))
+                        next.state() == Rollout.State.ROLLED_BACK
+                                ? ConfigService.Origin.ofRollback(AUTHOR, message, false)
+                                : new ConfigService.Origin(AUTHOR, message, false))
                 .toCompletableFuture()
                 .join();
         if (outcome instanceof Outcome.Accepted) {

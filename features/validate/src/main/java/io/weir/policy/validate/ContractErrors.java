@@ -12,12 +12,24 @@ final class ContractErrors {
     private final Set<String> found = new LinkedHashSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
 
+    private final Runnable beforeStep;
+
+    ContractErrors() {
+        this(() -> {});
+    }
+
+    /** @param beforeStep may throw, to end the compilation */
+    ContractErrors(Runnable beforeStep) {
+        this.beforeStep = beforeStep;
+    }
+
     /** A step whose failure does not stop the others. */
     interface Part {
         void run() throws SchemaException;
     }
 
     void attempt(Part part) {
+        beforeStep.run();
         if (found.size() < MAX) {
             try {
                 part.run();
@@ -29,6 +41,7 @@ final class ContractErrors {
 
     /** Runs a step whose subject is passed on unchecked if it fails. Returns whether it succeeded. */
     boolean tolerate(Part part) {
+        beforeStep.run();
         try {
             part.run();
             return true;

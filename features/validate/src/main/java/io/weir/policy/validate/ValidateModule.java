@@ -31,8 +31,7 @@ public final class ValidateModule implements PolicyModule {
     @Override
     public void addFilters(Filters filters, Gateway gateway) {
         BoundedWork workers = gateway.bodyWorkers();
-        filters.perPolicy(
-                Stage.VALIDATE, Validation.class, policy -> ValidationFilters.of(policy, gateway.files(), workers));
+        filters.perPolicy(Stage.VALIDATE, Validation.class, policy -> ValidationFilters.of(policy, gateway, workers));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.weir.config.parse.ConfigChecker;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
+import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.StagingException;
 import io.weir.policy.api.support.ContractSource;
 import io.weir.policy.validate.ContractErrors.SchemaException;
@@ -15,13 +16,14 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Makes the filters of {@code validate} policies. */
 public final class ValidationFilters {
     private ValidationFilters() {}
 
     /** @throws io.weir.policy.api.StagingException when the policy's contract cannot be used */
-    public static Filter of(Validation policy, ConfigFiles files, BoundedWork workers) {
+    public static Filter of(Validation policy, PolicyModule.Gateway gateway, BoundedWork workers) {
         BodyCheckRunner checks = new BodyCheckRunner(workers, policy.bodyBytes());
         Optional<Validation.Contract> contract = policy.contract();
         if (contract.isEmpty()) {
@@ -30,12 +32,16 @@ public final class ValidationFilters {
         Validation.Contract found = contract.get();
         JsonSource source =
                 found instanceof Validation.OpenApi openApi ? openApi.source() : ((Validation.Schema) found).source();
-        ContractSource read = ContractSource.read(policy.name(), source, files);
-        try {
-            return compile(policy, found, read, new ContractErrors()).filter(checks);
-        } catch (SchemaException e) {
-            throw read.refused(String.valueOf(e.getMessage()));
-        }
+        Function<ContractSource, Compiled> compile = read -> {
+            try {
+                return compile(policy, found, read, new ContractErrors(gateway::checkCancelled));
+            } catch (SchemaException e) {
+                throw read.refused(String.valueOf(e.getMessage()));
+            }
+        };
+        return ContractSource.compiled(
+                        gateway, policy.name(), source, Compiled.class, List.of(found, policy.json()), compile)
+                .filter(checks);
     }
 
     /** A contract that has been compiled. */

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.weir.config.parse.SecLang;
 import io.weir.policy.api.ConfigFiles;
+import io.weir.policy.api.PolicyModule;
+import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +15,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,12 +41,38 @@ final class RuleFiles {
                     + "|(?:@inspectFile|@fuzzyHash|@validateDTD|@validateSchema|SecGeoLookupDb|SecRuleScript)\\s+\"?)([^\\s\"',]+)");
 
     private final ConfigFiles files;
+    private final Cache cache;
     private final Map<Path, List<RuleSet.Part>> read = new HashMap<>();
 
     private record Installation(String setup, String rules) {}
 
+    /** Keeps what is made from the contents of a file: see {@link PolicyModule.Gateway#compiled}. */
+    interface Cache {
+        <T> T compiled(String name, Class<T> type, List<?> content, Supplier<T> compile);
+    }
+
+    /** What a file has, whatever the files that it names have. */
+    private record Outline(List<Section> sections) {}
+
+    /**
+     * The text up to an include, or up to the end of the file.
+     *
+     * @param texts before, between and after the references
+     */
+    private record Section(List<String> texts, List<MatchResult> references, Optional<MatchResult> include) {}
+
     RuleFiles(ConfigFiles files) {
+        this(files, new Cache() {
+            @Override
+            public <T> T compiled(String name, Class<T> type, List<?> content, Supplier<T> compile) {
+                return compile.get();
+            }
+        });
+    }
+
+    RuleFiles(ConfigFiles files, Cache cache) {
         this.files = files;
+        this.cache = cache;
     }
 
     /** @throws RulesException if a file is missing or has no rules */
@@ -55,7 +85,8 @@ final class RuleFiles {
             } else if (source.startsWith("file:")) {
                 parts.addAll(include(files.path(source).toAbsolutePath(), false, 0));
             } else {
-                parts.add(inline("item " + (i + 1) + " of rules", source));
+                String name = "item " + (i + 1) + " of rules";
+                parts.add(cache.compiled(name, RuleSet.Part.class, List.of(name, source), () -> inline(name, source)));
             }
         }
         return PolicyRules.around(policy, parts);
@@ -137,6 +168,30 @@ final class RuleFiles {
     /** The text between the file's includes, and the parts of those. */
     private List<RuleSet.Part> split(Path file, int depth) {
         String text = content(file);
+        String name = file.toString();
+        String hash = Sha256.hex(text);
+        List<Section> sections = cache.compiled(name, Outline.class, List.of(name, hash), () -> outline(file, text))
+                .sections();
+        List<RuleSet.Part> parts = new ArrayList<>();
+        for (int i = 0; i < sections.size(); i++) {
+            Section section = sections.get(i);
+            List<String> data = new ArrayList<>();
+            List<String> references = new ArrayList<>();
+            section.references().forEach(reference -> references.add(relocate(file, reference, data)));
+            parts.add(cache.compiled(
+                    name,
+                    RuleSet.Part.class,
+                    List.of(name, hash, i, references, data),
+                    () -> part(name, section, references, data)));
+            section.include()
+                    .ifPresent(include -> parts.addAll(
+                            include(file.resolveSibling(include.group(2)), include.group(1) != null, depth + 1)));
+        }
+        parts.removeIf(part -> part.text().isBlank());
+        return parts;
+    }
+
+    private static Outline outline(Path file, String text) {
         List<String> lines = text.lines().toList();
         List<SecLang.Directive> directives = SecLang.directives(text);
         // The engine's errors quote the input, and this may be a file with a secret.
@@ -145,35 +200,49 @@ final class RuleFiles {
             throw RulesException.invalid(
                     file + ", line " + directives.get(0).line() + ": is no directive (expected SecLang)");
         }
-        List<RuleSet.Part> parts = new ArrayList<>();
+        List<Section> sections = new ArrayList<>();
         int from = 0;
         for (SecLang.Directive directive : directives) {
             Matcher include = INCLUDE.matcher(directive.text());
             if (include.matches()) {
-                parts.add(part(file, from, lines.subList(from, directive.line() - 1)));
-                parts.addAll(include(file.resolveSibling(include.group(2)), include.group(1) != null, depth + 1));
+                sections.add(
+                        section(from, lines.subList(from, directive.line() - 1), Optional.of(include.toMatchResult())));
                 from = directive.line();
             }
         }
-        parts.add(part(file, from, lines.subList(from, lines.size())));
-        parts.removeIf(part -> part.text().isBlank());
-        return parts;
+        sections.add(section(from, lines.subList(from, lines.size()), Optional.empty()));
+        return new Outline(sections);
     }
 
-    private RuleSet.Part part(Path file, int linesBefore, List<String> lines) {
-        List<String> data = new ArrayList<>();
+    private static Section section(int linesBefore, List<String> lines, Optional<MatchResult> include) {
+        List<String> texts = new ArrayList<>();
+        List<MatchResult> references = new ArrayList<>();
         StringBuilder text = new StringBuilder("\n".repeat(linesBefore));
         boolean continued = false;
         for (String line : lines) {
             if (continued || !line.stripLeading().startsWith("#")) {
-                text.append(REFERENCE
-                        .matcher(line)
-                        .replaceAll(found -> Matcher.quoteReplacement(relocate(file, found, data))));
+                int from = 0;
+                for (MatchResult reference : REFERENCE.matcher(line).results().toList()) {
+                    texts.add(text.append(line, from, reference.start()).toString());
+                    references.add(reference);
+                    text.setLength(0);
+                    from = reference.end();
+                }
+                text.append(line, from, line.length());
                 continued = line.endsWith("\\");
             }
             text.append('\n');
         }
-        return RuleSet.Part.of(file.toString(), text.toString(), data);
+        texts.add(text.toString());
+        return new Section(texts, references, include);
+    }
+
+    private static RuleSet.Part part(String name, Section section, List<String> references, List<String> data) {
+        StringBuilder text = new StringBuilder(section.texts().get(0));
+        for (int i = 0; i < references.size(); i++) {
+            text.append(references.get(i)).append(section.texts().get(i + 1));
+        }
+        return RuleSet.Part.of(name, text.toString(), data);
     }
 
     /** The engine parses a copy in another folder, where relative paths would lead nowhere. */

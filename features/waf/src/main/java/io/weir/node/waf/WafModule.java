@@ -60,7 +60,7 @@ public final class WafModule implements NodeModule {
         if (policies(gateway.configuration()).isEmpty()) {
             return;
         }
-        RuleFiles files = new RuleFiles(gateway.files());
+        RuleFiles files = new RuleFiles(gateway.files(), gateway::compiled);
         Map<String, WafFilter> made = new HashMap<>();
         Function<WafPolicy, WafFilter> filter = policy -> made.computeIfAbsent(policy.name(), name -> {
             try {

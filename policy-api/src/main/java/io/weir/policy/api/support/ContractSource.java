@@ -8,9 +8,13 @@ import io.weir.config.model.JsonSource;
 import io.weir.config.parse.ContractText;
 import io.weir.config.parse.NamedFiles;
 import io.weir.policy.api.ConfigFiles;
+import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.StagingException;
+import io.weir.protocol.hash.Sha256;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Function;
 
 /**
  * A parsed contract, inline or from a file.
@@ -34,19 +38,50 @@ public record ContractSource(String label, ObjectNode tree) {
      * @throws StagingException with the file and line of a read error
      */
     public static ContractSource read(String policy, JsonSource source, ConfigFiles files) {
-        if (source instanceof JsonSource.InFile file) {
-            byte[] bytes = files.read(file.reference(), MAX_BYTES);
-            requireHeap(file.reference(), bytes.length, Runtime.getRuntime().maxMemory());
-            String text;
-            try {
-                text = NamedFiles.decode(bytes);
-            } catch (CharacterCodingException e) {
-                throw new StagingException(file.reference() + ": is not UTF-8 text");
-            }
+        return parse(policy, source, bytes(source, files));
+    }
 
-            return new ContractSource(file.reference(), tree(json(text, file.reference())));
+    /**
+     * Reads and compiles a contract, unless the gateway has the result for the same content. Blocks.
+     *
+     * @param terms all else that the result depends on
+     */
+    public static <T> T compiled(
+            PolicyModule.Gateway gateway,
+            String policy,
+            JsonSource source,
+            Class<T> type,
+            Object terms,
+            Function<ContractSource, T> compile) {
+        byte[] bytes = bytes(source, gateway.files());
+        String label = label(policy, source);
+        return gateway.compiled(
+                label,
+                type,
+                List.of(label, source, Sha256.hex(bytes), terms),
+                () -> compile.apply(parse(policy, source, bytes)));
+    }
+
+    /** Empty if the contract is inline. */
+    private static byte[] bytes(JsonSource source, ConfigFiles files) {
+        return source instanceof JsonSource.InFile file ? files.read(file.reference(), MAX_BYTES) : new byte[0];
+    }
+
+    private static String label(String policy, JsonSource source) {
+        return source instanceof JsonSource.InFile file ? file.reference() : "policy \"" + policy + "\"";
+    }
+
+    private static ContractSource parse(String policy, JsonSource source, byte[] bytes) {
+        String label = label(policy, source);
+        if (source instanceof JsonSource.Inline inline) {
+            return new ContractSource(label, tree(inline.json()));
         }
-        return new ContractSource("policy \"" + policy + "\"", tree(((JsonSource.Inline) source).json()));
+        requireHeap(label, bytes.length, Runtime.getRuntime().maxMemory());
+        try {
+            return new ContractSource(label, tree(json(NamedFiles.decode(bytes), label)));
+        } catch (CharacterCodingException e) {
+            throw new StagingException(label + ": is not UTF-8 text");
+        }
     }
 
     static void requireHeap(String reference, int fileBytes, long heapBytes) {
