@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
 import io.weir.config.json.BoundedJsonParser.JsonLevel;
+import io.weir.config.json.JsonLimits;
 import io.weir.protocol.http.Problem.Fault;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +15,16 @@ final class BodySchema {
     static final int MAX_FAULTS = 16;
 
     private final Schema schema;
+    private final TokenRule rule;
 
-    BodySchema(Schema schema) {
+    BodySchema(Schema schema, TokenRule rule) {
         this.schema = schema;
+        this.rule = rule;
+    }
+
+    /** True only if the body is within the limits and passes {@link #check}. False decides nothing. */
+    boolean isPlainlyValid(byte[] body, JsonLimits limits, long maxSteps) {
+        return TokenCheck.passes(body, rule, limits, maxSteps);
     }
 
     /** The validation errors, empty if valid; null if the step budget runs out. */

@@ -58,6 +58,9 @@ final class JsonValidationFilter implements Filter {
         @Override
         public @Nullable Problem check(byte[] body, long maxSteps) {
             BodySchema wanted = schema;
+            if (wanted != null && wanted.isPlainlyValid(body, limits, maxSteps)) {
+                return null;
+            }
             BoundedJsonParser.Result read = BoundedJsonParser.read(body, limits, wanted != null);
             JsonNode tree = read.tree();
             if (wanted == null || tree == null) {

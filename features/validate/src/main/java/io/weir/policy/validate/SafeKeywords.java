@@ -204,7 +204,7 @@ final class SafeKeywords {
     }
 
     /** Validates the {@code format} values of JSON Schema (2020-12 §7.3) and OpenAPI, each in linear time. */
-    private static final class ValueFormat {
+    static final class ValueFormat {
         private static final SafePattern DATE = SafePattern.of("^[0-9]{4}-[0-9]{2}-[0-9]{2}$");
         private static final SafePattern TIME = SafePattern.of(
                 "^[0-9]{2}:[0-9]{2}:[0-9]{2}(?:\\.[0-9]+)?(?:[zZ]|[+-](?:[01][0-9]|2[0-3]):[0-5][0-9])$");

@@ -36,6 +36,7 @@ final class SchemaCompiler {
             dialect().formatKeywordFactory(SafeKeywords.FormatRule::new).build();
 
     private final Schema document;
+    private final TokenRule.Compiler rules;
 
     /** Unknown keywords are ignored. */
     private static Dialect.Builder dialect() {
@@ -47,8 +48,9 @@ final class SchemaCompiler {
                 .unknownKeywordFactory((keyword, context) -> null);
     }
 
-    private SchemaCompiler(Schema document) {
+    private SchemaCompiler(Schema document, TokenRule.Compiler rules) {
         this.document = document;
+        this.rules = rules;
     }
 
     /**
@@ -59,19 +61,20 @@ final class SchemaCompiler {
         SchemaRegistry registry = SchemaRegistry.withDialect(
                 formats ? WITH_FORMATS : DIALECT,
                 builder -> builder.schemaRegistryConfig(CONFIG).schemaLoader(loader -> loader.block(any -> true)));
-        return new SchemaCompiler(registry.getSchema(SchemaLocation.of(NAME), document));
+        return new SchemaCompiler(
+                registry.getSchema(SchemaLocation.of(NAME), document), new TokenRule.Compiler(document, formats));
     }
 
     /** The root schema. */
     BodySchema root() {
-        return new BodySchema(document);
+        return new BodySchema(document, rules.compile(document.getSchemaNode()));
     }
 
     /** The subschema at a pointer. */
     BodySchema at(String pointer) {
         Schema inner = document.getSubSchema(SchemaLocation.Fragment.of("#" + pointer));
         inner.initializeValidators();
-        return new BodySchema(inner);
+        return new BodySchema(inner, rules.compile(inner.getSchemaNode()));
     }
 
     /** A schema pattern matched in linear time. Lookaheads and backreferences are rejected at compile time. */

@@ -25,7 +25,8 @@ final class ValidationBudget extends ExecutionContext {
     /** Evaluation path levels traversed per step. */
     private static final int LEVELS = 30;
 
-    private static final int OF_AN_ERROR = 4;
+    static final int OF_AN_ERROR = 4;
+
     private static final int MAX_ERRORS_WITHIN = 50_000;
     private static final ThreadLocal<@Nullable ValidationBudget> ON_THREAD = new ThreadLocal<>();
 
