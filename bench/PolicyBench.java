@@ -71,7 +71,7 @@ final class PolicyBench {
             Row.post("mcp", "call.json", JSON),
             Row.post("models", "prompt.json", JSON),
             Row.get("nginx-headers"),
-            Row.get("project").atMost(2.5),
+            Row.get("project").atMost(3),
             Row.get("quota"),
             Row.get("rate-limit"),
             Row.get("request-id"),

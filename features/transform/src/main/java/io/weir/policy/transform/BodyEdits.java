@@ -47,13 +47,16 @@ public final class BodyEdits {
         /**
          * @param tree may be changed; see {@link io.weir.policy.transform.format.Codec} for the node types in it and in the result
          * @param status of the response; 0 for a request
+         * @param onLoop projections get only a small budget
          * @throws BodyFault when it cannot be done
          */
-        JsonNode edit(JsonNode tree, int status) throws BodyFault;
+        JsonNode edit(JsonNode tree, int status, boolean onLoop) throws BodyFault;
 
-        /** Whether it may take superlinear time and must run on a worker even for small bodies. */
-        default boolean isExpensive() {
-            return false;
-        }
+        /** The same for a JSON text in UTF-8, if that saves a tree; otherwise null. */
+        @Nullable
+        JsonNode editText(byte[] json, int status, boolean onLoop) throws BodyFault;
+
+        /** Whether a small budget does not bound its time, so that even small bodies need a worker. */
+        boolean needsWorker();
     }
 }

@@ -119,11 +119,31 @@ final class EditSteps {
 
     private record BoundSteps(List<Bound> steps, long max, int deepest) implements BodyEdit {
         @Override
-        public JsonNode edit(JsonNode tree, int status) throws BodyFault {
+        public JsonNode edit(JsonNode tree, int status, boolean onLoop) throws BodyFault {
+            return editFrom(0, tree, status, onLoop);
+        }
+
+        @Override
+        public @Nullable JsonNode editText(byte[] json, int status, boolean onLoop) throws BodyFault {
+            int first = 0;
+            while (first < steps.size() && !steps.get(first).holds(status)) {
+                first++;
+            }
+            JsonNode projected = first < steps.size() && steps.get(first).edit instanceof ProjectionEdit edit
+                    ? edit.editText(json, onLoop)
+                    : null;
+            if (projected == null) {
+                return null;
+            }
+            TreeSize.check(projected, max, deepest);
+            return editFrom(first + 1, projected, status, onLoop);
+        }
+
+        private JsonNode editFrom(int first, JsonNode tree, int status, boolean onLoop) throws BodyFault {
             JsonNode edited = tree;
-            for (Bound step : steps) {
+            for (Bound step : steps.subList(first, steps.size())) {
                 if (step.holds(status)) {
-                    edited = step.edit.edit(edited);
+                    edited = onLoop ? step.edit.editOnLoop(edited) : step.edit.edit(edited);
                     TreeSize.check(edited, max, deepest);
                 }
             }
@@ -131,8 +151,13 @@ final class EditSteps {
         }
 
         @Override
-        public boolean isExpensive() {
-            return steps.stream().anyMatch(step -> step.edit instanceof ProjectionEdit);
+        public boolean needsWorker() {
+            for (Bound step : steps) {
+                if (step.edit instanceof ProjectionEdit edit && !edit.projection.isSimple()) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 
@@ -140,15 +165,38 @@ final class EditSteps {
     private record ProjectionEdit(Projection projection, long max, int deepest) implements TreeEdit {
         @Override
         public JsonNode edit(JsonNode tree) throws BodyFault {
+            return project(tree, Projection.Budget.WORKER);
+        }
+
+        @Override
+        public JsonNode editOnLoop(JsonNode tree) throws BodyFault {
+            return project(tree, Projection.Budget.LOOP);
+        }
+
+        private JsonNode project(JsonNode tree, Projection.Budget budget) throws BodyFault {
             try {
-                return projection.project(tree, max, deepest);
+                return projection.project(tree, max, deepest, budget);
             } catch (ProjectionException e) {
-                throw switch (e.kind()) {
-                    case UNFIT -> EditFaults.of("The projection has no result for this body");
-                    case TOO_COSTLY -> EditFaults.of("The projection exceeded its cost limit");
-                    case TOO_LARGE -> EditFaults.tooLarge();
-                };
+                throw fault(e);
             }
+        }
+
+        @Nullable
+        JsonNode editText(byte[] json, boolean onLoop) throws BodyFault {
+            try {
+                return projection.projectText(
+                        json, max, deepest, onLoop ? Projection.Budget.LOOP : Projection.Budget.WORKER);
+            } catch (ProjectionException e) {
+                throw fault(e);
+            }
+        }
+
+        private static BodyFault fault(ProjectionException e) {
+            return switch (e.kind()) {
+                case UNFIT -> EditFaults.of("The projection has no result for this body");
+                case TOO_COSTLY -> new BodyFault(EditFaults.TOO_COSTLY);
+                case TOO_LARGE -> EditFaults.tooLarge();
+            };
         }
     }
 
@@ -200,8 +248,13 @@ final class EditSteps {
     static final class EditFaults {
         private static final Problem UNEDITABLE = Problem.of(422, "uneditable-body", "The body cannot be transformed");
         private static final Problem TOO_LARGE = Problem.of(413, "body-too-large", "The request body is too large");
+        private static final Problem TOO_COSTLY = UNEDITABLE.withDetail("The projection exceeded its cost limit");
 
         private EditFaults() {}
+
+        static boolean isTooCostly(BodyFault fault) {
+            return TOO_COSTLY.equals(fault.problem());
+        }
 
         /** @param operation the 0-based index in the patch */
         static BodyFault ofPatch(int operation, String why) {
@@ -224,6 +277,11 @@ final class EditSteps {
          * @throws BodyFault if the edit fails
          */
         JsonNode edit(JsonNode tree) throws BodyFault;
+
+        /** The same within a budget that suits a loop. */
+        default JsonNode editOnLoop(JsonNode tree) throws BodyFault {
+            return edit(tree);
+        }
     }
 
     /** Limits the approximate JSON size and the depth of a tree. */

@@ -58,8 +58,16 @@ final class RequestBodyConverter {
         if (body.length == 0 && !conversion.acceptsEmptyBody()) {
             return Outcome.CONTINUE;
         }
-        if (body.length <= conversion.maxOnLoop()) {
-            return converted(exchange, conversion, body, refusal).conclude();
+        if (body.length <= Conversion.SMALL && !HeapBudget.COLLECTED_BODIES.hasRoom()) {
+            return refusal.refuse(exchange, TransformProblems.OVERLOADED);
+        }
+        try {
+            Conversion.Converted result = conversion.tryOnLoop(body, 0);
+            if (result != null) {
+                return replace(exchange, result);
+            }
+        } catch (BodyFault e) {
+            return refusal.refuse(exchange, e.problem());
         }
         boolean taken = workers.trySubmit(
                 () -> converted(exchange, conversion, body, refusal),
@@ -78,7 +86,7 @@ final class RequestBodyConverter {
             return () -> refusal.refuse(exchange, TransformProblems.OVERLOADED);
         }
         try {
-            Conversion.Converted result = conversion.convert(body, 0);
+            Conversion.Converted result = conversion.convert(body, 0, false);
             return () -> replace(exchange, result);
         } catch (BodyFault e) {
             Problem problem = e.problem();

@@ -110,8 +110,14 @@ final class ResponseConversion implements ResponseTranslation {
     }
 
     private void whole(Conversion known, byte[] bytes, int status, Response to) {
-        if (bytes.length <= known.maxOnLoop()) {
-            converted(known, bytes, status).send(to);
+        try {
+            Conversion.Converted result = known.tryOnLoop(bytes, status);
+            if (result != null) {
+                send(result, to);
+                return;
+            }
+        } catch (BodyFault e) {
+            problem(TransformProblems.ofResponse(e), to);
             return;
         }
         Executor later = to.suspend();
@@ -122,7 +128,7 @@ final class ResponseConversion implements ResponseTranslation {
 
     private Deferred<Response> converted(Conversion known, byte[] bytes, int status) {
         try {
-            Conversion.Converted result = known.convert(bytes, status);
+            Conversion.Converted result = known.convert(bytes, status, false);
             return to -> send(result, to);
         } catch (BodyFault e) {
             return to -> problem(TransformProblems.ofResponse(e), to);

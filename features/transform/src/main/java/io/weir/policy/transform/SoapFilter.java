@@ -177,10 +177,11 @@ final class SoapFilter implements Filter {
                             + (soap.action().isEmpty() ? "" : "; action=\"" + soap.action() + '"');
         }
 
-        private static JsonNode edited(JsonNode tree, List<BodyEdit> edits, int status) throws BodyFault {
+        private static JsonNode edited(JsonNode tree, List<BodyEdit> edits, int status, boolean onLoop)
+                throws BodyFault {
             JsonNode edited = tree;
             for (BodyEdit edit : edits) {
-                edited = edit.edit(edited, status);
+                edited = edit.edit(edited, status, onLoop);
             }
             return edited;
         }
@@ -191,10 +192,10 @@ final class SoapFilter implements Filter {
 
         /** Converts a JSON request to SOAP. */
         Conversion toOperation(String charset, List<BodyEdit> edits) {
-            return new SoapConversion(contentType()) {
+            return new SoapConversion(contentType(), edits) {
                 @Override
-                public Converted convert(byte[] body, int status) throws BodyFault {
-                    JsonNode value = edited(tree(body, charset), edits, status);
+                public Converted convert(byte[] body, int status, boolean onLoop) throws BodyFault {
+                    JsonNode value = edited(tree(body, charset), edits, status, onLoop);
                     byte[] envelope = SoapMessage.write(
                             soap.version(),
                             soap.namespace(),
@@ -210,9 +211,9 @@ final class SoapFilter implements Filter {
 
         /** Converts a SOAP response to JSON, and a fault to a problem. */
         Conversion fromResponse(String charset, List<BodyEdit> edits, RequestIds ids) {
-            return new SoapConversion(JSON) {
+            return new SoapConversion(JSON, edits) {
                 @Override
-                public Converted convert(byte[] body, int status) throws BodyFault {
+                public Converted convert(byte[] body, int status, boolean onLoop) throws BodyFault {
                     SoapMessage message = SoapMessage.read(body, charset, soap.version(), form, depth);
                     if (message.isFault(soap.version())) {
                         return problem(message, ids);
@@ -220,7 +221,7 @@ final class SoapFilter implements Filter {
                     if (!message.name().isEmpty() && !message.name().equals(soap.answer())) {
                         throw BodyFault.malformed("The SOAP body is not " + soap.answer());
                     }
-                    return new Converted(status, JSON, JsonCodec.text(edited(message.value(), edits, status)));
+                    return new Converted(status, JSON, JsonCodec.text(edited(message.value(), edits, status, onLoop)));
                 }
             };
         }
@@ -241,9 +242,9 @@ final class SoapFilter implements Filter {
 
         /** Converts a SOAP request to JSON. */
         Conversion fromOperation(String charset, List<BodyEdit> edits) {
-            return new SoapConversion(JSON) {
+            return new SoapConversion(JSON, edits) {
                 @Override
-                public Converted convert(byte[] body, int status) throws BodyFault {
+                public Converted convert(byte[] body, int status, boolean onLoop) throws BodyFault {
                     SoapMessage message = SoapMessage.read(body, charset, soap.version(), form, depth);
                     if (message.mustUnderstand()) {
                         throw new BodyFault(
@@ -254,20 +255,20 @@ final class SoapFilter implements Filter {
                         throw BodyFault.malformed(
                                 "The SOAP body is not " + soap.operation() + " of " + soap.namespace());
                     }
-                    return new Converted(status, JSON, JsonCodec.text(edited(message.value(), edits, status)));
+                    return new Converted(status, JSON, JsonCodec.text(edited(message.value(), edits, status, onLoop)));
                 }
             };
         }
 
         /** Converts a JSON response to SOAP, and an error to a fault. */
         Conversion toResponse(String charset, List<BodyEdit> edits) {
-            return new SoapConversion(contentType()) {
+            return new SoapConversion(contentType(), edits) {
                 @Override
-                public Converted convert(byte[] body, int status) throws BodyFault {
+                public Converted convert(byte[] body, int status, boolean onLoop) throws BodyFault {
                     if (status >= BAD_REQUEST) {
                         return fault(status, error(body, charset));
                     }
-                    JsonNode value = edited(tree(body, charset), edits, status);
+                    JsonNode value = edited(tree(body, charset), edits, status, onLoop);
                     ObjectNode members = value instanceof ObjectNode object
                             ? object
                             : JsonNodeFactory.instance.objectNode().set("return", value);
@@ -323,9 +324,16 @@ final class SoapFilter implements Filter {
 
         private abstract static class SoapConversion implements Conversion {
             private final String contentType;
+            private final List<BodyEdit> edits;
 
-            SoapConversion(String contentType) {
+            SoapConversion(String contentType, List<BodyEdit> edits) {
                 this.contentType = contentType;
+                this.edits = edits;
+            }
+
+            @Override
+            public List<BodyEdit> edits() {
+                return edits;
             }
 
             @Override

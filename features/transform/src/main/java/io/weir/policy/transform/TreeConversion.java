@@ -10,6 +10,7 @@ import io.weir.policy.transform.format.NdjsonCodec;
 import io.weir.policy.transform.format.RecordSplitter;
 import io.weir.policy.transform.format.RecordSplitter.ItemReader;
 import io.weir.policy.transform.format.TextBytes;
+import io.weir.policy.transform.format.XmlCodec;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,15 +23,18 @@ import java.util.Optional;
 record TreeConversion(Codec from, String charset, List<BodyEdit> edits, Codec to, String contentType)
         implements Conversion {
     @Override
-    public int maxOnLoop() {
-        return edits.stream().anyMatch(BodyEdit::isExpensive) ? -1 : SMALL;
-    }
-
-    @Override
-    public Converted convert(byte[] body, int status) throws BodyFault {
-        JsonNode tree = from.read(body, charset);
-        for (BodyEdit edit : edits) {
-            tree = edit.edit(tree, status);
+    public Converted convert(byte[] body, int status, boolean onLoop) throws BodyFault {
+        boolean isJson = from instanceof JsonCodec && TextBytes.isUtf8(charset);
+        if (isJson && edits.isEmpty() && to instanceof XmlCodec xml) {
+            byte[] direct = xml.fromJson(body);
+            if (direct != null) {
+                return new Converted(status, contentType, direct);
+            }
+        }
+        JsonNode begun = isJson && !edits.isEmpty() ? edits.get(0).editText(body, status, onLoop) : null;
+        JsonNode tree = begun == null ? from.read(body, charset) : begun;
+        for (int i = begun == null ? 0 : 1; i < edits.size(); i++) {
+            tree = edits.get(i).edit(tree, status, onLoop);
         }
         return new Converted(status, contentType, to.write(tree));
     }

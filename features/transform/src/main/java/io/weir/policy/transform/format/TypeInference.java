@@ -28,6 +28,11 @@ final class TypeInference {
         return isNumber(text) ? JsonNumber.of(text) : null;
     }
 
+    /** False if each text with this first character is only a string. */
+    static boolean mayBegin(char first) {
+        return first >= '0' && first <= '9' || first == '-' || first == 't' || first == 'f';
+    }
+
     private static boolean isNumber(String text) {
         int start = text.startsWith("-") ? 1 : 0;
         int digits = 0;

@@ -38,6 +38,11 @@ public final class XmlCodec implements Codec {
         return new XmlWriter(form).document(tree);
     }
 
+    /** The same as {@link #write} of what {@link JsonCodec} reads from UTF-8, but faster. Null if the body needs that way. */
+    public byte @Nullable [] fromJson(byte[] json) {
+        return JsonToXml.convert(json, form, depth);
+    }
+
     /**
      * Parses one XML document into a tree. DTDs are not allowed, so there are no custom entities, default attributes or
      * external fetches. Single use.

@@ -12,13 +12,19 @@ import java.util.Set;
 
 /** Writes a tree as XML; the inverse of {@link XmlReader}. Single use. */
 final class XmlWriter {
+    static final String PROLOG = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
+
+    /** Each item of an array repeats the member's name, so a long name would multiply the size of a body. In characters. */
+    static final int MAX_REPEATED = 16 << 20;
+
     private final Transform.Xml form;
-    private final StringBuilder out = new StringBuilder(512).append("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
+    private final StringBuilder out = new StringBuilder(512).append(PROLOG);
     /** The offset for the root's namespace declarations. */
     private int declarations = -1;
 
     private boolean weir;
     private boolean xsi;
+    private long repeated;
 
     XmlWriter(Transform.Xml form) {
         this.form = form;
@@ -37,7 +43,7 @@ final class XmlWriter {
         } else {
             element("root", "root", tree, "", Prefixes.NONE);
         }
-        declare();
+        out.insert(declarations, declarations(weir, xsi));
         return out.toString().getBytes(StandardCharsets.UTF_8);
     }
 
@@ -46,10 +52,13 @@ final class XmlWriter {
         return !Prefixes.NONE.isAttribute(only.getKey(), only.getValue()) && !(only.getValue() instanceof ArrayNode);
     }
 
-    private void declare() {
-        String lines = (weir ? " xmlns:weir=\"" + XmlNames.WEIR + '"' : "")
-                + (xsi ? " xmlns:xsi=\"" + XmlNames.XSI + '"' : "");
-        out.insert(declarations, lines);
+    static String declarations(boolean weir, boolean xsi) {
+        return (weir ? " xmlns:weir=\"" + XmlNames.WEIR + '"' : "") + (xsi ? " xmlns:xsi=\"" + XmlNames.XSI + '"' : "");
+    }
+
+    /** The element of a member where no prefix is declared. */
+    static String elementName(String member) {
+        return Prefixes.NONE.name(member);
     }
 
     /**
@@ -117,6 +126,12 @@ final class XmlWriter {
         }
         boolean alone = array.size() == 1 && !known && form.hints();
         weir |= alone;
+        repeated += array.size() < 2
+                ? 0
+                : 2L * (array.size() - 1) * prefixes.name(name).length();
+        if (repeated > MAX_REPEATED) {
+            throw BodyFault.unconvertible("The names of the arrays are too long to repeat them for each item in XML");
+        }
         for (JsonNode item : array) {
             element(prefixes.with(item).name(name), name, item, alone ? " weir:array=\"true\"" : "", prefixes);
         }
@@ -148,7 +163,7 @@ final class XmlWriter {
             literal(value);
         } else {
             out.append(typeOf(name, value, text, besides)).append('>');
-            text(text);
+            escape(text, out);
         }
         out.append("</").append(tag).append('>');
     }
@@ -158,7 +173,7 @@ final class XmlWriter {
             throw BodyFault.unconvertible("A string has characters that XML does not allow");
         }
         out.append(type("json")).append('>');
-        text(new String(JsonCodec.text(value), StandardCharsets.UTF_8));
+        escape(new String(JsonCodec.text(value), StandardCharsets.UTF_8), out);
     }
 
     private String typeOf(String name, JsonNode value, String text, boolean besides) {
@@ -173,12 +188,12 @@ final class XmlWriter {
     private void attribute(String name, String value) {
         xsi |= name.startsWith("xsi:");
         out.append(' ').append(Prefixes.encoded(name)).append("=\"");
-        text(value);
+        escape(value, out);
         out.append('"');
     }
 
     /** Also escapes characters that attribute or line-end normalization would change. */
-    private void text(String text) {
+    static void escape(String text, StringBuilder out) {
         int from = 0;
         for (int i = 0; i < text.length(); i++) {
             String escape =

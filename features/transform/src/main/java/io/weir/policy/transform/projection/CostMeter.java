@@ -7,8 +7,7 @@ import com.dashjoin.jsonata.Parser;
 import io.weir.policy.transform.projection.Projection.ProjectionException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -19,14 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Measures the cost of one evaluation and aborts it at the limit. Each evaluated subexpression is a step, plus more for
  * long operands or results. Each value is weighed by its serialized size, so that neither strings nor lists with shared
- * references grow beyond {@value #MAX_WEIGHT} characters. Superlinear library functions are metered individually. The
+ * references grow beyond the budget's weight. Superlinear library functions are metered individually. The
  * timeout is only a backstop; the other limits are deterministic.
  */
 final class CostMeter {
-    static final long MAX_STEPS = 2_000_000;
-    static final long MAX_WEIGHT = 8_000_000;
-    static final int MAX_DEPTH = 250;
-    private static final long MAX_NANOS = 2_000_000_000L;
     /** Characters that are copied or compared in the time of a step. */
     private static final long CHARS_PER_STEP = 64;
 
@@ -34,12 +29,22 @@ final class CostMeter {
 
     private final IdentityHashMap<Object, Weighed> weighed = new IdentityHashMap<>();
     /** The operand weight so far of each subexpression being evaluated. */
-    private final Deque<long[]> operands = new ArrayDeque<>();
+    private final long[] operands;
+
+    private int depth;
 
     private final ExactCopies copies = new ExactCopies();
-    private final long end = System.nanoTime() + MAX_NANOS;
-    private long left = MAX_STEPS;
+    private final long end;
+    private final long maxWeight;
+    private long left;
     private boolean usedUp;
+
+    CostMeter(Projection.Budget budget) {
+        end = System.nanoTime() + budget.nanos;
+        left = budget.steps;
+        maxWeight = budget.weight;
+        operands = new long[budget.depth + 1];
+    }
 
     /** Propagates through the library, which may replace it with another exception. */
     private static final class BudgetExhausted extends RuntimeException {
@@ -79,23 +84,20 @@ final class CostMeter {
 
     private void begin() {
         charge(1);
-        operands.push(new long[1]);
-        if (operands.size() > MAX_DEPTH) {
+        if (depth + 1 == operands.length) {
             throw usedUp();
         }
+        operands[++depth] = 0;
     }
 
     private void end(Parser.Symbol part, @Nullable Object result) {
-        long[] mine = operands.pop();
+        long mine = operands[depth--];
         long weight = weight(result);
-        if (mine[0] > CHARS_PER_STEP && isOperator(part)) {
-            charge(mine[0] / CHARS_PER_STEP); // it may have compared or joined them
+        if (mine > CHARS_PER_STEP && isOperator(part)) {
+            charge(mine / CHARS_PER_STEP); // it may have compared or joined them
         }
         charge(shallow(result) / CHARS_PER_STEP);
-        long[] outer = operands.peek();
-        if (outer != null) {
-            outer[0] += weight;
-        }
+        operands[depth] += weight;
     }
 
     /** A path has the same class as an operator but no value; it only navigates its input. */
@@ -112,7 +114,7 @@ final class CostMeter {
     }
 
     void chargeFor(long characters) {
-        if (characters > MAX_WEIGHT * CHARS_PER_STEP) {
+        if (characters > maxWeight * CHARS_PER_STEP) {
             throw usedUp();
         }
         charge(characters / CHARS_PER_STEP);
@@ -120,7 +122,7 @@ final class CostMeter {
 
     /** Checks the size limit before a value is created. */
     void checkSize(long characters) {
-        if (characters < 0 || characters > MAX_WEIGHT) {
+        if (characters < 0 || characters > maxWeight) {
             throw usedUp();
         }
     }
@@ -132,15 +134,23 @@ final class CostMeter {
 
     /** Checks the size of the final result. */
     void result(@Nullable Object result, long max) throws ProjectionException {
+        if (usedUp) {
+            throw usedUp(); // the library has swallowed it
+        }
         if (weight(result) > max) {
             throw new ProjectionException(ProjectionException.Kind.TOO_LARGE);
         }
     }
 
     static long shallow(@Nullable Object value) {
+        if (value instanceof Number) {
+            return 1; // first, because a test for an interface is slow if it fails
+        }
         return value instanceof String text
                 ? text.length()
-                : value instanceof List<?> list ? list.size() : value instanceof Map<?, ?> map ? map.size() : 1;
+                : value instanceof HashMap<?, ?> members
+                        ? members.size()
+                        : value instanceof List<?> list ? list.size() : value instanceof Map<?, ?> map ? map.size() : 1;
     }
 
     /** The serialized size in characters. */
@@ -149,8 +159,17 @@ final class CostMeter {
             checkSize(text.length());
             return text.length() + 2L;
         }
-        if (!(value instanceof List<?>) && !(value instanceof Map<?, ?>)) {
-            return value instanceof Number ? 20 : 5;
+        if (value instanceof Number) {
+            return 20;
+        }
+        if (value instanceof Boolean
+                || !(value instanceof HashMap<?, ?> || value instanceof List<?> || value instanceof Map<?, ?>)) {
+            return 5;
+        }
+        if (value instanceof ArrayList<?> list
+                && list.size() == 1
+                && (list.get(0) instanceof Number || list.get(0) instanceof String)) {
+            return weight(list); // the result of most paths, which is not worth an entry
         }
         int size = (int) shallow(value);
         Weighed known = weighed.get(value);
@@ -158,7 +177,9 @@ final class CostMeter {
             return known.weight;
         }
         checkSize(size);
-        long weight = value instanceof List<?> list ? weight(list) : weight((Map<?, ?>) value);
+        long weight = !(value instanceof HashMap<?, ?>) && value instanceof List<?> list
+                ? weight(list)
+                : weight((Map<?, ?>) value);
         weighed.put(value, new Weighed(size, weight));
         return weight;
     }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,7 +38,55 @@ public final class Projection {
     /** The number of digits that a double represents exactly. */
     private static final int EXACT_DIGITS = 15;
 
+    /** Functions whose time is linear in the weight of their arguments, or is metered. */
+    private static final Set<String> SIMPLE_FUNCTIONS = Set.of(
+            "abs",
+            "append",
+            "average",
+            "boolean",
+            "ceil",
+            "count",
+            "exists",
+            "filter",
+            "floor",
+            "join",
+            "keys",
+            "length",
+            "lookup",
+            "lowercase",
+            "map",
+            "max",
+            "merge",
+            "min",
+            "not",
+            "number",
+            "string",
+            "sum",
+            "uppercase");
+
+    private static final Pattern VARIABLE = Pattern.compile("\\$([A-Za-z][A-Za-z0-9]*)");
+
+    /** The limits of one evaluation: see {@link CostMeter}. What fits the smaller one has the same result with the larger. */
+    public enum Budget {
+        /** For an expression that {@link #isSimple}. */
+        LOOP(2_000, 32_000, 50, 2),
+        WORKER(2_000_000, 8_000_000, 250, 2_000);
+
+        final long steps;
+        final long weight;
+        final int depth;
+        final long nanos;
+
+        Budget(long steps, long weight, int depth, long millis) {
+            this.steps = steps;
+            this.weight = weight;
+            this.depth = depth;
+            nanos = millis * 1_000_000;
+        }
+    }
+
     private final String text;
+    private final boolean simple;
     private final List<String> functions;
     /** Pooled, because the library's expressions are not thread-safe. */
     private final Queue<Jsonata> idle = new ConcurrentLinkedQueue<>();
@@ -46,6 +95,23 @@ public final class Projection {
         this.text = withExactLiterals(text);
         this.functions = CostMeter.functionsIn(this.text);
         idle.add(parse(this.text));
+        // A range or a transform may do much work in one step. Such text within a string only costs the way to a
+        // worker.
+        simple = !text.contains("..")
+                && !text.contains("|")
+                && VARIABLE.matcher(text)
+                        .results()
+                        .map(variable -> variable.group(1))
+                        .allMatch(name -> SIMPLE_FUNCTIONS.contains(name) || !isBuiltIn(name));
+    }
+
+    private static boolean isBuiltIn(String name) {
+        return Jsonata.jsonata("$" + name).evaluate(null) != null;
+    }
+
+    /** Whether each step takes little time, so that {@link Budget#LOOP} bounds an evaluation. */
+    public boolean isSimple() {
+        return simple;
     }
 
     /** The error in an expression; empty if it is valid. */
@@ -95,14 +161,25 @@ public final class Projection {
      * @param max the approximate maximum result size in characters
      * @param deepest the maximum nesting of the result
      */
-    public JsonNode project(JsonNode input, long max, int deepest) throws ProjectionException {
+    public JsonNode project(JsonNode input, long max, int deepest, Budget budget) throws ProjectionException {
+        return evaluate(JsonataValues.of(input), max, deepest, budget);
+    }
+
+    /** The same for a JSON text in UTF-8 that may nest as deep as the result. Null if the text is faulty, or needs a tree. */
+    public @Nullable JsonNode projectText(byte[] json, long max, int deepest, Budget budget)
+            throws ProjectionException {
+        Object input = TokenValues.read(json, deepest);
+        return input == null ? null : evaluate(input, max, deepest, budget);
+    }
+
+    private JsonNode evaluate(Object input, long max, int deepest, Budget budget) throws ProjectionException {
         Jsonata pooled = idle.poll();
         Jsonata expression = pooled == null ? parse(text) : pooled;
-        CostMeter meter = new CostMeter();
+        CostMeter meter = new CostMeter(budget);
         try {
             Jsonata.Frame frame = expression.createFrame();
             meter.watch(frame, functions);
-            Object result = expression.evaluate(JsonataValues.of(input), frame);
+            Object result = expression.evaluate(input, frame);
             meter.result(result, max);
             return JsonataValues.node(result, deepest);
         } catch (ProjectionException e) {

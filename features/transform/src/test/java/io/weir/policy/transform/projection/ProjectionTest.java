@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.weir.policy.transform.projection.Projection.Budget;
 import io.weir.policy.transform.projection.Projection.ProjectionException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,31 @@ final class ProjectionTest {
 
     private static JsonNode project(String expression, String body) throws Exception {
         assertThat(Projection.mistake(expression)).isEmpty();
-        return Projection.of(expression).project(json(body), MAX, 100);
+        Projection projection = Projection.of(expression);
+        JsonNode result = projection.project(json(body), MAX, 100, Budget.WORKER);
+        try {
+            assertThat(projection.project(json(body), MAX, 100, Budget.LOOP)).isEqualTo(result);
+        } catch (ProjectionException e) {
+            assertThat(e.kind()).isEqualTo(ProjectionException.Kind.TOO_COSTLY);
+        }
+        return result;
+    }
+
+    @ParameterizedTest(name = "{0}: {1}")
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+        $sum(lines.(price * amount))                ; true
+        $map(lines, function($line) { $line.sku })  ; true
+        $$.lines[price > 3]                         ; true
+        $count([1..id])                             ; false
+        $ ~> |lines|{}|                             ; false
+        $formatNumber(id, customer.name)            ; false
+        $map(lines.sku, $toMillis)                  ; false
+        """)
+    void isSimpleOnlyIfEachStepIsShort(String expression, boolean simple) {
+        assertThat(Projection.of(expression).isSimple()).isEqualTo(simple);
     }
 
     @ParameterizedTest(name = "{0}: {2}")
@@ -242,7 +267,7 @@ final class ProjectionTest {
         Projection projection = Projection.of(expression);
         JsonNode body = json(numbers(4_000));
 
-        assertThatThrownBy(() -> projection.project(body, MAX, 100))
+        assertThatThrownBy(() -> projection.project(body, MAX, 100, Budget.WORKER))
                 .as(reason)
                 .isInstanceOfSatisfying(ProjectionException.class, fault -> assertThat(fault.kind())
                         .isEqualTo(kind));
@@ -257,7 +282,7 @@ final class ProjectionTest {
         JsonNode made = Projection.of(
                         "{ \"total\": $sum(lines.(price * amount)), \"skus\": lines.{ \"s\": sku, \"c\": $$.currency }"
                                 + " }")
-                .project(json(body.append("]}").toString()), MAX, 100);
+                .project(json(body.append("]}").toString()), MAX, 100, Budget.WORKER);
         assertThat(made.get("total").intValue()).isEqualTo(50_000);
         assertThat(made.get("skus")).hasSize(10_000);
     }
@@ -270,7 +295,7 @@ final class ProjectionTest {
             List<Callable<JsonNode>> calls = new ArrayList<>();
             for (int i = 0; i < 400; i++) {
                 JsonNode body = json("{\"id\":" + i + ",\"list\":[1,2,3]}");
-                calls.add(() -> projection.project(body, MAX, 100));
+                calls.add(() -> projection.project(body, MAX, 100, Budget.WORKER));
             }
             int i = 0;
             for (Future<JsonNode> made : threads.invokeAll(calls)) {
