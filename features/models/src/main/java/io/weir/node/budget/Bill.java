@@ -72,7 +72,12 @@ final class Bill {
     }
 
     boolean needsUsage() {
-        return holds.stream().anyMatch(hold -> hold.cost != null);
+        for (Hold hold : holds) {
+            if (hold.cost != null) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** @param named the model as the response has it */

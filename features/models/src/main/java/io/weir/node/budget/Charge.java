@@ -88,6 +88,9 @@ record Charge(Map<String, Line> byModel, Set<String> gaps) {
         BigDecimal cost = BigDecimal.ZERO;
         for (Map.Entry<TokenKind, Long> count : step.tokens().entrySet()) {
             TokenKind kind = count.getKey();
+            if (count.getValue() == 0) {
+                continue;
+            }
             if (count.getValue() > 0 && !price.has(kind.needsOwnPrice() ? kind : kind.plain())) {
                 gaps.add("the usage has tokens without a price; set " + kind.field());
             }
@@ -102,9 +105,11 @@ record Charge(Map<String, Line> byModel, Set<String> gaps) {
 
     /** In millionths. Each line is rounded up. */
     long amount() {
-        return byModel.values().stream()
-                .mapToLong(line -> Price.roundUp(line.cost))
-                .sum();
+        long amount = 0;
+        for (Line line : byModel.values()) {
+            amount += Price.roundUp(line.cost);
+        }
+        return amount;
     }
 
     /** The rest is charged for the request's model. */

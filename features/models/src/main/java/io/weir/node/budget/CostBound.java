@@ -104,16 +104,23 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded, bool
         ModelApi api = sent.api();
         OutputLimit limit = OutputLimit.of(sent, price.limits());
         List<String> unbounded = new ArrayList<>(limit.unbounded());
-        sent.fields().stream().filter(field -> !isPlain(sent, field, price)).forEach(unbounded::add);
-        sent.parts().stream().filter(part -> !isPlainPart(api, part, price)).forEach(unbounded::add);
+        boolean hasTools = false;
+        for (String field : sent.fields()) {
+            hasTools |= TOOL_FIELDS.contains(field);
+            if (!isPlain(sent, field, price)) {
+                unbounded.add(field);
+            }
+        }
+        for (String part : sent.parts()) {
+            if (!isPlainPart(api, part, price)) {
+                unbounded.add(part);
+            }
+        }
         // A token has at least one byte.
-        long input = (long) sent.bytes().length
-                + TEMPLATE_TOKENS
-                + (sent.fields().stream().anyMatch(TOOL_FIELDS::contains) ? TOOL_TOKENS : 0)
-                + DESCRIPTION_TOKENS
-                        * sent.tools().stream()
-                                .filter(DESCRIBED_TOOLS.asMatchPredicate())
-                                .count();
+        long input = (long) sent.bytes().length + TEMPLATE_TOKENS + (hasTools ? TOOL_TOKENS : 0);
+        for (String tool : sent.tools()) {
+            input += DESCRIBED_TOOLS.matcher(tool).matches() ? DESCRIPTION_TOKENS : 0;
+        }
         Set<TokenKind> inputs = EnumSet.of(TokenKind.INPUT, TokenKind.CACHED_INPUT);
         long context = api == ModelApi.EMBEDDINGS ? 0 : price.limits().maxInput();
         if (context > 0 && unbounded.removeIf(HIDDEN_INPUT::contains)) {
@@ -122,12 +129,12 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded, bool
         } else if (context > 0 && !price.limits().ofPattern()) {
             input = Math.min(input, context);
         }
-        sent.tools().stream()
-                .filter(PLAIN_TOOLS
-                        .asMatchPredicate()
-                        .or(DESCRIBED_TOOLS.asMatchPredicate())
-                        .negate())
-                .forEach(unbounded::add);
+        for (String tool : sent.tools()) {
+            if (!PLAIN_TOOLS.matcher(tool).matches()
+                    && !DESCRIBED_TOOLS.matcher(tool).matches()) {
+                unbounded.add(tool);
+            }
+        }
         if (api != ModelApi.EMBEDDINGS) {
             inputs.add(TokenKind.CACHE_WRITE);
         }
@@ -190,6 +197,9 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded, bool
     /** A provider may also serve a request in the standard tier, in place of the one that it asks for. */
     private static List<List<String>> possibleTiers(ModelRequest sent, Price price) {
         List<List<String>> all = List.of(List.of());
+        if (price.tiers().isEmpty() && price.factors().isEmpty()) {
+            return all;
+        }
         for (String field : TIER_FIELDS) {
             String asked = tier(sent, field, price);
             List<String> words = asked.isEmpty() || asked.equals("auto")

@@ -61,24 +61,29 @@ record Price(
 
     /** The tier, or else another word for it that has a price. */
     String wordFor(ModelApi api, String tier) {
-        return knows(tier)
+        return tier.isEmpty() || knows(tier)
                 ? tier
                 : servedAs(api, tier).stream().filter(this::knows).findFirst().orElse(tier);
     }
 
     /** The first of the tiers that has its own prices decides. */
     Tariff tariff(Collection<String> words) {
-        return words.stream()
-                .filter(tiers::containsKey)
-                .findFirst()
-                .map(tiers::get)
-                .orElse(standard);
+        for (String word : words) {
+            Tariff own = tiers.get(word);
+            if (own != null) {
+                return own;
+            }
+        }
+        return standard;
     }
 
     BigDecimal factor(Collection<String> words) {
-        return words.stream()
-                .map(word -> BigDecimal.valueOf(factors.getOrDefault(word, 1_000_000L), 6))
-                .reduce(BigDecimal.ONE, BigDecimal::multiply);
+        BigDecimal product = BigDecimal.ONE;
+        for (String word : words) {
+            Long factor = factors.get(word);
+            product = factor == null ? product : product.multiply(BigDecimal.valueOf(factor, 6));
+        }
+        return product;
     }
 
     /** Empty if it has no price for time. */

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * The prices of a million tokens in one tier, in millionths. Immutable.
@@ -27,11 +26,14 @@ record Tariff(Map<TokenKind, Long> rates, NavigableMap<Long, Map<TokenKind, Long
 
     /** The highest rate of these kinds, for any request of up to this size. */
     BigDecimal highest(Set<TokenKind> kinds, long inputTokens) {
-        return Stream.concat(
-                        Stream.of(0L),
-                        longContext.headMap(inputTokens).keySet().stream().map(above -> above + 1))
-                .flatMap(size -> kinds.stream().map(kind -> rate(kind, size)))
-                .reduce(BigDecimal.ZERO, BigDecimal::max);
+        BigDecimal highest = BigDecimal.ZERO;
+        for (TokenKind kind : kinds) {
+            highest = highest.max(rate(kind, 0));
+            for (Long above = longContext.lowerKey(inputTokens); above != null; above = longContext.lowerKey(above)) {
+                highest = highest.max(rate(kind, above + 1));
+            }
+        }
+        return highest;
     }
 
     /** This tier with what it leaves out: the standard prices of audio and images, and a rise for long contexts in the standard's proportion. */

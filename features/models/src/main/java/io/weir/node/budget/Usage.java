@@ -13,7 +13,6 @@ import static io.weir.node.budget.TokenKind.OUTPUT;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.node.models.ModelApi;
 import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -24,7 +23,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The usage of a response, as its provider bills it. Pure. {@code UsageShapesTest} has the formats with their sources.
@@ -63,6 +61,16 @@ record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Ma
             "\\w+_(time|ms|per_sec|per_second)|time_\\w+|latency_checkpoint|(\\w+_)?cost(_\\w+)?",
             "server_tool_use\\.web_fetch_requests"));
 
+    /** The counts of most responses. They save the search in {@link #KNOWN}. */
+    private static final Set<String> COMMON =
+            Set.of("prompt_tokens", "completion_tokens", "input_tokens", "output_tokens", "total_tokens");
+
+    private static final List<String> OUTPUT_COUNTS = List.of("completion_tokens", "output_tokens", "total_tokens");
+    private static final Pattern DIGITS = Pattern.compile("\\d+");
+    private static final Pattern UNPRINTABLE = Pattern.compile("[^!-~]");
+    private static final String ON_DEMAND = "on_demand_";
+    private static final TokenKind[] KINDS = TokenKind.values();
+    private static final int MAX_DIGITS = 12;
     private static final int MAX_OTHERS = 20;
 
     /**
@@ -71,10 +79,11 @@ record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Ma
      */
     record Step(String model, boolean isOther, Map<TokenKind, Long> tokens) {
         long sum(Predicate<TokenKind> wanted) {
-            return tokens.entrySet().stream()
-                    .filter(count -> wanted.test(count.getKey()))
-                    .mapToLong(Map.Entry::getValue)
-                    .sum();
+            long sum = 0;
+            for (TokenKind kind : KINDS) {
+                sum += wanted.test(kind) ? tokens.getOrDefault(kind, 0L) : 0;
+            }
+            return sum;
         }
     }
 
@@ -95,7 +104,8 @@ record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Ma
         findOthers("", usage, others);
         Map<String, String> tiers = new LinkedHashMap<>();
         for (String field : TIER_FIELDS) {
-            String tier = word(usage.path(field)).toLowerCase(Locale.ROOT).replaceFirst("^on_demand_", "");
+            String tier = word(usage.path(field)).toLowerCase(Locale.ROOT);
+            tier = tier.startsWith(ON_DEMAND) ? tier.substring(ON_DEMAND.length()) : tier;
             if (!isUsual(tier) && !tiers.containsValue(tier)) {
                 tiers.put(field, tier);
             }
@@ -105,16 +115,20 @@ record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Ma
 
     /** False if the operation generates text, and nothing says how much. Gemini leaves out counts that are zero. */
     static boolean statesOutput(ModelApi api, JsonNode usage) {
-        return api.outputLimits.isEmpty()
-                || Stream.of("completion_tokens", "output_tokens", "total_tokens")
-                        .map(usage::path)
-                        .anyMatch(count -> count.isNumber()
-                                ? count.asDouble() >= 0
-                                : count.asText().matches("\\d+"));
+        for (String name : OUTPUT_COUNTS) {
+            JsonNode count = usage.path(name);
+            if (count.isNumber() ? count.asDouble() >= 0 : isDigits(count)) {
+                return true;
+            }
+        }
+        return api.outputLimits.isEmpty();
     }
 
     /** With the words for its tiers that the price has. */
     Usage inWordsOf(Price price, ModelApi api) {
+        if (tiers.isEmpty()) {
+            return this;
+        }
         Map<String, String> words = new LinkedHashMap<>(tiers);
         words.replaceAll((field, tier) -> price.wordFor(api, tier));
         return new Usage(steps, words, seconds, others);
@@ -125,17 +139,23 @@ record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Ma
     }
 
     long sum(Predicate<TokenKind> wanted) {
-        return steps.stream().mapToLong(step -> step.sum(wanted)).sum();
+        long sum = 0;
+        for (Step step : steps) {
+            sum += step.sum(wanted);
+        }
+        return sum;
     }
 
     private static Map<TokenKind, Long> tokens(ModelApi api, JsonNode usage) {
         long cached = Math.max(highest(usage, CACHED), detail(usage, DETAILS, List.of("cached_tokens")));
         long forAnHour = Math.max(
-                count(usage.at("/cache_creation/ephemeral_1h_input_tokens")),
-                count(usage.at("/prompt_tokens_details/cache_creation_token_details/ephemeral_1h_input_tokens")));
+                count(usage.path("cache_creation").path("ephemeral_1h_input_tokens")),
+                count(usage.path("prompt_tokens_details")
+                        .path("cache_creation_token_details")
+                        .path("ephemeral_1h_input_tokens")));
         long written = Math.max(
                 Math.max(highest(usage, WRITTEN), detail(usage, DETAILS, WRITTEN)),
-                forAnHour + count(usage.at("/cache_creation/ephemeral_5m_input_tokens")));
+                forAnHour + count(usage.path("cache_creation").path("ephemeral_5m_input_tokens")));
         long output = highest(usage, List.of("completion_tokens", "output_tokens"));
         long total = count(usage.path("total_tokens"));
         long prompt = count(usage.path("prompt_tokens"));
@@ -150,17 +170,11 @@ record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Ma
         output = Math.max(output, total - input - ofCache);
 
         Map<TokenKind, Long> tokens = new EnumMap<>(TokenKind.class);
-        tokens.putAll(Map.of(
-                INPUT,
-                input,
-                CACHED_INPUT,
-                cached,
-                CACHE_WRITE,
-                written - forAnHour,
-                CACHE_WRITE_1H,
-                forAnHour,
-                OUTPUT,
-                output));
+        tokens.put(INPUT, input);
+        tokens.put(CACHED_INPUT, cached);
+        tokens.put(CACHE_WRITE, written - forAnHour);
+        tokens.put(CACHE_WRITE_1H, forAnHour);
+        tokens.put(OUTPUT, output);
         boolean hears = api == ModelApi.TRANSCRIPTION || api == ModelApi.TRANSLATION;
         boolean draws = api == ModelApi.IMAGE || api == ModelApi.IMAGE_EDIT;
         long inputText = detail(usage, DETAILS, List.of("text_tokens"));
@@ -213,7 +227,7 @@ record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Ma
     }
 
     private static void findOthers(String path, JsonNode value, Map<String, BigDecimal> others) {
-        if (KNOWN.matcher(path).matches()) {
+        if (!path.isEmpty() && (COMMON.contains(path) || KNOWN.matcher(path).matches())) {
             return;
         }
         if (value.isArray()) {
@@ -230,24 +244,39 @@ record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Ma
     }
 
     private static long detail(JsonNode usage, List<String> objects, List<String> names) {
-        return objects.stream()
-                .mapToLong(object -> highest(usage.path(object), names))
-                .max()
-                .orElse(0);
+        long highest = 0;
+        for (int i = 0; i < objects.size(); i++) {
+            highest = Math.max(highest, highest(usage.path(objects.get(i)), names));
+        }
+        return highest;
     }
 
     private static long highest(JsonNode object, List<String> names) {
-        return names.stream().mapToLong(name -> count(object.path(name))).max().orElse(0);
+        long highest = 0;
+        for (int i = 0; i < names.size(); i++) {
+            highest = Math.max(highest, count(object.path(names.get(i))));
+        }
+        return highest;
     }
 
     private static long count(JsonNode value) {
-        return amount(value).setScale(0, RoundingMode.CEILING).longValue();
+        return (long) Math.ceil(number(value));
     }
 
     /** Some servers write numbers as strings. */
     private static BigDecimal amount(JsonNode value) {
-        double number = value.isNumber() || value.asText().matches("\\d{1,12}") ? value.asDouble() : 0;
-        return number > 0 ? BigDecimal.valueOf(Math.min((double) Price.MAX_TOKENS, number)) : BigDecimal.ZERO;
+        double number = number(value);
+        return number > 0 ? BigDecimal.valueOf(number) : BigDecimal.ZERO;
+    }
+
+    private static double number(JsonNode value) {
+        double number =
+                value.isNumber() || isDigits(value) && value.asText().length() <= MAX_DIGITS ? value.asDouble() : 0;
+        return number > 0 ? Math.min((double) Price.MAX_TOKENS, number) : 0;
+    }
+
+    private static boolean isDigits(JsonNode value) {
+        return value.isTextual() && DIGITS.matcher(value.textValue()).matches();
     }
 
     private static String word(JsonNode value) {
@@ -256,6 +285,10 @@ record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Ma
 
     /** The provider's words appear in the status and in logs. */
     private static String printable(String text) {
-        return text.substring(0, Math.min(200, text.length())).replaceAll("[^!-~]", "?");
+        return COMMON.contains(text)
+                ? text
+                : UNPRINTABLE
+                        .matcher(text.substring(0, Math.min(200, text.length())))
+                        .replaceAll("?");
     }
 }

@@ -65,7 +65,10 @@ final class UsageMeter implements ResponseTranslation {
     public void onData(byte[] data, Response to) {
         ModelResponse read = Objects.requireNonNull(response);
         int start = 0;
-        for (int i = 0; i < data.length; i++) {
+        if (!read.isEventStream()) {
+            read.take(data);
+        }
+        for (int i = 0; read.isEventStream() && i < data.length; i++) {
             if (read.take(data[i]) && hidesUsage) {
                 int end = data[i] == '\r' && i + 1 < data.length && data[i + 1] == '\n' ? i + 2 : i + 1;
                 held.write(data, start, end - start);

@@ -12,6 +12,7 @@ import io.weir.protocol.http.value.MediaType;
 import io.weir.protocol.http.value.Multipart;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -35,7 +36,7 @@ public final class ModelRequest {
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .build();
 
-    private static final Pattern MODEL = Pattern.compile("[!-~]{1,200}");
+    static final Pattern MODEL = Pattern.compile("[!-~]{1,200}");
     private static final int MAX_MEMBERS = 200;
     private static final int MAX_SCALAR = 200;
     private static final int MAX_KINDS = 100;
@@ -307,7 +308,9 @@ public final class ModelRequest {
 
     /** The names of the members that are not null. */
     public List<String> fields() {
-        return members.keySet().stream().filter(this::has).toList();
+        List<String> fields = new ArrayList<>(members.keySet());
+        fields.removeIf(field -> !has(field));
+        return fields;
     }
 
     public boolean has(String field) {

@@ -63,6 +63,11 @@ public final class ModelResponse implements JsonScanner.Members {
         return false;
     }
 
+    /** For a body that is no stream of events. */
+    public void take(byte[] data) {
+        scanner.take(data);
+    }
+
     /** Call when the body is complete. */
     public void end() {
         judge();
@@ -97,14 +102,18 @@ public final class ModelResponse implements JsonScanner.Members {
             }
             case "service_tier" -> usage.set(name, value);
             case "duration" -> usage.putIfAbsent("seconds", value);
-            case "model", "modelVersion" -> model = value.asText().matches("[!-~]{1,200}") ? value.asText() : "";
+            case "model", "modelVersion" ->
+                model = ModelRequest.MODEL.matcher(value.asText()).matches() ? value.asText() : "";
             default -> current.set(name, value);
         }
     }
 
     /** Counts are cumulative, so later ones replace earlier ones. Some servers send zeros for those that they do not repeat. */
     private static void merge(ObjectNode known, JsonNode later) {
-        boolean restatesInput = INPUT.stream().anyMatch(name -> later.path(name).asLong() > 0);
+        boolean restatesInput = false;
+        for (String name : INPUT) {
+            restatesInput |= later.path(name).asLong() > 0;
+        }
         for (Map.Entry<String, JsonNode> member : later.properties()) {
             JsonNode value = member.getValue();
             if (value.isObject() && known.get(member.getKey()) instanceof ObjectNode inner) {

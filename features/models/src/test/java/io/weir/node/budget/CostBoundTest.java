@@ -3,9 +3,11 @@ package io.weir.node.budget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.models.ModelApi;
 import io.weir.node.models.ModelRequest;
+import io.weir.node.testkit.Allocations;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -29,6 +31,28 @@ class CostBoundTest {
 
     private static String sent(CostBound bound) {
         return new String(bound.request().bytes(), StandardCharsets.UTF_8).replace('"', '\'');
+    }
+
+    @Test
+    void boundingAndChargingARequestAllocatesLittle() throws Exception {
+        BudgetPolicy terms = Terms.of("prices: { m: { input: 2.50, output: 10 } }");
+        Price price = Objects.requireNonNull(terms.priceOf("m"));
+        ModelRequest request = Terms.request(
+                ModelApi.CHAT, "{'model':'m','max_tokens':200,'messages':[{'role':'user','content':'a'}]}");
+        JsonNode usage = new ObjectMapper().readTree(Terms.json("{'prompt_tokens':500,'completion_tokens':200}"));
+
+        long bytes = Allocations.leastOf(() -> {
+            try {
+                assertThat(CostBound.of(request, price).amount()).isPositive();
+            } catch (ModelRequest.InvalidException | CostBound.NoPriceException e) {
+                throw new AssertionError(e);
+            }
+            assertThat(Charge.of(Usage.read(ModelApi.CHAT, usage), "m", price, terms)
+                            .amount())
+                    .isEqualTo(3_250);
+        });
+
+        assertThat(bytes).isLessThan(6_000);
     }
 
     @ParameterizedTest

@@ -181,6 +181,46 @@ public final class JsonScanner {
         return endsEvent;
     }
 
+    /** The same as {@link #take(byte)} for each byte, but faster where no pointer leads. */
+    public void take(byte[] data) {
+        int at = 0;
+        while (at < data.length) {
+            at = ignored > 0 && collected == null ? skip(data, at) : at;
+            if (at < data.length) {
+                take(data[at++]);
+            }
+        }
+    }
+
+    /** Returns the position of the bracket that closes the outermost ignored level, or the end of the data. */
+    private int skip(byte[] data, int from) {
+        boolean quoted = inString;
+        long open = ignored;
+        int at = escaped ? from + 1 : from;
+        for (; at < data.length; at++) {
+            byte b = data[at];
+            if (b == '"') {
+                quoted = !quoted;
+            } else if (quoted) {
+                at += b == '\\' ? 1 : 0;
+            } else if (b == '{' || b == '[') {
+                open++;
+            } else if (b == '}' || b == ']') {
+                if (open == 1) {
+                    break;
+                }
+                open--;
+            }
+        }
+        int end = Math.min(at, data.length);
+        escaped = at > end;
+        inString = quoted;
+        inName = false;
+        ignored = open;
+        taken += end - from;
+        return end;
+    }
+
     public void take(byte b) {
         taken++;
         if (collected != null) {

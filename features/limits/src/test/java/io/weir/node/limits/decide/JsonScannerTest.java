@@ -2,12 +2,63 @@ package io.weir.node.limits.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.api.testkit.Seeds;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class JsonScannerTest {
+    private static final JsonScanner.Pointers POINTERS = new JsonScanner.Pointers(List.of("/a", "/b/a"));
+    private static final List<String> PIECES = List.of(
+            "{", "{\"a\":", "{\"b\":", ",\"a\":", "{\"c\":[", "}", "}", "]", "[", "\"", "\"a\"", "\\", "7", "12", ",");
+
+    /** Returns all that the scanner has found. */
+    private static List<Object> scan(Consumer<JsonScanner> feed) {
+        List<Object> found = new ArrayList<>();
+        JsonScanner scanner = new JsonScanner(POINTERS, new JsonScanner.Members() {
+            @Override
+            public boolean wants(String pointer) {
+                return true;
+            }
+
+            @Override
+            public void accept(String pointer, byte[] json) {
+                found.add(pointer + new String(json, StandardCharsets.UTF_8));
+            }
+        });
+        feed.accept(scanner);
+        found.add(List.of(scanner.taken(), scanner.highest(List.of("/a")), scanner.highest(List.of("/b/a"))));
+        return found;
+    }
+
+    @Test
+    void findsTheSameInChunksAsByteByByte() {
+        Random random = new Random(Seeds.ofCommit());
+        for (int i = 0; i < 20_000; i++) {
+            String text =
+                    random.ints(30, 0, PIECES.size()).mapToObj(PIECES::get).collect(Collectors.joining());
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            List<Object> inChunks = scan(scanner -> {
+                for (int from = 0, to; from < bytes.length; from = to) {
+                    to = Math.min(bytes.length, from + random.nextInt(20));
+                    scanner.take(Arrays.copyOfRange(bytes, from, to));
+                }
+            });
+            assertThat(inChunks).as(text).isEqualTo(scan(scanner -> {
+                for (byte next : bytes) {
+                    scanner.take(next);
+                }
+            }));
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
