@@ -84,10 +84,12 @@ record RecordHead(byte[] id, long until, long written, long claim, int bytes, by
     /** Replaces or removes the record, if it still has this head. */
     Command replace(@Nullable RecordHead next, byte[] value) {
         List<Row> rows = new ArrayList<>();
-        rows(Row.NONE).forEach(row -> rows.add(new Row(row.key(), Row.NONE)));
-        if (next != null) {
-            rows.addAll(next.rows(value));
-        }
+        rows.add(new Row(endKey(), Row.NONE));
+        // The other two rows keep their keys.
+        rows.addAll(
+                next == null
+                        ? List.of(new Row(key(VALUE, id), Row.NONE), new Row(key(HEAD, id), Row.NONE))
+                        : next.rows(value));
         return Command.of(expect(encodedWith(Row.NONE)), put(rows), count((next == null ? 0 : next.bytes) - bytes));
     }
 
@@ -97,11 +99,15 @@ record RecordHead(byte[] id, long until, long written, long claim, int bytes, by
 
     private List<Row> rows(byte[] value) {
         byte[] head = encodedWith(Row.NONE);
-        byte[] end = ByteBuffer.allocate(Long.BYTES + ID_BYTES)
+        return List.of(new Row(key(VALUE, id), value), new Row(key(HEAD, id), head), new Row(endKey(), head));
+    }
+
+    private byte[] endKey() {
+        return ByteBuffer.allocate(1 + Long.BYTES + ID_BYTES)
+                .put(END)
                 .putLong(until)
                 .put(id)
                 .array();
-        return List.of(new Row(key(VALUE, id), value), new Row(key(HEAD, id), head), new Row(key(END, end), head));
     }
 
     private byte[] usedByPolicy() {

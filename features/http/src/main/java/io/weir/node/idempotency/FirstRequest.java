@@ -73,13 +73,13 @@ final class FirstRequest {
      * slow, or if an error page replaces it.
      */
     private final class Recorder implements ResponseTranslation {
-        private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+        private final ByteArrayOutputStream body = new ByteArrayOutputStream(0);
         private byte[] headers = {};
         private byte @Nullable [] heldHead;
 
         @Override
         public void onHead(ParsedResponse head, Response to) {
-            StringBuilder stored = new StringBuilder();
+            StringBuilder stored = new StringBuilder(256);
             ResponseHeaderLines.forEachEndToEnd(head, (name, value) -> {
                 if (!NOT_STORED.contains(name.toLowerCase(Locale.ROOT))) {
                     stored.append(name).append(": ").append(value).append("\r\n");
@@ -112,12 +112,13 @@ final class FirstRequest {
         @Override
         public void onEnd(byte[] trailers, Response to) {
             tooLarge |= !fits(trailers);
+            byte[] whole = body.toByteArray();
             if (!tooLarge) {
-                complete(new KeyState(Kind.RESPONSE, fingerprint, status, headers, body.toByteArray(), trailers));
+                complete(new KeyState(Kind.RESPONSE, fingerprint, status, headers, whole, trailers));
             }
             if (heldHead != null) {
                 to.head(status, heldHead);
-                to.body(body.toByteArray());
+                to.body(whole);
             }
             to.end(trailers);
         }

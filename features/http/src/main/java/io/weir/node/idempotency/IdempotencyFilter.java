@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +37,7 @@ final class IdempotencyFilter implements Filter {
 
     private static final long FIRST_POLL_NANOS = 20_000_000;
     private static final long MAX_POLL_NANOS = 500_000_000;
-    private static final Pattern KEY = Pattern.compile("[\\x20-\\x7e]{1,255}");
+    private static final int MAX_KEY_LENGTH = 255;
 
     private static final Problem MISSING =
             Problem.of(400, "idempotency-key-missing", "The request needs an idempotency key");
@@ -113,7 +112,12 @@ final class IdempotencyFilter implements Filter {
             StructuredField.Item item = StructuredField.item(value, StructuredField.Rules.LAST_KEY_COUNTS);
             key = item == null ? "" : item.bare().string();
         }
-        return KEY.matcher(key).matches() ? key : null;
+        for (int i = 0; i < key.length(); i++) {
+            if (key.charAt(i) < ' ' || key.charAt(i) > '~') {
+                return null;
+            }
+        }
+        return key.isEmpty() || key.length() > MAX_KEY_LENGTH ? null : key;
     }
 
     private @Nullable String scope(FilterContext exchange) {
