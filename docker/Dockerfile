@@ -29,7 +29,8 @@ VOLUME /var/lib/weir
 ENV WEIR_NODE_DATA_DIR=/var/lib/weir
 # Data, admin (loopback unless WEIR_ADMIN_ADDRESS is set), cluster.
 EXPOSE 8080 8180 7400 7401
-HEALTHCHECK --interval=5s --timeout=3s --start-period=30s \
+# The start includes up to 20 s of warm-up.
+HEALTHCHECK --interval=5s --timeout=3s --start-period=60s \
     CMD curl -fs -o /dev/null http://127.0.0.1:8180/health/ready \
         || curl -fsSk -o /dev/null https://127.0.0.1:8180/health/ready
 STOPSIGNAL SIGTERM

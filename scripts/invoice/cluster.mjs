@@ -31,7 +31,7 @@ export async function until(what, holds) {
 
 export async function startCluster(configuration, environment = {}) {
   const shared = {
-    'node.document': file('weir.json', JSON.stringify(configuration)), 'admin.token-file': file('token', token),
+    'node.document': file('weir.json', JSON.stringify(configuration)), 'admin.token-file': file('token', token), 'node.warm-up': 'never',
     'cluster.seeds': NODES.map((seed) => `127.0.0.1:${clusterPort + seed}`).join(),
   };
   const nodes = NODES.map((node) => {

@@ -119,6 +119,7 @@ spec:
         - { name: peer, containerPort: 7401 }
         - { name: admin, containerPort: 8180 }
         - { name: health, containerPort: 8181 }
+      # Not /health/ready, which also waits for a majority and for up to 20 s of warm-up.
       startupProbe: { httpGet: { path: /health/live, port: health }, periodSeconds: 1, failureThreshold: 120 }
       livenessProbe: { httpGet: { path: /health/live, port: health }, periodSeconds: 10, timeoutSeconds: 5 }
       # In an update, a core node gets its partitions back before the next one stops. Before 1.34, Kubernetes ignores minReadySeconds here.

@@ -50,8 +50,9 @@ public record NodeSettings(
         Role role,
         Duration maxLag,
         Optional<Kubernetes> kubernetes,
-        Optional<Path> pluginsDir) {
-    /** Without a separate health endpoint or shutdown delay. */
+        Optional<Path> pluginsDir,
+        WarmUpMode warmUp) {
+    /** Without a separate health endpoint, a shutdown delay or a warm-up. */
     public NodeSettings(
             Profile profile,
             Transport transport,
@@ -88,7 +89,8 @@ public record NodeSettings(
                 Role.CORE,
                 Duration.ZERO,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                WarmUpMode.NEVER);
     }
     /** A copy for a standalone node, without peer discovery. */
     public NodeSettings standalone() {
@@ -126,7 +128,8 @@ public record NodeSettings(
                 role,
                 maxLag,
                 kubernetes,
-                pluginsDir);
+                pluginsDir,
+                warmUp);
     }
 
     /**
@@ -363,6 +366,15 @@ public record NodeSettings(
         CORE,
         /** Serves traffic, and depends on core nodes for the rest. */
         EDGE
+    }
+
+    /** Whether a new node runs its request path before it gets traffic. */
+    public enum WarmUpMode {
+        /** Before it is ready, as long as another node is. Otherwise while it is idle. */
+        AUTO,
+        /** Before it is ready. */
+        ALWAYS,
+        NEVER
     }
 
     /** When {@link #document} is applied. */

@@ -13,6 +13,7 @@ import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Role;
 import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.config.formation.NodeSettings.WarmUpMode;
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.Units;
 import io.weir.config.parse.ValueParsers;
@@ -79,6 +80,11 @@ public final class NodeSettingsReader {
             .about(
                     "An overloaded event loop [rejects the requests and handshakes](reference/memory.md#cpu) that have waited this long."
                             + " It must be at least 200ms, or 0 for never.");
+    private static final Setting<WarmUpMode> WARM_UP = SETTINGS.value("node.warm-up", constants(WarmUpMode.values()))
+            .byDefault("auto")
+            .about(
+                    "Whether a new node [warms up](reference/warm-up.md), for at most 20 s. With `auto`, it is not ready meanwhile if"
+                            + " another node is. With `always`, that also holds for a single node.");
     private static final Setting<Path> PLUGINS = SETTINGS.value("plugins.dir", DIRECTORY)
             .about("A folder with the jars of [plugins](reference/plugins.md).");
     private static final Setting<Long> MAX_DISK = SETTINGS.value("usage.max-disk", SIZE)
@@ -165,7 +171,8 @@ public final class NodeSettingsReader {
                 reader.get(ROLE),
                 reader.get(MAX_LAG),
                 KubernetesSettingsReader.read(reader),
-                reader.find(PLUGINS));
+                reader.find(PLUGINS),
+                reader.get(WARM_UP));
         ClusterSettingsReader.check(reader, settings);
         if (!settings.maxLag().isZero() && settings.maxLag().toMillis() < 200) {
             reader.problem(

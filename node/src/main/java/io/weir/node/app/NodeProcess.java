@@ -20,6 +20,7 @@ import io.weir.node.state.StalenessGuard;
 import io.weir.node.support.NodeEnvironment;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.telemetry.Telemetry;
+import io.weir.node.warmup.WarmUp;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +46,7 @@ final class NodeProcess {
 
     final NodeSettings settings;
     final NodeScope scope;
+    final WarmUp warmUp;
     private final long startedNanos;
     final EndpointStatuses statuses = new EndpointStatuses();
 
@@ -73,6 +75,7 @@ final class NodeProcess {
         startedNanos = scope.clock().nanos();
         holding = new OnDemandTask(
                 "rejoin-hold", HOLD_INTERVAL, scope.mailbox("weir-rejoin").scheduler(), this::timeOutHeld);
+        warmUp = new WarmUp(settings.warmUp(), scope.clock());
         this.settings = settings;
         this.document = document;
         this.forced = forced;
@@ -122,6 +125,7 @@ final class NodeProcess {
             try {
                 return incarnations.run(() -> new WeirNode(this, document, false));
             } finally {
+                warmUp.stop();
                 stopDataPlane();
             }
         }

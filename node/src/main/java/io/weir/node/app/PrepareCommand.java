@@ -82,6 +82,7 @@ final class PrepareCommand implements Callable<Integer> {
         List<String> sets = List.of(
                 "weir.node.name=prepare-" + index,
                 "weir.node.document=" + file,
+                "weir.node.warm-up=never",
                 "weir.node.data-dir=" + folder.resolve(Integer.toString(index)),
                 "weir.node.port-offset=" + (ports[index] - ports[0]),
                 "weir.admin.port=" + ports[2 + index],

@@ -45,6 +45,7 @@ import io.weir.node.state.LocalSecrets;
 import io.weir.node.state.MaintenanceService;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
+import io.weir.node.status.NodeFigures.Readiness;
 import io.weir.node.storage.ClusterStorage;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.WatchedFiles;
@@ -52,6 +53,8 @@ import io.weir.node.telemetry.Telemetry;
 import io.weir.node.tokens.ClusterTokens;
 import io.weir.node.upgrade.Upgrade;
 import io.weir.node.upgrade.UpgradeModule;
+import io.weir.node.warmup.ReadyPeers;
+import io.weir.node.warmup.WarmUp;
 import io.weir.policy.api.ConfigFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -358,8 +361,22 @@ final class WeirNode implements RejoinLoop.Node {
         lifecycle.watchLoops(dataPlane::stall);
         lifecycle.watchRepair(() -> ClusterStorage.underRepair(own.system()));
         telemetry.watchResources(dataPlane::resources);
+        followWarmUp(control.node, dataPlane, telemetry, admin);
         fill(dataPlane, own, control, admin, keys, tls);
         return dataPlane;
+    }
+
+    private void followWarmUp(NodeContext node, DataPlane dataPlane, Telemetry telemetry, AdminServer admin) {
+        WarmUp warmUp = process.warmUp;
+        lifecycle.watchWarmUp(warmUp::isHolding);
+        warmUp.watchPeers(new ReadyPeers(node.calls())::any);
+        node.provide(
+                Readiness.Source.class, () -> new Readiness(admin.waitingFor().isEmpty(), warmUp.phase()));
+        snapshots.onActivate(snapshot -> {
+            if (snapshot.revision() > 0) {
+                warmUp.onRevision(snapshot.document(), dataPlane, telemetry);
+            }
+        });
     }
 
     /** Supplies the data plane with its configuration and opens the admin API. */
@@ -515,8 +532,10 @@ final class WeirNode implements RejoinLoop.Node {
         if (own == null || !first) {
             return;
         }
-        boolean serving = lifecycle.isServing();
+        // A node that has never been ready need not give load balancers time.
+        boolean serving = lifecycle.isServing() && !process.warmUp.isHolding();
         lifecycle.stopping();
+        process.warmUp.stop();
         process.dataPlane().ifPresent(DataPlane::announceStop);
         own.announceStop();
         onStop.run();

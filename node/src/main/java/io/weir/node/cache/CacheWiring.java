@@ -18,6 +18,7 @@ import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.StagingException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -33,12 +34,16 @@ public record CacheWiring(Caches caches, ClusterPurges purges, ClusterPeers peer
 
     /** Call before the node joins. Blocks. */
     public static CacheWiring start(ActorSystem<?> system, ClusterCalls calls, Path dataDir, Telemetry telemetry) {
-        Caches caches = PolicyModule.all().stream()
-                .flatMap(module -> module.openCaches(dataDir, NodeScope.clock(system)).stream())
-                .findFirst()
-                .orElse(Caches.NONE);
+        Caches caches = open(dataDir, NodeScope.clock(system));
         telemetry.watchCaches(caches::stats);
         return new CacheWiring(caches, ClusterPurges.start(system, caches), ClusterPeers.start(system, calls, caches));
+    }
+
+    static Caches open(Path dataDir, InstantSource clock) {
+        return PolicyModule.all().stream()
+                .flatMap(module -> module.openCaches(dataDir, clock).stream())
+                .findFirst()
+                .orElse(Caches.NONE);
     }
 
     /** The configuration with these policies is live now. */

@@ -4,9 +4,11 @@ import io.weir.node.dataplane.DataPlane;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
+import io.weir.node.feature.WarmUpParts;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.policy.api.Caches;
+import java.nio.file.Path;
 
 /** Purges the response caches on all nodes, and lets the nodes share responses. */
 public final class ClusterCacheModule implements NodeModule {
@@ -28,6 +30,12 @@ public final class ClusterCacheModule implements NodeModule {
                 node.get(DataPlane.class),
                 node.get(EndpointStatus.EndpointStatuses.class));
         node.snapshots().onActivate(snapshot -> cache.live(snapshot.document().policies()));
+    }
+
+    @Override
+    public void addWarmUp(WarmUpParts parts) {
+        // The policy of the warm-up has no disk.
+        parts.provide(Caches.class, CacheWiring.open(Path.of(""), parts.clock()));
     }
 
     @Override

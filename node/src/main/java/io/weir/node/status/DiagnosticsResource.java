@@ -185,6 +185,7 @@ public final class DiagnosticsResource implements AdminExtension {
         }
         checks.add(judge.disk(dataDir.toFile().getUsableSpace(), Files.isWritable(dataDir)));
         checks.add(judge.memory(memory.get()));
+        checks.add(judge.classArchive(ClassArchive.ofProcess()));
         controller.get().map(judge::controller).ifPresent(checks::add);
         List<Task> periodic = new ArrayList<>();
         calls.timers()

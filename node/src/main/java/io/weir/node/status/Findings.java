@@ -154,9 +154,20 @@ final class Findings {
     }
 
     /** The nodes that use more than three quarters of something. From seven eighths they may reject new requests. */
+    /** A node that is ready while it warms up has no problem. */
+    static List<String> notesOfWarmUp(Map<String, NodeFigures> byNode) {
+        return byNode.entrySet().stream()
+                .filter(node -> node.getValue().isIn(NodeFigures.WarmUpPhase.WHILE_IDLE))
+                .map(node -> node.getKey() + " is ready, and warms up while it is idle.")
+                .toList();
+    }
+
     static List<Finding> ofResources(Map<String, NodeFigures> byNode) {
         List<Finding> found = new ArrayList<>();
         byNode.forEach((node, figures) -> {
+            if (figures.isIn(NodeFigures.WarmUpPhase.BEFORE_READINESS)) {
+                found.add(ofNode(Finding.WARNING, node, "warming up: it is not ready for up to 20 s"));
+            }
             ofDisk(node, figures).ifPresent(found::add);
             figures.warnings().forEach(warning -> found.add(ofNode(Finding.WARNING, node, warning)));
             if (!figures.configFailure().isEmpty()) {

@@ -140,6 +140,19 @@ record NodeChecks(String node) {
                 "the node can grow to " + needed / MIB + " MiB: give it more memory, or lower -Xmx");
     }
 
+    Check classArchive(ClassArchive archive) {
+        return check(
+                "class-archive",
+                false,
+                archive == ClassArchive.REJECTED,
+                switch (archive) {
+                    case IN_USE -> "in use";
+                    case NONE -> "not in use: the node was started without one, which weir prepare makes";
+                    case REJECTED -> "not in use: the JVM has rejected it, so a start takes twice the CPU";
+                },
+                "remove agents, and flags that add modules, from WEIR_JAVA_OPTS");
+    }
+
     Check check(String name, boolean critical, boolean warning, String detail, String remedy) {
         return critical || warning
                 ? new Check(node, name, critical ? "critical" : "warning", detail + "; " + remedy)

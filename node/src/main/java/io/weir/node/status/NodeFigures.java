@@ -1,11 +1,15 @@
 package io.weir.node.status;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.weir.config.controller.ControllerProblem;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.state.NodeResources;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one node reports for the status.
@@ -14,6 +18,7 @@ import java.util.Optional;
  * @param warnings their name in messages is from the time when only plugins had any
  * @param configFailure why the node cannot apply the live revision; empty if it can
  * @param controller the problem of the Kubernetes controller, if this node runs it
+ * @param readiness null from a node of release 0.5.0
  */
 public record NodeFigures(
         NodeResources dataPlane,
@@ -22,14 +27,41 @@ public record NodeFigures(
         long diskBytes,
         @JsonProperty("pluginProblems") List<String> warnings,
         String configFailure,
-        Optional<ControllerProblem> controller) {
+        Optional<ControllerProblem> controller,
+        @Nullable Readiness readiness) {
+    public static final NodeCalls.Topic<Integer, NodeFigures> TOPIC =
+            new NodeCalls.Topic<>("resources", Integer.class, NodeFigures.class);
+
+    public enum WarmUpPhase {
+        /** It has not begun, or is over. */
+        NONE,
+        BEFORE_READINESS,
+        WHILE_IDLE
+    }
+
+    public record Readiness(boolean ready, WarmUpPhase warmUp) {
+        /** This node's, as a service. */
+        public interface Source extends Supplier<Readiness> {}
+    }
+
+    /** A node of release 0.5.0 replies once it follows the configuration, and has no warm-up. */
+    @JsonIgnore
+    public boolean isReady() {
+        return readiness == null ? configFailure.isEmpty() : readiness.ready;
+    }
+
+    boolean isIn(WarmUpPhase phase) {
+        return readiness != null && readiness.warmUp == phase;
+    }
+
     /** Blocks on the disk, but needs no file descriptor. */
     public static NodeFigures read(
             NodeResources dataPlane,
             Path dataDir,
             List<String> warnings,
             String configFailure,
-            Optional<ControllerProblem> controller) {
+            Optional<ControllerProblem> controller,
+            Readiness readiness) {
         return new NodeFigures(
                 dataPlane,
                 dataDir.toAbsolutePath().toString(),
@@ -37,6 +69,7 @@ public record NodeFigures(
                 dataDir.toFile().getTotalSpace(),
                 warnings,
                 configFailure,
-                controller);
+                controller,
+                readiness);
     }
 }

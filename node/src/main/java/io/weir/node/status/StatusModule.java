@@ -39,12 +39,18 @@ public final class StatusModule implements NodeModule {
         DataPlane dataPlane = node.get(DataPlane.class);
         ConfigService config = node.get(ConfigService.class);
         ControllerStatus controller = node.get(ControllerStatus.class);
+        NodeFigures.Readiness.Source readiness = node.get(NodeFigures.Readiness.Source.class);
         Path dataDir = node.settings().dataDir();
         node.addWarning(
                 () -> PluginsModule.mismatch(node.system(), config.live().document()));
         node.addWarning(() -> Findings.ofPauses(CollectorPauses.ofProcess().lastMinute()));
         Supplier<NodeFigures> own = () -> NodeFigures.read(
-                dataPlane.resources(), dataDir, node.warnings(), config.failure(), controller.problem());
+                dataPlane.resources(),
+                dataDir,
+                node.warnings(),
+                config.failure(),
+                controller.problem(),
+                readiness.get());
         DiagnosticsResource diagnostics = new DiagnosticsResource(
                 node.calls(),
                 node.get(HealthService.class).names(),

@@ -42,8 +42,6 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/status}, the same as a stream in {@code /v1/events}, and {@code /v1/whoami}. */
 public final class StatusResource implements AdminExtension {
-    private static final NodeCalls.Topic<Integer, NodeFigures> RESOURCES =
-            new NodeCalls.Topic<>("resources", Integer.class, NodeFigures.class);
     private static final Duration RESOURCES_TIMEOUT = Duration.ofSeconds(1);
     private static final int MAX_WATCHED_ROUTES = 200;
     private static final Duration TICK = Duration.ofMillis(250);
@@ -57,6 +55,7 @@ public final class StatusResource implements AdminExtension {
     private final StatusChecks ofModules;
     private CompletableFuture<List<ConfigService.Revision>> history = CompletableFuture.completedFuture(List.of());
 
+    private volatile List<String> warmingUp = List.of();
     private final Part<LastMinute> lastMinute;
     private final Part<RolloutsReport> rollouts;
     private final Map<String, Part<List<Finding>>> checks = new TreeMap<>();
@@ -72,7 +71,10 @@ public final class StatusResource implements AdminExtension {
             Supplier<FormerRoutes> former,
             NodeClock clock) {
         this.rollouts = new Part<>(rollouts);
-        checks.put("resources", new Part<>(() -> resources.get().thenApply(Findings::ofResources)));
+        checks.put("resources", new Part<>(() -> resources.get().thenApply(byNode -> {
+            warmingUp = Findings.notesOfWarmUp(byNode);
+            return Findings.ofResources(byNode);
+        })));
         this.clock = clock;
         this.usage = usage;
         this.health = health;
@@ -138,8 +140,8 @@ public final class StatusResource implements AdminExtension {
     /** Serves this node's figures, and returns a reader for those of all nodes that reply, by name. */
     public static Supplier<CompletionStage<Map<String, NodeFigures>>> share(
             NodeCalls calls, Supplier<NodeFigures> own, Executor blocking) {
-        calls.serve(RESOURCES, request -> CompletableFuture.supplyAsync(own, blocking));
-        return () -> calls.callAll(RESOURCES, 0, RESOURCES_TIMEOUT).thenApply(NodeCalls.Replies::byNode);
+        calls.serve(NodeFigures.TOPIC, request -> CompletableFuture.supplyAsync(own, blocking));
+        return () -> calls.callAll(NodeFigures.TOPIC, 0, RESOURCES_TIMEOUT).thenApply(NodeCalls.Replies::byNode);
     }
 
     /** Does not wait for the parts: a slow node or disk must not delay the report of a dead endpoint. */
@@ -206,7 +208,8 @@ public final class StatusResource implements AdminExtension {
                         .toList(),
                 Findings.survivedFailures(members).orElse(null),
                 members.regions(),
-                ofModules.readNotes());
+                Stream.concat(ofModules.readNotes().stream(), warmingUp.stream())
+                        .toList());
     }
 
     /** The last whole minute and the current one. */

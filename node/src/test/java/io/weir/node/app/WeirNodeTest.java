@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WeirNodeTest {
     @Test
     void aNodeThatIsAskedToEndBeforeItHasBegunEnds(@TempDir Path folder) throws Exception {
-        List<String> sets = List.of("weir.node.data-dir=" + folder, "weir.admin.port=0");
+        List<String> sets = List.of("weir.node.data-dir=" + folder, "weir.admin.port=0", "weir.node.warm-up=never");
         NodeProcess node = new NodeProcess(
                 NodeSettingsReader.read(new SettingSources(Optional.empty(), sets, Map.of(), "early")),
                 Optional.empty());

@@ -113,6 +113,18 @@ public class DiagnosticsTest {
                 .satisfies(check -> assertThat(check.detail()).contains("can grow to 2432 MiB"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "-XX:SharedArchiveFile=/link/jvm/node-25.jsa, 7f00-7f10 r--p /usr/lib/weir/jvm/node-25.jsa, ok, in use",
+        "-XX:SharedArchiveFile=/link/jvm/node-25.jsa, 7f00-7f10 r--p /jdk/lib/server/classes.jsa, warning, not in use: the JVM",
+        "'', 7f00-7f10 r--p /jdk/lib/server/classes.jsa, ok, not in use: the node"
+    })
+    void saysWhetherTheClassArchiveIsInUse(String flag, String mappings, String status, String detail) {
+        assertThat(checks.classArchive(ClassArchive.of(flag, mappings)))
+                .satisfies(check -> assertThat(check.status()).isEqualTo(status))
+                .satisfies(check -> assertThat(check.detail()).startsWith(detail));
+    }
+
     @Test
     void judgesResources() {
         assertThat(List.of(

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -62,7 +63,8 @@ class StatusResourceTest {
                 totalMib << 20,
                 List.of(),
                 "",
-                Optional.empty());
+                Optional.empty(),
+                null);
         assertThat(Findings.ofResources(Map.of("a", figures)))
                 .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
                 .isEqualTo(expected.isEmpty() ? List.of() : List.of(expected));
@@ -80,7 +82,8 @@ class StatusResourceTest {
                                 0,
                                 List.of(),
                                 "",
-                                Optional.empty()),
+                                Optional.empty(),
+                                null),
                 "crowded",
                         new NodeFigures(
                                 new NodeResources(0, 128 * mib, 800, 1000, 900, 1000, false),
@@ -89,7 +92,8 @@ class StatusResourceTest {
                                 0,
                                 List.of(),
                                 "",
-                                Optional.empty()),
+                                Optional.empty(),
+                                null),
                 "full",
                         new NodeFigures(
                                 new NodeResources(120 * mib, 128 * mib, 10, 1000, 10, 1000, false),
@@ -98,7 +102,8 @@ class StatusResourceTest {
                                 0,
                                 List.of(),
                                 "",
-                                Optional.empty())));
+                                Optional.empty(),
+                                null)));
         assertThat(Findings.ofResources(nodes))
                 .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
                 .containsExactly(
@@ -117,7 +122,8 @@ class StatusResourceTest {
                 0,
                 List.of(),
                 "",
-                Optional.of(problem));
+                Optional.of(problem),
+                null);
         assertThat(Findings.ofResources(Map.of("a", figures)))
                 .map(finding -> finding.name() + ": " + finding.text() + " since " + finding.since())
                 .containsExactly("a: unreachable since 2026-01-02T03:04:05Z");
@@ -140,10 +146,39 @@ class StatusResourceTest {
                 0,
                 List.of(),
                 "no plugin",
-                Optional.empty());
+                Optional.empty(),
+                null);
         assertThat(Findings.ofResources(Map.of("b", figures)))
                 .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
                 .containsExactly("critical b: configuration not applied: no plugin");
+    }
+
+    @Test
+    void aWarmUpIsAProblemOnlyBeforeReadiness() {
+        Map<String, NodeFigures> nodes = Map.of(
+                "a", withReadiness(new NodeFigures.Readiness(false, NodeFigures.WarmUpPhase.BEFORE_READINESS)),
+                "b", withReadiness(new NodeFigures.Readiness(true, NodeFigures.WarmUpPhase.WHILE_IDLE)),
+                "old", withReadiness(null));
+
+        assertThat(Findings.ofResources(nodes))
+                .map(finding -> finding.name() + ": " + finding.text())
+                .containsExactly("a: warming up: it is not ready for up to 20 s");
+        assertThat(Findings.notesOfWarmUp(nodes)).containsExactly("b is ready, and warms up while it is idle.");
+        assertThat(nodes.keySet())
+                .filteredOn(name -> Objects.requireNonNull(nodes.get(name)).isReady())
+                .containsOnly("b", "old");
+    }
+
+    private static NodeFigures withReadiness(NodeFigures.@Nullable Readiness readiness) {
+        return new NodeFigures(
+                new NodeResources(0, 1L << 30, 0, 100, 0, 100, false),
+                "/data",
+                0,
+                0,
+                List.of(),
+                "",
+                Optional.empty(),
+                readiness);
     }
 
     @Test

@@ -11,11 +11,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A real process of Weir, from the classes under test and with the flags that the launcher gives it. */
 public final class JvmChild implements TestNode {
+    /** A variable, because earlier releases reject a setting that they do not know. A test's own {@code --set} takes precedence. */
+    static final Map<String, String> NO_WARM_UP = Map.of("WEIR_NODE_WARM_UP", "never");
+
     private final Process process;
     private final Path log;
     private final CompletableFuture<Void> cleanedUp;
@@ -86,6 +90,7 @@ public final class JvmChild implements TestNode {
         ProcessBuilder builder = new ProcessBuilder("sh", launcher.toString());
         builder.command().addAll(arguments);
         builder.environment().keySet().removeAll(List.of("WEIR_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"));
+        builder.environment().putAll(NO_WARM_UP);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         return new JvmChild(
                 builder.redirectErrorStream(true).redirectOutput(log.toFile()).start(), log);

@@ -189,7 +189,7 @@ public abstract sealed class NodeCluster implements AutoCloseable permits Embedd
         if (clusterPorts.size() == 1) {
             settings.add("weir.cluster.discovery.form-after=0s");
         }
-        Map<String, String> variables = new LinkedHashMap<>();
+        Map<String, String> variables = new LinkedHashMap<>(JvmChild.NO_WARM_UP);
         if (Files.exists(folder.resolve("weir.yaml"))) {
             settings.add("weir.node.document=" + folder.resolve("weir.yaml"));
         }

@@ -64,6 +64,7 @@ final class TestHome {
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("CLASSPATH", CLASS_PATH);
+        builder.environment().putAll(JvmChild.NO_WARM_UP);
         // For the nodes of a demo.
         builder.environment()
                 .put(
@@ -84,7 +85,7 @@ final class TestHome {
                     cert) [ "$2" != local ] || role=tool ;;
                 esac
                 [ $role != cli ] || main=io.weir.cli.Cli
-                export CLASSPATH='%s'
+                export WEIR_NODE_WARM_UP=never CLASSPATH='%s'
                 exec '%s/bin/java' "@%s/jvm/$role.args" %s ${archive:+"$archive"} "-Djava.io.tmpdir=$TMPDIR" $main "$@"
                 """
                 .formatted(

@@ -151,7 +151,9 @@ final class HealthResource {
         if (!opened.node().listening().getAsBoolean()) {
             missing.add("listeners");
         }
-
+        if (missing.isEmpty() && lifecycle.isWarmingUp()) {
+            missing.add("its warm-up");
+        }
         return missing;
     }
 

@@ -2,6 +2,7 @@ package io.weir.node.admin;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Tracks whether the node is starting or stopping, and so cannot take traffic. Thread-safe. */
@@ -12,6 +13,7 @@ public final class NodeLifecycle {
     private volatile boolean stopping;
     private volatile Supplier<Duration> loopStall = () -> Duration.ZERO;
     private volatile Supplier<Optional<String>> repair = Optional::empty;
+    private volatile BooleanSupplier warmingUp = () -> false;
 
     /** @param reason shown by {@code /health/ready} until the node has started */
     public void starting(String reason) {
@@ -41,6 +43,15 @@ public final class NodeLifecycle {
     /** @param damage present while the node repairs its files */
     public void watchRepair(Supplier<Optional<String>> damage) {
         repair = damage;
+    }
+
+    /** @param holding true while the warm-up keeps the node from being ready */
+    public void watchWarmUp(BooleanSupplier holding) {
+        warmingUp = holding;
+    }
+
+    boolean isWarmingUp() {
+        return warmingUp.getAsBoolean();
     }
 
     Optional<String> repairing() {

@@ -31,6 +31,9 @@ public interface NodeModule extends CoreModule {
     /** Adds admin resources, findings for {@code weir status}, and checks of changes. It starts nothing, so that tests can call it with fake services. */
     default void addAdmin(AdminParts admin) {}
 
+    /** Adds private instances of what the module's filters and observers need, for the warm-up. They must not reach the node. */
+    default void addWarmUp(WarmUpParts parts) {}
+
     /** Without them, a backup has all sets of the module, and its tables cannot be restored. */
     default Optional<BackupRules> backupRules() {
         return Optional.empty();

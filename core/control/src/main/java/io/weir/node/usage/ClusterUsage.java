@@ -48,7 +48,7 @@ public final class ClusterUsage implements AutoCloseable {
     private static final NodeCalls.Topic<Boolean, Boolean> FLUSH =
             new NodeCalls.Topic<>("usage-flush", Boolean.class, Boolean.class);
     private static final Duration WRITE_DAILY = Duration.ofSeconds(3);
-    private static final Duration DRAIN = Duration.ofMillis(100);
+    static final Duration DRAIN = Duration.ofMillis(100);
 
     private static final NodeCalls.Topic<Query, UsageReport> REPORT =
             new NodeCalls.Topic<>("usage-report", Query.class, UsageReport.class);
@@ -417,6 +417,11 @@ public final class ClusterUsage implements AutoCloseable {
 
     /** Takes the requests of one event loop. */
     public Consumer<ExchangeRecord> forLoop() {
+        return forLoop(collector, draining);
+    }
+
+    /** The warm-up uses this too, since another method reference would be another class to the JIT compiler. */
+    static Consumer<ExchangeRecord> forLoop(UsageCollector collector, OnDemandTask draining) {
         return collector.forLoop(draining::wake);
     }
 

@@ -8,7 +8,11 @@ import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
+import io.weir.node.feature.WarmUpParts;
 import io.weir.node.state.Spending;
+import io.weir.node.support.OnDemandTask;
+import io.weir.node.support.PeriodicWork;
+import io.weir.node.support.Worker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -34,6 +38,16 @@ public final class UsageModule implements NodeModule {
     @Override
     public void joined(NodeContext node) {
         node.handOver("usage", node.get(ClusterUsage.class)::handOver);
+    }
+
+    @Override
+    public void addWarmUp(WarmUpParts parts) {
+        UsageCollector collector = new UsageCollector(parts.clock(), Optional.empty(), "");
+        Worker counting = new Worker("weir-warm-up-usage");
+        OnDemandTask draining = new OnDemandTask(
+                "usage-count", ClusterUsage.DRAIN, counting.scheduler(new PeriodicWork()), collector::hasCounted);
+        parts.observers().observe(() -> ClusterUsage.forLoop(collector, draining));
+        parts.observers().onClose(counting::stop);
     }
 
     @Override

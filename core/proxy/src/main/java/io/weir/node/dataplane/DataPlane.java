@@ -16,6 +16,7 @@ import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.loop.NodeCapacity;
+import io.weir.node.dataplane.loop.OwnConnections;
 import io.weir.node.dataplane.loop.Sockets;
 import io.weir.node.dataplane.tls.ListenerTlsManager;
 import io.weir.node.dataplane.tls.PeerTls;
@@ -41,6 +42,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +63,10 @@ public final class DataPlane implements EndpointObservations, Probes {
     private static final long POLL_MILLIS = 5;
     private static final long CLOSING_NANOS = 500_000_000L;
 
+    /** Never reached. With 0, requests would skip the code that watches the lag. */
+    private static final Duration PRIVATE_MAX_LAG = Duration.ofHours(1);
+
+    private final Settings settings;
     private final Sockets sockets;
     private final int maxRequests;
     private volatile TlsResources tls;
@@ -68,21 +74,26 @@ public final class DataPlane implements EndpointObservations, Probes {
     private final List<LoopExchanges> traffic = new ArrayList<>();
     private final List<Consumer<EndpointStatus>> ejectionListeners = new CopyOnWriteArrayList<>();
     private final AtomicInteger nextProbe = new AtomicInteger();
+    private final AtomicInteger polledActivity = new AtomicInteger();
     private final ListenerSet listeners;
     private final EndpointPickers pickers;
     private volatile ListenerTlsManager fronts;
 
+    /** @param own null unless the data plane is private */
     private DataPlane(
             Settings settings,
+            @Nullable OwnConnections own,
             Snapshots snapshots,
             EndpointPickers pickers,
             TrafficRecorder.Factory recorders,
             TlsResources tls) {
+        this.settings = settings;
         this.tls = tls;
         this.pickers = pickers;
-        IoTransport.Loops loops =
-                IoTransport.start(settings.transport, wanted -> new EventLoops(settings.loops, wanted.handlers()));
-        sockets = new Sockets(loops.transport(), settings.memory, settings.capacity.sockets());
+        String threads = own == null ? EventLoops.NAME : "weir-warm-up-loop";
+        IoTransport.Loops loops = IoTransport.start(
+                settings.transport, wanted -> new EventLoops(settings.loops, threads, wanted.handlers()));
+        sockets = new Sockets(loops.transport(), settings.memory, settings.capacity.sockets(), own);
         maxRequests = settings.capacity.requests();
         group = loops.group();
         UpstreamPools.ConnectionLimits gates = new UpstreamPools.ConnectionLimits();
@@ -166,7 +177,25 @@ public final class DataPlane implements EndpointObservations, Probes {
             EndpointPickers pickers,
             TrafficRecorder.Factory recorders,
             TlsResources tls) {
-        return new DataPlane(settings, snapshots, pickers, recorders, tls);
+        return new DataPlane(settings, null, snapshots, pickers, recorders, tls);
+    }
+
+    /**
+     * Starts a second data plane with one loop, whose listeners accept only its own connections. It has the same transport, and takes its
+     * buffers from the same budget. It shares nothing else with this one.
+     */
+    public DataPlane startPrivate(Snapshots snapshots, TrafficRecorder.Factory recorders, TlsResources ownTls) {
+        Settings own = new Settings(
+                Transport.valueOf(transport().toUpperCase(Locale.ROOT)),
+                1,
+                0,
+                settings.memory,
+                settings.capacity,
+                PRIVATE_MAX_LAG,
+                Duration.ZERO,
+                settings.clock,
+                new PeriodicWork());
+        return new DataPlane(own, new OwnConnections(), snapshots, pickers, recorders, ownTls);
     }
 
     /** {@code io_uring}, {@code epoll} or {@code nio}. */
@@ -190,11 +219,17 @@ public final class DataPlane implements EndpointObservations, Probes {
 
     /** Whether there has been no request and no new connection since the last call. Any thread. */
     public boolean pollIdle() {
-        boolean idle = true;
-        for (LoopExchanges one : traffic) {
-            idle &= one.pollIdle();
+        int now = activity();
+        return polledActivity.getAndSet(now) == now && traffic.stream().allMatch(one -> one.requests() == 0);
+    }
+
+    /** Changes with each new connection, and when a request begins or ends. Any thread. */
+    public int activity() {
+        int sum = 0;
+        for (int i = 0; i < traffic.size(); i++) {
+            sum += traffic.get(i).activity();
         }
-        return idle;
+        return sum;
     }
 
     LoopContext loop(int index) {

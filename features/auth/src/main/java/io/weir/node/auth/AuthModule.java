@@ -28,6 +28,7 @@ import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
+import io.weir.node.feature.WarmUpParts;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.Callers;
 import io.weir.node.state.HttpCalls;
@@ -36,8 +37,10 @@ import io.weir.node.support.ReplicationResult;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.NameCheck;
 import io.weir.policy.api.Stage;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -131,6 +134,23 @@ public final class AuthModule implements NodeModule {
                         : Optional.empty();
         node.provide(AdminIssuer.class, logins.isPresent() ? logins.get().besides(issuer) : issuer);
         node.provide(LoginResource.class, new LoginResource(logins));
+    }
+
+    @Override
+    public void addWarmUp(WarmUpParts parts) {
+        HttpCalls nobody = call -> CompletableFuture.failedFuture(new IOException("the warm-up calls no server"));
+        parts.provide(Revocations.class, ClusterRevocations.emptyIndex());
+        parts.provide(StoredConsumers.class, StoredConsumers.NONE);
+        parts.provide(FailedLoginLimiter.Memory.class, new FailedLoginLimiter.Memory());
+        parts.provide(
+                IdentityProviders.class,
+                new IdentityProviders(
+                        nobody,
+                        parts.secrets(),
+                        Sealer.UNAVAILABLE,
+                        parts.worker(),
+                        (name, forget, by) -> CompletableFuture.completedFuture(false),
+                        parts.clock()));
     }
 
     @Override

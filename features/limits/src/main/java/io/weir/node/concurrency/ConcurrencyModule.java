@@ -7,6 +7,7 @@ import io.weir.node.cluster.NodeScope;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
+import io.weir.node.feature.WarmUpParts;
 import io.weir.node.state.NodeCalls;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.Stage;
@@ -48,6 +49,12 @@ public final class ConcurrencyModule implements NodeModule {
         node.provide(ConcurrencyLimits.class, concurrency.limits());
         node.provide(HoldService.class, concurrency);
         node.readyWhen(concurrency::caughtUp);
+    }
+
+    @Override
+    public void addWarmUp(WarmUpParts parts) {
+        // Every upstream has a gate, for holds.
+        parts.provide(ConcurrencyLimits.class, new ConcurrencyLimits(() -> {}, parts.clock()));
     }
 
     @Override

@@ -309,13 +309,24 @@ public final class ClusterLimits implements Limiters, LimitQuery {
         return circles().mapToLong(circle -> circle.owned.get()).sum();
     }
 
+    /** Handles what a limiter cannot do from its table. Thread-safe. */
+    interface LeaseSource {
+        /** Takes ownership of {@code key}. */
+        void await(LimitCellTable table, byte[] key, Executor loop, Limiter.Waiter waiter);
+
+        void charge(LimitCellTable table, byte[] key, long tokens);
+
+        /** How long a request may wait for the next owner. */
+        long failoverNanos();
+    }
+
     /** One limit on this node. Admission is a lookup and a compare-and-set; only {@link #await} involves the limit agent. */
     static final class ClusterLimiter implements Limiter {
-        private final LimitCircle circle;
+        private final LeaseSource circle;
         private final LimitCellTable table;
         private final boolean credit;
 
-        ClusterLimiter(LimitCircle circle, LimitCellTable table, boolean credit) {
+        ClusterLimiter(LeaseSource circle, LimitCellTable table, boolean credit) {
             this.circle = circle;
             this.table = table;
             this.credit = credit;
@@ -349,7 +360,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
         @Override
         public long extraWaitNanos() {
-            return circle.waiting.failoverNanos;
+            return circle.failoverNanos();
         }
 
         @Override

@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /** This node's part in the buckets of one scope: those of the whole gateway, or those of its region. Thread-safe. */
-final class LimitCircle {
+final class LimitCircle implements ClusterLimits.LeaseSource {
     final NodeLeases leases;
     final LeaseWaitQueue waiting;
     final LimitSuccessor successor;
@@ -64,12 +64,19 @@ final class LimitCircle {
         }));
     }
 
-    void await(LimitCellTable table, byte[] key, Executor loop, Limiter.Waiter waiter) {
+    @Override
+    public long failoverNanos() {
+        return waiting.failoverNanos;
+    }
+
+    @Override
+    public void await(LimitCellTable table, byte[] key, Executor loop, Limiter.Waiter waiter) {
         waiting.enter(table, key, loop, waiter, System.nanoTime());
         wakeAgent();
     }
 
-    void charge(LimitCellTable table, byte[] key, long tokens) {
+    @Override
+    public void charge(LimitCellTable table, byte[] key, long tokens) {
         if (isObsolete()) {
             successor.pass(next -> {
                 LimitCircle circle = next.circle(regional);

@@ -9,6 +9,7 @@ import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
+import io.weir.node.feature.WarmUpParts;
 import io.weir.node.limits.RateLimitFilter.CompiledRateLimit;
 import io.weir.node.quotas.FormerQuotas;
 import io.weir.node.state.CoreContext;
@@ -145,6 +146,11 @@ public final class RateLimitModule implements NodeModule {
         node.addWarning(limits::warning);
         node.provide(Limiters.class, limits);
         node.provide(LimitQuery.class, limits);
+    }
+
+    @Override
+    public void addWarmUp(WarmUpParts parts) {
+        parts.provide(Limiters.class, new WarmUpLimits(parts.worker(), parts.clock()));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.weir.node.cluster.NodeScope;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
+import io.weir.node.feature.WarmUpParts;
 import io.weir.node.usage.NameCheck;
 import java.io.IOException;
 import java.time.Instant;
@@ -42,6 +43,11 @@ public final class ErrorsModule implements NodeModule {
         });
         node.provide(ClusterErrors.class, errors);
         node.beforePromotion(errors::catchUp);
+    }
+
+    @Override
+    public void addWarmUp(WarmUpParts parts) {
+        parts.observers().observe(() -> new ErrorCollector("", parts.clock(), () -> 0, cell -> {}));
     }
 
     @Override

@@ -74,6 +74,11 @@ final class AccessLog {
         return log;
     }
 
+    /** Another log with the same settings, whose lines go nowhere. */
+    AccessLog discarding() {
+        return writer == null ? this : to(new Discard(), settings, clock, new PeriodicWork());
+    }
+
     void reopen() {
         if (writer != null) {
             writer.reopen();
@@ -140,6 +145,21 @@ final class AccessLog {
             JsonLine json = tcpLine.of(record, clock.millis());
             ring.offer(json.bytes(), json.length());
         }
+    }
+
+    private static final class Discard implements LineSink {
+        @Override
+        public void write(ByteBuffer lines) {
+            lines.position(lines.limit());
+        }
+
+        @Override
+        public String name() {
+            return "the warm-up";
+        }
+
+        @Override
+        public void close() {}
     }
 
     /** Writes to standard output, bypassing {@link System#out} and its lock. */

@@ -116,6 +116,11 @@ public final class Telemetry implements TrafficRecorder.Factory, ExchangeObserve
         return telemetry;
     }
 
+    /** Does the same work for each request as this one, but exports nothing, and discards the lines of its access log. */
+    public Telemetry startPrivate() {
+        return new Telemetry(accessLog.discarding(), OtlpSettings.OFF, null, clock, new WallClock(clock));
+    }
+
     public RecentRequests recentRequests() {
         return recent;
     }

@@ -18,7 +18,7 @@ public final class RolloutCounters implements Consumer<ExchangeRecord> {
     private static final int CLIENT_ERRORS = ERRORS + 1;
 
     private final ToLongFunction<String> unanswered;
-    private volatile Map<String, Step> byRoute = Map.of();
+    private volatile Map<String, Step> byRoute = new HashMap<>();
 
     private record Step(Rollout rollout, AtomicLongArray baseline, AtomicLongArray canary) {}
 

@@ -7,6 +7,7 @@ import io.weir.node.configuration.Rollbacks;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
+import io.weir.node.feature.WarmUpParts;
 import io.weir.node.state.UpstreamPlan;
 
 /** Moves routes to other upstreams in steps. */
@@ -30,6 +31,11 @@ public final class RolloutsModule implements NodeModule {
                         node.get(Rollbacks.class),
                         node.clock(),
                         ClusterRollouts.INTERVAL));
+    }
+
+    @Override
+    public void addWarmUp(WarmUpParts parts) {
+        parts.observers().observe(() -> new RolloutCounters(upstream -> 0));
     }
 
     @Override

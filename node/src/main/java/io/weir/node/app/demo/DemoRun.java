@@ -92,6 +92,7 @@ final class DemoRun implements AutoCloseable {
                 "weir.node.name=node-" + node,
                 "weir.node.data-dir=" + folder.resolve("node-" + node),
                 "weir.node.port-offset=" + (node - 1),
+                "weir.node.warm-up=never",
                 "weir.admin.port=" + plan.adminPort(node),
                 "weir.admin.token-file=" + folder.resolve("admin-token"),
                 "weir.cluster.port=" + plan.clusterPort(node),

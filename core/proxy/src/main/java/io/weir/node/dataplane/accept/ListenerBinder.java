@@ -261,6 +261,10 @@ final class ListenerBinder {
         public void channelRead(ChannelHandlerContext context, Object message) {
             Channel connection = (Channel) message;
             if (connection.remoteAddress() instanceof InetSocketAddress peer) {
+                if (loop.sockets().isForeign(peer)) {
+                    reset(connection);
+                    return;
+                }
                 ConnectionRefusal refusal = refusal(connection, peer.getAddress());
                 if (refusal != null) {
                     loop.recorder().connectionRefused(gate.name(), refusal);

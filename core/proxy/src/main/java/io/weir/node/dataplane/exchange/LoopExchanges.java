@@ -36,7 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,7 +71,7 @@ public final class LoopExchanges {
     /** Read by other threads, for metrics. */
     private final AtomicInteger requests = new AtomicInteger();
 
-    private final AtomicBoolean used = new AtomicBoolean();
+    private final AtomicInteger activity = new AtomicInteger();
 
     private boolean aborted;
     private final LogThrottle warnings = new LogThrottle();
@@ -89,7 +88,7 @@ public final class LoopExchanges {
             int maxRequests,
             Duration grace) {
         this.loop = loop;
-        this.connections = new OpenConnections(loop, grace, () -> used.setOpaque(true));
+        this.connections = new OpenConnections(loop, grace, this::countActivity);
         this.maxRequests = maxRequests;
         this.challenges = new AcmeChallengeResponder(certificates);
         this.pools = new UpstreamPools(loop, gates);
@@ -212,12 +211,16 @@ public final class LoopExchanges {
     /** Counts requests in progress. One with a large head counts as several. */
     void countRequests(int change) {
         requests.setOpaque(requests.getPlain() + change);
-        used.setOpaque(true);
+        countActivity();
     }
 
-    /** Whether there has been no request and no new connection since the last call. Any thread. */
-    public boolean pollIdle() {
-        return !used.getAndSet(false) && requests() == 0;
+    private void countActivity() {
+        activity.setOpaque(activity.getPlain() + 1);
+    }
+
+    /** Changes with each new connection, and when a request begins or ends. Any thread. */
+    public int activity() {
+        return activity.getOpaque();
     }
 
     public int requests() {

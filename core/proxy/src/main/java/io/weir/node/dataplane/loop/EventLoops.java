@@ -10,8 +10,15 @@ import java.util.concurrent.Executor;
 
 /** The event loops of a node. Netty only logs the error that ends a loop; here it ends the process. */
 public final class EventLoops extends MultiThreadIoEventLoopGroup {
+    public static final String NAME = "weir-loop";
+
     public EventLoops(int loops, IoHandlerFactory handlers) {
-        super(loops, new DefaultThreadFactory("weir-loop"), handlers);
+        this(loops, NAME, handlers);
+    }
+
+    /** @param name of the threads */
+    public EventLoops(int loops, String name, IoHandlerFactory handlers) {
+        super(loops, new DefaultThreadFactory(name), handlers);
     }
 
     @Override

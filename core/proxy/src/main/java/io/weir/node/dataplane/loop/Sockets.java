@@ -17,11 +17,13 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.support.LogThrottle;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +43,7 @@ public final class Sockets {
     private final IoTransport transport;
     private final NetworkMemory memory;
     private final int limit;
+    private final @Nullable OwnConnections own;
     private final List<Runnable> idleClosers = new CopyOnWriteArrayList<>();
     private final AtomicInteger open = new AtomicInteger();
     private final ChannelFutureListener closed = done -> open.decrementAndGet();
@@ -54,7 +57,13 @@ public final class Sockets {
     }
 
     public Sockets(IoTransport transport, NetworkMemory memory, int limit) {
-        this.transport = transport;
+        this(transport, memory, limit, null);
+    }
+
+    /** @param own null if listeners accept the connections of anyone */
+    public Sockets(IoTransport transport, NetworkMemory memory, int limit, @Nullable OwnConnections own) {
+        this.own = own;
+        this.transport = own == null ? transport : own.track(transport);
         this.memory = memory;
         this.limit = limit;
     }
@@ -73,6 +82,11 @@ public final class Sockets {
 
     public int limit() {
         return limit;
+    }
+
+    /** Whether this is a private data plane, and the connection from that address is none of its own. */
+    public boolean isForeign(InetSocketAddress peer) {
+        return own != null && !own.contains(peer);
     }
 
     /** Whether another client may connect. The last eighth is left for the requests of connected clients. */

@@ -56,6 +56,11 @@ public final class ClusterRevocations implements RevocationService {
         return new ClusterRevocations(system);
     }
 
+    /** An index that no cluster fills. */
+    public static Revocations emptyIndex() {
+        return new RevocationIndex();
+    }
+
     public void registerMetrics(Metrics metrics) {
         metrics.gauge("weir.revocations", "Revocations on this node", this::count);
     }

@@ -45,6 +45,11 @@ public final class SignatureProvider {
         return Native.PROVIDER.isPresent();
     }
 
+    /** Empty for the JDK. Loads the library. */
+    static Optional<Provider> provider() {
+        return Native.PROVIDER;
+    }
+
     /** On an event loop, only after {@link #load}. */
     public static PreparedKey prepare(PublicKey key) {
         boolean supported = key instanceof ECPublicKey
