@@ -23,6 +23,7 @@ final class Bench {
             case "cluster" -> new ClusterBench(options).run();
             case "budget" -> new BudgetBench(options).run();
             case "customers" -> new CustomersBench(options).run();
+            case "warm-up" -> new WarmUpBench(options).run();
             case "steady" -> new SteadyBench(options).run();
             case "changes" -> new ChangeBench(options).run();
             case "loops" -> new LoopsBench(options).run();

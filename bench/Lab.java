@@ -50,6 +50,8 @@ final class Lab implements AutoCloseable {
         remove(work);
         Files.createDirectories(work);
         reserve(portNames);
+        // Benchmarks warm a node up with their own load, or measure it cold or idle. Earlier releases ignore the variable.
+        setWarmUp("never");
     }
 
     /** Gives each name a free port. */
@@ -89,6 +91,11 @@ final class Lab implements AutoCloseable {
     /** A setting of all nodes that start from now on, such as {@code WEIR_NODE_MAX_LAG}. */
     void setting(String variable, String value) {
         settings.put(variable, value);
+    }
+
+    /** {@code weir.node.warm-up} of the nodes that start from now on. */
+    void setWarmUp(String mode) {
+        setting("WEIR_NODE_WARM_UP", mode);
     }
 
     Process spawn(String name, String... command) throws IOException {
@@ -185,6 +192,11 @@ final class Lab implements AutoCloseable {
             "weir.access-log.output=" + accessLog
         };
         return spawn(name, javaOptions, command);
+    }
+
+    /** Sends no request to the node's listeners, which serve before it is ready. */
+    void awaitReady(Process node, String port) throws IOException, InterruptedException {
+        awaitAnswer(new Subject(Subject.WEIR, node, "http://127.0.0.1:" + port(port + "-ADMIN") + "/health/ready", List.of()));
     }
 
     void awaitAnswer(Subject subject) throws IOException, InterruptedException {

@@ -51,7 +51,7 @@ record Options(
                 continue;
             }
             switch (args[i]) {
-                case "all", "baseline", "auth", "policies", "websocket", "cache", "cluster", "budget", "customers", "steady", "changes", "loops", "overload", "kubernetes", "protection", "rule-set" -> kind = args[i];
+                case "all", "baseline", "auth", "policies", "websocket", "cache", "cluster", "budget", "customers", "steady", "warm-up", "changes", "loops", "overload", "kubernetes", "protection", "rule-set" -> kind = args[i];
                 case "--beside" -> {
                     Path other = Path.of(args[++i]).toAbsolutePath().normalize();
                     releases.put(Subject.WEIR + " " + other.getFileName().toString().replaceFirst("^weir-", ""), other);

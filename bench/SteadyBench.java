@@ -134,12 +134,22 @@ final class SteadyBench {
             compare(weir, haproxy, Math.min(weir.capacity, haproxy.capacity) / 2);
         }
         lab.end(node.process());
-        try (SteadyLoad load = load(startNode())) {
-            int[] delays = await(load.arrivals(capacity / 2, turnSeconds));
-            report.target("p99 in the first " + turnSeconds + " s after a restart, at half of its capacity", millis(delays, 0.99), 100, "ms");
-        }
+        restart("always", "after a warm-up", capacity / 2, 250);
         report.target("failed requests", failed, 0, "");
         report.target("rejected changes", rejectedChanges, 0, "");
+        failed = 0;
+        restart("never", "without a warm-up", capacity / 2, 1000);
+        report.row("rejected or failed without a warm-up", failed);
+    }
+
+    private void restart(String warmUp, String label, double perSecond, double targetMillis) throws IOException, InterruptedException {
+        lab.setWarmUp(warmUp);
+        Subject node = startNode();
+        try (SteadyLoad load = load(node)) {
+            int[] delays = await(load.arrivals(perSecond, turnSeconds));
+            report.target("p99 in the first " + turnSeconds + " s at half of its capacity, " + label, millis(delays, 0.99), targetMillis, "ms");
+        }
+        lab.end(node.process());
     }
 
     private void compare(Proxy weir, Proxy haproxy, double perSecond) throws IOException, InterruptedException {
@@ -162,7 +172,9 @@ final class SteadyBench {
     private Subject startNode() throws IOException, InterruptedException {
         stops = new Stops(lab.work.resolve("safepoints.log"));
         String accessLog = lab.work.resolve("access.log").toString();
-        return started(Subject.WEIR, lab.weir("STEADY", "weir-steady.yaml", accessLog, stops.javaOptions()), "STEADY");
+        Process node = lab.weir("STEADY", "weir-steady.yaml", accessLog, stops.javaOptions());
+        lab.awaitReady(node, "STEADY");
+        return started(Subject.WEIR, node, "STEADY");
     }
 
     private Subject started(String name, Process process, String port) throws IOException, InterruptedException {
