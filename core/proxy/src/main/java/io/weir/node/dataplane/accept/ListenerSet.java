@@ -168,7 +168,8 @@ public final class ListenerSet {
                     }
                 }
                 activateHttp3(opened, freshHttp3, fronts);
-                ListenerSet.this.activate(opened, lists, fresh, fronts);
+                // Requests recognize their revision by the identity of its list.
+                ListenerSet.this.activate(opened.size() == wanted.size() ? wanted : opened, lists, fresh, fronts);
             }
             onChange.run();
         }
