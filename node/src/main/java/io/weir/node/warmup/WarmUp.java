@@ -38,6 +38,9 @@ public final class WarmUp {
     /** How long a ready node must have had no traffic before the next round. */
     private static final long QUIET_MILLIS = 250;
 
+    /** On a machine that is short of CPU, a request may time out. */
+    private static final int MAX_FAILED_ROUNDS = 3;
+
     private final WarmUpMode mode;
     private final NodeClock clock;
     private volatile boolean holding;
@@ -114,11 +117,18 @@ public final class WarmUp {
         List<Round> rounds = new ArrayList<>();
         try {
             Load load = factory.start();
+            int failures = 0;
             while (!ended && !CostTrend.hasSettled(rounds)) {
                 int before = activity.getAsInt();
                 BooleanSupplier goOn = () -> !ended && (holding || activity.getAsInt() == before);
-                rounds.add(load.round(goOn));
-                LOG.debug("warm-up: {}", rounds.get(rounds.size() - 1));
+                try {
+                    rounds.add(load.round(goOn));
+                    LOG.debug("warm-up: {}", rounds.get(rounds.size() - 1));
+                } catch (ExecutionException e) {
+                    if (++failures == MAX_FAILED_ROUNDS) {
+                        throw e;
+                    }
+                }
                 if (!goOn.getAsBoolean()) {
                     awaitQuiet(activity);
                 }

@@ -126,7 +126,7 @@ record WarmUpPlan(List<Target> targets, List<Target> backends, List<Route> route
 
     /** The first step of the configuration. The system chooses the ports, which the second one needs. */
     String backendsOnly() {
-        return document(backends.stream().map(WarmUpPlan::listener).toList(), backendRoutes());
+        return document(backends.stream().map(this::listener).toList(), backendRoutes());
     }
 
     /** @param ports of the backends, by their names */
@@ -197,13 +197,17 @@ record WarmUpPlan(List<Target> targets, List<Target> backends, List<Route> route
                         ", response-headers: { set: { Cache-Control: max-age=60 } }"));
     }
 
-    private static String listener(Target target) {
+    private String listener(Target target) {
         String kind = target.listener().equals(TCP)
                 ? "tcp: { to: backend }"
                 : target.tls()
                         ? "tls: { certificates: [" + CERTIFICATE + "] }"
                         : target.http2() ? "protocols: [http/1.1, h2c]" : "protocols: [http/1.1]";
-        return "{ name: " + target.listener() + ", address: \"127.0.0.1:0\", " + kind + " }";
+        // So that some upstream responses have a Connection header, and some connections end. The client behind a TCP
+        // listener cannot reconnect.
+        boolean relays = targets.stream().anyMatch(one -> one.listener().equals(TCP));
+        String age = target.listener().equals("backend") && !relays ? ", max-connection-age: 300ms" : "";
+        return "{ name: " + target.listener() + ", address: \"127.0.0.1:0\", " + kind + age + " }";
     }
 
     /** The files of the certificate are never read. */

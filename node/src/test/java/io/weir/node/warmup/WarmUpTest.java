@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -133,6 +134,20 @@ final class WarmUpTest {
                 activity::get);
 
         Await.until(() -> "readiness", () -> !warmUp.isHolding());
+    }
+
+    @Test
+    void repeatsAFailedRoundTwice() {
+        warmUp = new WarmUp(WarmUpMode.ALWAYS, clock);
+        warmUp.begin(
+                () -> goOn -> {
+                    starts.incrementAndGet();
+                    throw new ExecutionException(new IOException("a wrong status"));
+                },
+                activity::get);
+
+        Await.until(() -> "readiness", () -> !warmUp.isHolding());
+        assertThat(starts).hasValue(3);
     }
 
     @Test
