@@ -153,7 +153,6 @@ final class Findings {
                 : "still counts as a voter until it is replaced. Start it, or run weir delete node " + name;
     }
 
-    /** The nodes that use more than three quarters of something. From seven eighths they may reject new requests. */
     /** A node that is ready while it warms up has no problem. */
     static List<String> notesOfWarmUp(Map<String, NodeFigures> byNode) {
         return byNode.entrySet().stream()
@@ -162,6 +161,7 @@ final class Findings {
                 .toList();
     }
 
+    /** The nodes that use more than three quarters of something. From seven eighths they may reject new requests. */
     static List<Finding> ofResources(Map<String, NodeFigures> byNode) {
         List<Finding> found = new ArrayList<>();
         byNode.forEach((node, figures) -> {
