@@ -64,7 +64,7 @@ final class ResponseConversion implements ResponseTranslation {
             problem(TransformProblems.TOO_LARGE, to);
         } else {
             conversion = found;
-            body = new ByteArrayOutputStream(1024); // grows with the data, which is what the node budgets
+            body = new ByteArrayOutputStream(0); // grows with the data, which is what the node budgets
         }
     }
 
@@ -222,8 +222,8 @@ final class ResponseConversion implements ResponseTranslation {
         }
 
         private static final class Reading {
-            private final StringBuilder same = new StringBuilder();
-            private final StringBuilder others = new StringBuilder();
+            private final StringBuilder same = new StringBuilder(256);
+            private final StringBuilder others = new StringBuilder(256);
             private String type = "";
             private int types;
             private boolean coded;

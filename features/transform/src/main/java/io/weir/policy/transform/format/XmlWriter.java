@@ -53,7 +53,8 @@ final class XmlWriter {
     }
 
     static String declarations(boolean weir, boolean xsi) {
-        return (weir ? " xmlns:weir=\"" + XmlNames.WEIR + '"' : "") + (xsi ? " xmlns:xsi=\"" + XmlNames.XSI + '"' : "");
+        String hints = weir ? " xmlns:weir=\"" + XmlNames.WEIR + '"' : "";
+        return xsi ? hints + " xmlns:xsi=\"" + XmlNames.XSI + '"' : hints;
     }
 
     /** The element of a member where no prefix is declared. */
