@@ -69,9 +69,14 @@ public final class ClusterPolicyStates implements PolicyStates {
         }
     }
 
+    private record Period(Instant end, String text) {}
+
     private final class State implements ClusterState {
         private final String policy;
         private final SumTerms sumTerms;
+
+        /** The last one that was used. To format its end takes longer than to hash a key. */
+        private volatile Period period = new Period(Instant.MAX, Instant.MAX.toString());
 
         State(String policy, double credit) {
             sumTerms = new SumTerms(policy, credit);
@@ -136,7 +141,12 @@ public final class ClusterPolicyStates implements PolicyStates {
         }
 
         private SumKey sumKey(String key, Instant periodEnd) {
-            ByteBuffer id = ByteBuffer.wrap(id(periodEnd + "\n" + key));
+            Period known = period;
+            if (!known.end.equals(periodEnd)) {
+                known = new Period(periodEnd, periodEnd.toString());
+                period = known;
+            }
+            ByteBuffer id = ByteBuffer.wrap(id(known.text + "\n" + key));
             return new SumKey(id.getLong(), id.getLong(), millis(periodEnd));
         }
 

@@ -111,7 +111,7 @@ public final class ModelRequest {
     public static ModelRequest parse(ModelApi api, String path, String contentType, byte[] body)
             throws InvalidException {
         boolean takesFiles = api == ModelApi.IMAGE_EDIT || api == ModelApi.TRANSCRIPTION || api == ModelApi.TRANSLATION;
-        Optional<String> boundary = Multipart.boundary(contentType).filter(any -> takesFiles);
+        Optional<String> boundary = takesFiles ? Multipart.boundary(contentType) : Optional.empty();
         ModelRequest read = new ModelRequest(
                 api,
                 boundary.isPresent(),
