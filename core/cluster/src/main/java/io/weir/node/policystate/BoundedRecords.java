@@ -9,6 +9,7 @@ import io.weir.node.log.Table;
 import io.weir.policy.api.ClusterRecords;
 import io.weir.protocol.hash.Sha256;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -187,11 +188,17 @@ public final class BoundedRecords {
             policyHash = Sha256.of(policy);
         }
 
+        /** Valid until the thread's next call. */
+        private static byte[] scratchHash(String text) {
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            return Sha256.scratch(bytes, 0, bytes.length);
+        }
+
         /** Owners and keys may be credentials, so only their hashes are stored. */
         private byte[] id(String owner, String key) {
             return ByteBuffer.allocate(RecordHead.ID_BYTES)
                     .put(policyHash, 0, RecordHead.POLICY_BYTES)
-                    .put(Sha256.of(owner.length() + "\n" + owner + key), 0, RecordHead.HASH_BYTES)
+                    .put(scratchHash(owner.length() + "\n" + owner + key), 0, RecordHead.HASH_BYTES)
                     .array();
         }
 
@@ -203,7 +210,7 @@ public final class BoundedRecords {
 
         @Override
         public CompletionStage<Result> claim(String owner, String key, byte[] value) {
-            byte[] ownerHash = Arrays.copyOf(Sha256.of(policy + '\n' + owner), RecordHead.HASH_BYTES);
+            byte[] ownerHash = Arrays.copyOf(scratchHash(policy + '\n' + owner), RecordHead.HASH_BYTES);
             Held held = new Held(policy, id(owner, key), ownerHash, terms.checked(value), terms);
             CompletionStage<Result> result = held.insert(CLAIM_ATTEMPTS);
             sweepIfDue();

@@ -21,18 +21,18 @@ final class FirstRequest {
     private static final Set<String> NOT_STORED =
             Set.of("set-cookie", "content-length", "date", IdempotencyFilter.REPLAYED.toLowerCase(Locale.ROOT));
 
-    private final ClusterRecords.Claim claim;
     private final byte[] fingerprint;
     private final int maxBytes;
     private int status;
     private boolean tooLarge;
 
-    /** Null once the claim has ended. The context then serves other requests. */
-    private @Nullable CoreContext exchange;
+    /** Null once the claim has ended. The context then serves other requests, and the timer must not keep the claim on the heap. */
+    private @Nullable Running running;
+
+    private record Running(CoreContext exchange, ClusterRecords.Claim claim) {}
 
     private FirstRequest(CoreContext exchange, ClusterRecords.Claim claim, byte[] fingerprint, int maxBytes) {
-        this.exchange = exchange;
-        this.claim = claim;
+        running = new Running(exchange, claim);
         this.fingerprint = fingerprint;
         this.maxBytes = maxBytes;
     }
@@ -46,25 +46,28 @@ final class FirstRequest {
     }
 
     private void renew() {
-        if (exchange != null) {
-            claim.renew();
-            exchange.background().schedule(RENEWAL, this::renew);
+        Running now = running;
+        if (now != null) {
+            now.claim.renew();
+            now.exchange.background().schedule(RENEWAL, this::renew);
         }
     }
 
     private void onEnd() {
-        if (exchange != null && exchange.timesSent() == 0) {
-            exchange = null;
-            claim.release();
+        Running now = running;
+        if (now != null && now.exchange.timesSent() == 0) {
+            running = null;
+            now.claim.release();
         } else {
             complete(KeyState.withoutResponse(tooLarge ? Kind.TOO_LARGE : Kind.UNKNOWN, fingerprint, status));
         }
     }
 
     private void complete(KeyState state) {
-        if (exchange != null) {
-            exchange = null;
-            claim.complete(state.encode());
+        Running now = running;
+        if (now != null) {
+            running = null;
+            now.claim.complete(state.encode());
         }
     }
 
