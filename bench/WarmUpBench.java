@@ -19,7 +19,7 @@ final class WarmUpBench {
     private static final int ROUTES = 20;
 
     /** Enough to keep each of them far below its limit. */
-    private static final int USERS = 5_000;
+    private static final int USERS = 2_000;
 
     private static final int BLOCK = 50_000;
     private static final int BURST = 5_000;
