@@ -159,8 +159,8 @@ public final class ConfigChanges {
         // retry.
         Runnable cancel = clock.onDeadline(waiting.isPatient() ? MAX_WAIT : config.maxWait(), () -> expire(waiting));
         waiting.result.whenComplete((applied, failure) -> cancel.run());
-        if (waiting.change.undoesAfter().isPresent()
-                && !waiting.change.options().dryRun()) {
+        // Also in a dry run, with which `weir rollback` begins.
+        if (waiting.change.undoesAfter().isPresent()) {
             config.noteRollback(waiting.result);
         }
         if (!running) {
