@@ -37,14 +37,11 @@ import io.weir.protocol.admin.ConfigReport;
 import io.weir.protocol.admin.UsageReport;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -61,7 +58,6 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 public final class ConfigChanges {
     static final int MAX_PARTS = 1_000;
 
-    private static final int MAX_WAITING = 256;
     private static final int MAX_ATTEMPTS = 10;
     private static final Duration MAX_WAIT = Duration.ofSeconds(15);
     private static final Duration CATCH_UP = Duration.ofSeconds(2);
@@ -72,8 +68,7 @@ public final class ConfigChanges {
     private final ConfigService config;
     private final PartIndex index;
     private final Executor blocking;
-    private final Queue<Waiting> queue = new ArrayDeque<>();
-    private boolean running;
+    private final ChangeQueue<Waiting> queue;
 
     /** @param usage by route before the change, if it is to be confirmed */
     private record Waiting(
@@ -100,6 +95,8 @@ public final class ConfigChanges {
         this.config = config;
         this.index = index;
         this.blocking = blocking;
+        queue = new ChangeQueue<>(
+                clock, blocking, (one, other) -> one.change.canShareRevisionWith(other.change), this::apply);
     }
 
     CompletionStage<HttpResponse> submit(AdminRequest call, ConfigChange change) {
@@ -150,57 +147,20 @@ public final class ConfigChanges {
                 .thenApply(Optional::of);
     }
 
-    private synchronized CompletionStage<Applied> enqueue(Waiting waiting) {
-        if (queue.size() >= MAX_WAITING) {
+    private CompletionStage<Applied> enqueue(Waiting waiting) {
+        Duration maxWait = waiting.isPatient() ? MAX_WAIT : config.maxWait();
+        if (!queue.add(waiting, maxWait, () -> waiting.result.completeExceptionally(timedOut()))) {
             throw unavailable("too many changes are waiting");
         }
-        queue.add(waiting);
-        // Otherwise a backlog would spend all its time on parsing texts that are then too late, while their clients
-        // retry.
-        Runnable cancel = clock.onDeadline(waiting.isPatient() ? MAX_WAIT : config.maxWait(), () -> expire(waiting));
-        waiting.result.whenComplete((applied, failure) -> cancel.run());
         // Also in a dry run, with which `weir rollback` begins.
         if (waiting.change.undoesAfter().isPresent()) {
             config.noteRollback(waiting.result);
         }
-        if (!running) {
-            running = true;
-            blocking.execute(this::drain);
-        }
         return waiting.result;
-    }
-
-    private void expire(Waiting waiting) {
-        if (leaveQueue(waiting)) {
-            waiting.result.completeExceptionally(timedOut());
-        }
-    }
-
-    private synchronized boolean leaveQueue(Waiting waiting) {
-        return queue.remove(waiting);
     }
 
     private AdminException timedOut() {
         return ConfigProblems.of(Outcome.Unavailable.timedOut(config.compiling()), OptionalLong.empty());
-    }
-
-    private void drain() {
-        for (List<Waiting> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
-            apply(batch);
-        }
-    }
-
-    private synchronized List<Waiting> nextBatch() {
-        List<Waiting> batch = new ArrayList<>();
-        for (Iterator<Waiting> all = queue.iterator(); all.hasNext(); ) {
-            Waiting next = all.next();
-            if (batch.stream().allMatch(taken -> taken.change.canShareRevisionWith(next.change))) {
-                batch.add(next);
-                all.remove();
-            }
-        }
-        running = !batch.isEmpty();
-        return batch;
     }
 
     /** Completes every change of the batch. */
