@@ -66,7 +66,7 @@ final class ClockRules {
                     // They are timers, or space out repeated work.
                     .or(named("Mailbox", "OnDemandTask", "LogThrottle", "Wakeup", "Reconciler", "ClusterTls"))
                     // They measure the process.
-                    .or(named("CollectorPauses", "StartClock"))
+                    .or(named("CollectorPauses", "StartClock", "BackgroundPace"))
                     // It only needs a number that differs between starts.
                     .or(named("LoginTicket")));
 
