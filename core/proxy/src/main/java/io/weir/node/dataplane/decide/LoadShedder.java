@@ -24,7 +24,7 @@ public final class LoadShedder {
     private static final long SHEDDING_SHOWN = 10_000 * MILLI;
 
     /** The least part of its time that the loop serves, however much it has to read and reject. With half, retries can sustain an overload. */
-    private static final double SERVING_SHARE = 2.0 / 3;
+    private static final double SERVING_SHARE = 0.75;
 
     /** Until it is measured. */
     private static final long ASSUMED_COST = MILLI;
