@@ -81,11 +81,13 @@ public final class StalenessGuard {
         }
     }
 
-    /** Marks the state as stale from now on. */
+    /** Marks the state as stale from now on. What has arrived while it was stale already stays so. */
     public synchronized void expire(long nowNanos) {
         extended = false;
         expired = true;
-        until = nowNanos - 1;
+        if (!isStale(nowNanos)) {
+            until = nowNanos - 1;
+        }
     }
 
     /** The node has been removed. The state is stale until {@link #resume}, and {@link #timeOut} has no effect. */

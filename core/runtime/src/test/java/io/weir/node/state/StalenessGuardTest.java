@@ -34,6 +34,18 @@ class StalenessGuardTest {
         assertThat(outcomes).containsExactly(true);
     }
 
+    /** A request may wait for another guard first, and then asks this one with the time of its arrival. */
+    @Test
+    void anArrivalStaysStaleWhenTheGuardExpiresAgain() {
+        StalenessGuard paused = new StalenessGuard();
+        paused.extend(now);
+        paused.expire(now + 20);
+        paused.expire(now + 30);
+
+        assertThat(paused.isStale(now + 10)).isTrue();
+        assertThat(paused.isStale(now)).isFalse();
+    }
+
     @Test
     void requestsGoOnOnlyOnceAPauseDetectorRunsAgain() {
         guard.resume();
