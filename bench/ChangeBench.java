@@ -1,19 +1,12 @@
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * {@code ./weir bench changes}: what one new route costs a node with many routes, and a node with few. Both have the configuration of
- * {@link SteadyBench} and no load, and get their changes at the same times.
+ * {@link SteadyWork} and no load, and get their changes at the same times.
  */
 final class ChangeBench {
     private static final int FEW = 200;
@@ -54,15 +47,14 @@ final class ChangeBench {
 
     void run() throws IOException, InterruptedException {
         try (Lab lab = new Lab(options, "BACKEND", "FEW", "FEW-ADMIN", "MANY", "MANY-ADMIN")) {
-            UserTokens tokens = new UserTokens(lab, 1);
-            TestIdentity.write(lab.work);
-            lab.nginx("backend", "backend.conf");
-            Node few = start(lab, "FEW", FEW, tokens);
-            Node many = start(lab, "MANY", MANY, tokens);
-            change(lab, List.of(few, many), UNMEASURED);
+            SteadyWork work = new SteadyWork(lab, FEW, 1, 0);
+            Node few = start(lab, work, "FEW");
+            work.setRoutes(MANY);
+            Node many = start(lab, work, "MANY");
+            change(work, List.of(few, many), UNMEASURED);
             Cost fewBefore = few.cost();
             Cost manyBefore = many.cost();
-            change(lab, List.of(few, many), changes);
+            change(work, List.of(few, many), changes);
             Cost small = row(FEW, few.cost().eachSince(fewBefore, changes));
             Cost large = row(MANY, many.cost().eachSince(manyBefore, changes));
             report.target("CPU of a change among many routes, against few", large.cpuMillis / small.cpuMillis, 4, "x");
@@ -78,30 +70,19 @@ final class ChangeBench {
         return cost;
     }
 
-    private static Node start(Lab lab, String port, int routes, UserTokens tokens) throws IOException, InterruptedException {
-        lab.word("ROUTES", IntStream.range(0, routes).mapToObj(route -> "  - { name: r" + route + ", " + fields("r" + route) + " }\n").collect(Collectors.joining()));
+    private static Node start(Lab lab, SteadyWork work, String port) throws IOException, InterruptedException {
         // A compiler thread that ends would take its share of the CPU with it.
         Process process = lab.weir(port, "weir-steady.yaml", "off", "-XX:-UseDynamicNumberOfCompilerThreads");
-        Subject subject = new Subject(Subject.WEIR, process, "https://127.0.0.1:" + lab.port(port) + "/r0/a", List.of("Authorization: Bearer " + tokens.text(0)));
+        Subject subject = work.subject(Subject.WEIR, process, port);
         lab.awaitAnswer(subject);
         return new Node(port, subject, new Allocations(process));
     }
 
-    private static String fields(String route) {
-        return "match: { path: /" + route + "/** }, policies: [token, limit], to: backend";
-    }
-
-    private void change(Lab lab, List<Node> nodes, int count) throws IOException, InterruptedException {
+    private void change(SteadyWork work, List<Node> nodes, int count) throws IOException, InterruptedException {
         for (int i = 0; i < count; i++) {
             String name = "added-" + ++added;
             for (Node node : nodes) {
-                String token = Files.readString(lab.work.resolve("weir-" + node.port.toLowerCase(Locale.ROOT) + "/admin-token")).strip();
-                HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + lab.port(node.port + "-ADMIN") + "/v1/config/routes/" + name))
-                        .header("Authorization", "Bearer " + token)
-                        .header("Content-Type", "application/yaml")
-                        .PUT(BodyPublishers.ofString("{ " + fields(name) + " }"))
-                        .build();
-                HttpResponse<String> response = client.send(request, BodyHandlers.ofString());
+                HttpResponse<String> response = client.send(work.newRoute(node.port, name), BodyHandlers.ofString());
                 if (response.statusCode() != 201) {
                     throw new IOException("a new route was rejected: " + response.statusCode() + " " + response.body());
                 }

@@ -1,18 +1,11 @@
 import java.io.IOException;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.util.List;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
- * {@code ./weir bench warm-up}: what a proxy serves in its first seconds, as a share of what it serves later. The work is that of {@link
- * SteadyBench} with few routes: TLS, tokens, a rate limit for each user, and an access log. The load begins when the proxy is ready, and
+ * {@code ./weir bench warm-up}: what a proxy serves in its first seconds, as a share of what it serves later. It has the {@link
+ * SteadyWork} with few routes: TLS, tokens, a rate limit for each user, and an access log. The load begins when the proxy is ready, and
  * includes its handshakes.
  */
 final class WarmUpBench {
@@ -30,7 +23,7 @@ final class WarmUpBench {
     private final Report report;
     private final int settleSeconds;
     private Lab lab;
-    private UserTokens tokens;
+    private SteadyWork work;
     private long failed;
 
     /** Shares of the later rate in percent, and the CPU of the first requests as a multiple of that of later ones. */
@@ -50,7 +43,7 @@ final class WarmUpBench {
     void run() throws IOException, InterruptedException {
         try (Lab own = new Lab(options, "BACKEND", "WARM", "WARM-ADMIN", "COLD", "COLD-ADMIN", "HAPROXY", "HAPROXY-ADMIN")) {
             lab = own;
-            prepare();
+            work = new SteadyWork(lab, ROUTES, USERS, 0);
             try {
                 // The first load warms up this JVM.
                 measure(haproxy(), settleSeconds / 2, false);
@@ -70,21 +63,8 @@ final class WarmUpBench {
         report.writeAndExit("-warm-up");
     }
 
-    private void prepare() throws IOException, InterruptedException {
-        tokens = new UserTokens(lab, USERS);
-        TestIdentity.write(lab.work);
-        lab.word("ROUTES", eachRoute("  - { name: r#, match: { path: /r#/** }, policies: [token, limit], to: backend }"));
-        lab.word("MAXCONN", "" + 4 * SteadyLoad.CONNECTIONS);
-        Files.writeString(lab.work.resolve("routes.map"), eachRoute("/r#/ backend"));
-        lab.nginx("backend", "backend.conf");
-    }
-
-    private static String eachRoute(String line) {
-        return IntStream.range(0, ROUTES).mapToObj(route -> line.replace("#", "" + route) + "\n").collect(Collectors.joining());
-    }
-
     private Subject haproxy() throws IOException, InterruptedException {
-        Subject subject = subject("haproxy", lab.haproxy("haproxy-steady.cfg"), "HAPROXY");
+        Subject subject = work.subject("haproxy", lab.haproxy("haproxy-steady.cfg"), "HAPROXY");
         lab.awaitAnswer(subject);
         return subject;
     }
@@ -93,11 +73,7 @@ final class WarmUpBench {
         lab.setWarmUp(warmUp);
         Process process = lab.weir(port, "weir-steady.yaml", lab.work.resolve("access.log").toString());
         lab.awaitReady(process, port);
-        return subject(name, process, port);
-    }
-
-    private Subject subject(String name, Process process, String port) {
-        return new Subject(name, process, "https://127.0.0.1:" + lab.port(port) + "/r0/a", List.of("Authorization: Bearer " + tokens.text(0)));
+        return work.subject(name, process, port);
     }
 
     /** Keeps all connections busy, and ends the proxy. */
@@ -106,13 +82,7 @@ final class WarmUpBench {
         long inFirstFive = 0;
         double cpuAtStart = subject.cpuMicros();
         long begun = System.nanoTime();
-        try (SteadyLoad load = new SteadyLoad(URI.create(subject.url()).getPort(), request -> {
-            ThreadLocalRandom random = ThreadLocalRandom.current();
-            request.writeCharSequence(
-                    "GET /r" + random.nextInt(ROUTES) + "/a HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer ", StandardCharsets.US_ASCII);
-            tokens.write(random.nextInt(USERS), request);
-            request.writeCharSequence("\r\n\r\n", StandardCharsets.US_ASCII);
-        })) {
+        try (SteadyLoad load = work.load(subject)) {
             double firstCpu = 0;
             for (long sent = 0; sent < BLOCK || secondsSince(begun) < laterSeconds; sent += BURST) {
                 double offset = secondsSince(begun);
