@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates bearer tokens (RFC 6750). A busy token costs one hash and two lookups, without allocation. The claims of
@@ -87,7 +88,7 @@ public final class TokenAuthenticator implements Authenticator, CoreContext.Acce
         byte[] hash = Sha256.scratch(buffer, start, end);
         VerifiedToken known = judge.cached(hash);
         if (known != null) {
-            return result(known, exchange);
+            return result(known, null, exchange);
         }
         TokenValidator.Outcome outcome = judge.verifyFor(
                 exchange,
@@ -142,19 +143,23 @@ public final class TokenAuthenticator implements Authenticator, CoreContext.Acce
 
     private Result result(TokenValidator.Outcome outcome, FilterContext exchange) {
         if (outcome instanceof TokenValidator.Outcome.Good good) {
-            return result(good.token(), exchange);
+            return result(good.token(), good.claims(), exchange);
         }
         return outcome instanceof TokenValidator.Outcome.Bad bad
                 ? Result.InvalidCredential.because(bad.reason())
                 : Result.UNAVAILABLE;
     }
 
-    /** A busy token keeps it until the configuration, a stored consumer or the revocation list changes. */
-    private Result result(VerifiedToken token, FilterContext exchange) {
+    /**
+     * A busy token keeps it until the configuration, a stored consumer or the revocation list changes.
+     *
+     * @param parsed the claims of a token that has just been verified
+     */
+    private Result result(VerifiedToken token, @Nullable Map<String, Object> parsed, FilterContext exchange) {
         long version = revocations.version();
         Object concluded = token.cachedResult(this, version, NOTHING);
         if (concluded == NOTHING) {
-            Map<String, Object> claims = token.claims();
+            Map<String, Object> claims = parsed != null ? parsed : token.claims();
             OwnIssuer own = ownIssuers.get(Claims.text(claims, "iss"));
             if (own != null && own.publicKeys().isEmpty()) {
                 return Result.UNAVAILABLE;

@@ -182,8 +182,8 @@ public final class AdminLogins {
         }
         return verified.thenApply(outcome -> {
             if (outcome instanceof Outcome.Good good
-                    && CodeExchange.isOfLogin(good.token().claims(), client.clientId(), nonce)) {
-                return Claims.verified(good.token().claims(), oidc.trustsEmail());
+                    && CodeExchange.isOfLogin(good.claims(), client.clientId(), nonce)) {
+                return Claims.verified(good.claims(), oidc.trustsEmail());
             }
             throw outcome instanceof Outcome.Unknown ? unavailable() : failed("The ID token is not valid for it.");
         });

@@ -88,9 +88,8 @@ final class CodeExchange {
         SessionToken.Login login = SessionToken.Login.of(ticket, hint ? idToken : "");
         Optional<UserInfo> userInfo = UserInfo.of(policy, calls.within(context), provider.userInfo(), response);
         Consumer<Outcome> verified = outcome -> {
-            if (outcome instanceof Outcome.Good good
-                    && isOfLogin(good.token().claims(), policy.clientId(), ticket.nonce())) {
-                Map<String, Object> claims = good.token().claims();
+            if (outcome instanceof Outcome.Good good && isOfLogin(good.claims(), policy.clientId(), ticket.nonce())) {
+                Map<String, Object> claims = good.claims();
                 userInfo.map(endpoint -> endpoint.complete(claims))
                         .orElseGet(() -> CompletableFuture.completedFuture(claims))
                         .thenAccept(all -> loop.execute(() -> then.accept(beginSession(all, response, login, ticket))));

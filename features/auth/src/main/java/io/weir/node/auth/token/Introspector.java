@@ -198,7 +198,7 @@ final class Introspector implements TokenValidator {
                 new TokenVerdict.Valid(now - LEEWAY_SECONDS, Math.min(times.untilSeconds(), now + cacheSeconds)),
                 busy);
         active.put(token, now);
-        return new Outcome.Good(token);
+        return new Outcome.Good(token, token.claims());
     }
 
     private Outcome reject(byte[] hash, DenialReason reason, long now, long forSeconds) {

@@ -8,6 +8,7 @@ import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.support.Claims;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -220,7 +221,7 @@ final class JwtVerifier implements TokenValidator {
             return new Outcome.Bad(DenialReason.TOKEN_NOT_YET_VALID);
         }
         verified.put(token, now);
-        return new Outcome.Good(token);
+        return new Outcome.Good(token, Collections.unmodifiableMap(claims));
     }
 
     private Outcome reject(PendingVerification question, KeySet keys, long now, DenialReason reason) {

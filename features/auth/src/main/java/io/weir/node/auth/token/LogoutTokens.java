@@ -66,11 +66,11 @@ final class LogoutTokens {
 
     private void verified(
             Outcome outcome, ReplayDetector replays, Revocations revocations, Executor loop, Consumer<Result> then) {
-        if (!(outcome instanceof Outcome.Good good) || !isLogout(good.token().claims())) {
+        if (!(outcome instanceof Outcome.Good good) || !isLogout(good.claims())) {
             then.accept(outcome instanceof Outcome.Unknown ? Result.UNKNOWN : Result.BAD);
             return;
         }
-        Map<String, Object> claims = good.token().claims();
+        Map<String, Object> claims = good.claims();
         replays.check(mark(claims), loop, seen -> {
             if (seen == Seen.AGAIN && isApplied(claims, revocations)) {
                 // Another revocation would also end the sessions that have begun since.

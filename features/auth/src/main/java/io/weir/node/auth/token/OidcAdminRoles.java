@@ -95,7 +95,7 @@ public final class OidcAdminRoles implements AdminIssuer {
         byte[] hash = Sha256.of(bytes);
         VerifiedToken known = judge.cached(hash);
         if (known != null) {
-            return CompletableFuture.completedFuture(holder(known));
+            return CompletableFuture.completedFuture(holder(known.claims()));
         }
         CompletableFuture<TokenValidator.Outcome> later = new CompletableFuture<>();
         TokenValidator.Outcome outcome = judge.verify(hash, bytes, executor, later::complete);
@@ -107,13 +107,13 @@ public final class OidcAdminRoles implements AdminIssuer {
 
     private Result response(TokenValidator.Outcome outcome) {
         if (outcome instanceof TokenValidator.Outcome.Good good) {
-            return holder(good.token());
+            return holder(good.claims());
         }
         return outcome instanceof TokenValidator.Outcome.Unknown ? Result.UNKNOWN : Result.INVALID;
     }
 
-    private Result holder(VerifiedToken token) {
-        Map<String, Object> claims = Claims.verified(token.claims(), oidc.trustsEmail());
+    private Result holder(Map<String, Object> tokenClaims) {
+        Map<String, Object> claims = Claims.verified(tokenClaims, oidc.trustsEmail());
         String name = Claims.text(claims, oidc.nameClaim());
         String id = Claims.text(claims, "jti");
         boolean revoked = !id.isEmpty() && revocations.isRevoked(Revocations.Kind.TOKEN, id);

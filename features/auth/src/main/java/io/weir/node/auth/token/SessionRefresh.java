@@ -349,7 +349,7 @@ final class SessionRefresh {
         }
         return later.thenApply(outcome -> {
             if (outcome instanceof Outcome.Good good) {
-                return good.token().claims();
+                return good.claims();
             }
             throw new CompletionException(new IOException("its ID token is invalid"));
         });

@@ -2,6 +2,7 @@ package io.weir.node.auth.token;
 
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,8 @@ public interface TokenValidator {
     int MAX_LENGTH = 16 * 1024;
 
     sealed interface Outcome {
-        record Good(VerifiedToken token) implements Outcome {}
+        /** @param claims those of the token, which would parse them again */
+        record Good(VerifiedToken token, Map<String, Object> claims) implements Outcome {}
 
         /** The reason is not sent to clients. */
         record Bad(DenialReason reason) implements Outcome {}
