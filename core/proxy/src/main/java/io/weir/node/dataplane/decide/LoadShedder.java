@@ -206,7 +206,11 @@ public final class LoadShedder {
         long now = clock.nanos();
         long cpu = clock.cpuNanos();
         long length = now - turnStart;
-        long allowed = grantCredit(length, cpu - cpuAtTurnStart);
+        long cpuInTurn = cpu - cpuAtTurnStart;
+        waitTime += waitOf(ownLag(length, cpuInTurn));
+        double served = servingTime(length, cpuInTurn);
+        measure(served);
+        long allowed = grantCredit(length, cpuInTurn, served);
         beginTurn(now, cpu);
         serve(allowed);
         rejectOverdue();
@@ -226,18 +230,21 @@ public final class LoadShedder {
         endedInTurn = 0;
     }
 
+    /** In a short turn, the time before an event may have been idle. In a long one, it may have been a pause. */
+    private double servingTime(long length, long cpu) {
+        return length > targetTurn
+                ? (double) servingInTurn * ownLag(length, cpu) / length
+                : Math.min(servingInTurn, cpu);
+    }
+
     /** Returns how long the next turn may serve. */
-    private long grantCredit(long length, long cpu) {
+    private long grantCredit(long length, long cpu, double served) {
         long own = ownLag(length, cpu);
-        waitTime += waitOf(own);
         boolean isLong = length > targetTurn;
-        // In a short turn, the time before an event may have been idle. In a long one, it may have been a pause.
-        double served = isLong ? (double) servingInTurn * own / length : Math.min(servingInTurn, cpu);
         double spare = isLong
                 ? SERVING_SHARE * own - served
                 : Math.max((double) (length - cpu), SERVING_SHARE * length - served);
         double allowed = Math.max((double) targetTurn, (own - served) * SERVING_SHARE / (1 - SERVING_SHARE));
-        measure(served);
         if (streamingInTurn < maxLag) {
             credit += endedInTurn * Math.min(1, allowed / Math.max(1, served)) + Math.max(0, spare) / cost();
         }

@@ -111,7 +111,8 @@ final class QuicSocket extends ChannelDuplexHandler {
     /** The clients of the unfinished handshakes. */
     private final Map<Http3ClientConnection, InetSocketAddress> handshakes = new HashMap<>();
 
-    private final Set<InetSocketAddress> handshaking = new HashSet<>();
+    /** How many of them each client has. */
+    private final Map<InetSocketAddress, Integer> handshaking = new HashMap<>();
 
     QuicSocket(Http3Listener listener, LoopExchanges traffic, int loops, SecretKeySpec tokenKey) {
         this.listener = listener;
@@ -245,7 +246,7 @@ final class QuicSocket extends ChannelDuplexHandler {
         int destinationId = bytes.readerIndex() + 1 + Integer.BYTES;
         int sourceId = destinationId + 1 + bytes.getUnsignedByte(destinationId);
         int token = sourceId + 1 + bytes.getUnsignedByte(sourceId);
-        return bytes.getByte(token) != 0 && !handshaking.contains(initial.sender());
+        return bytes.getByte(token) != 0 && !handshaking.containsKey(initial.sender());
     }
 
     private void await(ChannelHandlerContext own, DatagramPacket initial) {
@@ -339,12 +340,12 @@ final class QuicSocket extends ChannelDuplexHandler {
     void opened(Http3ClientConnection connection, InetSocketAddress client) {
         connections.add(connection);
         handshakes.put(connection, client);
-        handshaking.add(client);
+        handshaking.merge(client, 1, Integer::sum);
         listener.connectionOpened();
     }
 
     void handshakeEnded(Http3ClientConnection connection) {
-        handshaking.remove(handshakes.remove(connection));
+        handshaking.computeIfPresent(handshakes.remove(connection), (client, count) -> count == 1 ? null : count - 1);
     }
 
     void closed(Http3ClientConnection connection) {
