@@ -12,13 +12,12 @@ import io.weir.node.state.Certificates;
 import io.weir.node.support.NodeClock;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.warmup.decide.CostTrend.Round;
+import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -75,11 +74,10 @@ final class WarmUpRounds implements WarmUp.Load {
         long compiled = compileNanos();
         requests.addTokens(clock.instant());
         try (PrivateGateway gateway = startGateway()) {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(requests.apiKey.getBytes(US_ASCII));
             GatewayConfig complete = read(plan.complete(
                     backend -> Objects.requireNonNull(gateway.listening().get(backend))
                             .getPort(),
-                    HexFormat.of().formatHex(hash)));
+                    Sha256.hex(requests.apiKey)));
             gateway.activate(complete);
             if (rounds++ == OVERLOADED_ROUND) {
                 gateway.client.fallBehind();
