@@ -6,6 +6,7 @@ import io.weir.config.model.Route.Action;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.FormerRoutes;
+import io.weir.node.state.NodeResources;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.usage.ClusterUsage.Outcome;
 import io.weir.protocol.http.RequestHead;
@@ -81,11 +82,13 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
         onWork.run();
     }
 
-    /** A limit also rejects with 503, such as a quota on a node without credit. */
+    /** A quota on a node without credit rejects with 503, and so does a node that is overloaded. */
     private static boolean isRejected(ExchangeRecord exchange, Outcome outcome) {
         return outcome == Outcome.DENIED
                 || outcome == Outcome.UNROUTED
-                || (outcome == Outcome.FAILED && exchange.policy != null);
+                || (outcome == Outcome.FAILED
+                        && (exchange.policy != null
+                                || NodeResources.LOW_CPU.type().equals(exchange.problemType)));
     }
 
     private static Outcome outcome(ExchangeRecord exchange) {

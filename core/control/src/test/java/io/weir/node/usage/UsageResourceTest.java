@@ -119,18 +119,21 @@ class UsageResourceTest {
     }
 
     @Test
-    void aRequestThatALimitRejectsWith503HasNoCost() throws Exception {
+    void aRequestThatALimitOrAnOverloadRejectsWith503HasNoCost() throws Exception {
         ExchangeRecord rejected = request("no-credit", "acme", 503, 1);
         rejected.cost(5);
         rejected.deniedBy("quota");
         count(rejected);
+        ExchangeRecord shed = request("no-credit", "", 503, 1);
+        shed.problemType = "overloaded";
+        count(shed);
 
         assertThat(admin.get(HOUR + "&route=no-credit&by=outcome&format=csv")
                         .body()
                         .lines()
                         .toList()
                         .get(1))
-                .startsWith("failed,1,1,")
+                .startsWith("failed,2,2,")
                 .endsWith(",0,0,0");
     }
 
