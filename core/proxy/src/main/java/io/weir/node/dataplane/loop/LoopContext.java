@@ -36,6 +36,7 @@ public final class LoopContext {
     private static final Duration MAX_SLEEP = Duration.ofSeconds(2);
 
     private static final Logger LOG = LoggerFactory.getLogger(LoopContext.class);
+    private static final LogThrottle OVERLOAD_WARNINGS = new LogThrottle();
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     private static final LoadShedder.Clock THREAD_CLOCK = new LoadShedder.Clock() {
@@ -65,7 +66,6 @@ public final class LoopContext {
     private final DateLine dateLine;
     private LoadShedder shedder = new LoadShedder(0, THREAD_CLOCK, () -> {});
 
-    private final LogThrottle overloadWarnings = new LogThrottle();
     private long random;
     private long cpuAtTick;
     private volatile long dueAt = System.nanoTime();
@@ -129,7 +129,7 @@ public final class LoopContext {
         if (shedder.endTurn()) {
             endTurnIn(start + LoadShedder.MIN_TURN - System.nanoTime());
         }
-        if (shedder.isShedding() && overloadWarnings.tryAcquire()) {
+        if (shedder.isShedding() && OVERLOAD_WARNINGS.tryAcquire()) {
             LOG.warn(
                     "the node is overloaded: it rejects the requests that an event loop has no time for with 503. Add nodes or CPUs");
         }
