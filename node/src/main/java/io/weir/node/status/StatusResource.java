@@ -196,6 +196,11 @@ public final class StatusResource implements AdminExtension {
                 .thenComparing(finding -> finding.kind().equals("error"))
                 .thenComparing(Finding::name)
                 .thenComparing(Finding::id));
+        List<String> notes = new ArrayList<>(ofModules.readNotes());
+        notes.addAll(warmingUp);
+        ports.config()
+                .compiling()
+                .ifPresent(work -> notes.add(self + " works on " + work + ". Other changes wait for it."));
         return new StatusReport(
                 self,
                 ports.node().version(),
@@ -208,8 +213,7 @@ public final class StatusResource implements AdminExtension {
                         .toList(),
                 Findings.survivedFailures(members).orElse(null),
                 members.regions(),
-                Stream.concat(ofModules.readNotes().stream(), warmingUp.stream())
-                        .toList());
+                notes);
     }
 
     /** The last whole minute and the current one. */

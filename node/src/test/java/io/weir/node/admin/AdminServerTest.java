@@ -310,6 +310,11 @@ class AdminServerTest {
         assertThat(refused.path("node").asText()).isEqualTo("node-2");
         assertThat(refused.path("detail").asText()).isEqualTo("port 8080 is in use");
 
+        accept(Outcome.Unavailable.CANCELLED);
+        assertThat(json(send(put(FakeNode.DOCUMENT))).path("status").asInt())
+                .as("clients send a change again after 503")
+                .isEqualTo(409);
+
         accept(new Outcome.Unavailable("node-2 cannot be reached."));
         HttpResponse<String> unavailable = send(put(FakeNode.DOCUMENT));
         assertThat(unavailable.statusCode()).isEqualTo(503);

@@ -182,6 +182,14 @@ class StatusResourceTest {
     }
 
     @Test
+    void notesACompilation() throws Exception {
+        node.compiling = Optional.of("the compilation of revision 13: file:api.json");
+        assertThat(AdminClient.json(admin.get("/v1/status")).path("notes"))
+                .map(JsonNode::asText)
+                .anyMatch(note -> note.contains(" works on the compilation of revision 13: file:api.json."));
+    }
+
+    @Test
     void listsCriticalProblemsFirst() throws Exception {
         node.get(FakeHealth.class).outages = List.of(outage("orders", 3), outage("search", 1));
         JsonNode status = AdminClient.json(admin.get("/v1/status"));

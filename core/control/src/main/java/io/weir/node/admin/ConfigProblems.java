@@ -34,11 +34,11 @@ public final class ConfigProblems {
                             + " was live: if GET /v1/config still has that, nothing was changed.");
             return new AdminException(ProblemReport.of(problem).at("ETag", ChangeOptions.entityTag(unknown.before())));
         }
-        Problem problem = new Problem(
-                503,
-                "not-replicated",
-                "The cluster cannot accept changes now",
-                sentence(((Outcome.Unavailable) outcome).reason()) + " Nothing was changed.");
+        String detail = sentence(((Outcome.Unavailable) outcome).reason()) + " Nothing was changed.";
+        if (outcome.equals(Outcome.Unavailable.CANCELLED)) {
+            return AdminException.of(409, "change-cancelled", "The change was cancelled", detail);
+        }
+        Problem problem = new Problem(503, "not-replicated", "The cluster cannot accept changes now", detail);
         return new AdminException(ProblemReport.of(problem), AdminResponses.header("Retry-After", "5"));
     }
 

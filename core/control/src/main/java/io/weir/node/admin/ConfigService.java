@@ -136,6 +136,10 @@ public interface ConfigService {
 
         /** It could not be made now, and nothing was changed. */
         record Unavailable(String reason) implements Outcome {
+            /** Unlike the others, such a change is not meant to be sent again. */
+            public static final Unavailable CANCELLED =
+                    new Unavailable("a rollback has cancelled the compilation of this change");
+
             /** @param compiling see {@link ConfigService#compiling} */
             public static Unavailable timedOut(Optional<String> compiling) {
                 return new Unavailable("the change timed out in the queue"

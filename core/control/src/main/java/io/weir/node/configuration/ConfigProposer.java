@@ -58,9 +58,6 @@ final class ConfigProposer {
 
     private static final int SLICE_CHARACTERS = 4 << 20;
 
-    private static final Outcome CANCELLED =
-            new Outcome.Unavailable("a rollback has cancelled the compilation of this change");
-
     private final ClusterLog log;
     private final NodeCalls calls;
     private final ConfigFollower follower;
@@ -223,7 +220,10 @@ final class ConfigProposer {
 
         @Override
         public CompletionStage<Boolean> keepTurn() {
-            return turns.keep(timeout).thenApply(rollbackWaits -> rollbackWaits && !proposal.isRollback());
+            // The dry run of a rollback counts as a waiting rollback too, and must not yield to itself.
+            return turns.keep(timeout)
+                    .thenApply(
+                            rollbackWaits -> rollbackWaits && !proposal.origin().restores());
         }
 
         private Duration left() {
@@ -275,7 +275,9 @@ final class ConfigProposer {
             StagingWait staging = new StagingWait(calls, scheduler, request, timeout, this);
             return staging.run()
                     .thenComposeAsync(
-                            verdicts -> (staging.hasYielded() ? Optional.of(CANCELLED) : obstacle(verdicts, mark))
+                            verdicts -> (staging.hasYielded()
+                                            ? Optional.<Outcome>of(Outcome.Unavailable.CANCELLED)
+                                            : obstacle(verdicts, mark))
                                     .map(outcome -> discard(mark, verdicts, outcome))
                                     .orElseGet(() -> commit(base.replaceBy(mark, change), mark, verdicts)),
                             blocking);

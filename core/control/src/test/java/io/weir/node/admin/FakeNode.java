@@ -88,6 +88,7 @@ public final class FakeNode implements ClusterView, ConfigService {
     public volatile boolean listening = true;
 
     public volatile String failure = "";
+    public volatile Optional<String> compiling = Optional.empty();
     public volatile boolean isolated;
     public volatile CompletionStage<Outcome> outcome =
             CompletableFuture.completedFuture(new Outcome.Unavailable("unset"));
@@ -224,7 +225,7 @@ public final class FakeNode implements ClusterView, ConfigService {
 
     @Override
     public Optional<String> compiling() {
-        return Optional.empty();
+        return compiling;
     }
 
     @Override

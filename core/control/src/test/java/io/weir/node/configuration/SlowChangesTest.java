@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class SlowChangesTest {
     private static final String WORK = "the compilation of revision 2: file:api.json";
+    private static final Origin HURRIED = new Origin("test", "", false, Duration.ofSeconds(3), Duration.ZERO, false);
 
     @TempDir
     private Path directory;
@@ -44,8 +45,7 @@ class SlowChangesTest {
             // Each round takes at least 2.5 s of the nodes' time, so all deadlines of the change pass.
             for (int round = 0; round < 3; round++) {
                 cluster.clock.advance(Duration.ofMillis(1_500));
-                Origin hurried = new Origin("test", "", false, Duration.ofSeconds(3), Duration.ZERO, false);
-                assertThat(put(nodes.controls.get(1), "other", hurried))
+                assertThat(put(nodes.controls.get(1), "other", HURRIED))
                         .isEqualTo(new Outcome.Unavailable("the change timed out in the queue, behind " + WORK));
             }
             slow.slowUpstream = "";
@@ -59,10 +59,31 @@ class SlowChangesTest {
             cluster.clock.advance(Duration.ofMillis(1_500));
             assertThat(put(nodes.controls.get(1), "first", Origin.ofRollback("test", "", false)))
                     .isEqualTo(new Outcome.Accepted(3, hash("first")));
-            assertThat(outcome(change))
-                    .isEqualTo(new Outcome.Unavailable("a rollback has cancelled the compilation of this change"));
+            assertThat(outcome(change)).isEqualTo(Outcome.Unavailable.CANCELLED);
             assertThat(nodes.stagers)
                     .allSatisfy(stager -> assertThat(stager.cancelled).hasValue(1));
+        }
+    }
+
+    @Test
+    void theDryRunOfARollbackDoesNotYieldToItself() throws IOException {
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
+            ConfigNodes nodes = ConfigNodes.start(cluster, 1, directory, Optional.of(document("first")));
+            ConfigControl node = nodes.controls.get(0);
+            nodes.stagers.get(0).slowUpstream = "slow";
+            CompletableFuture<Outcome> dryRun = node.put(
+                            document("slow"), OptionalLong.empty(), true, Origin.ofRollback("test", "", false))
+                    .toCompletableFuture();
+            node.noteRollback(dryRun);
+            awaitWork(node);
+
+            for (int round = 0; round < 2; round++) {
+                cluster.clock.advance(Duration.ofMillis(1_500));
+                assertThat(put(node, "other", HURRIED))
+                        .isEqualTo(new Outcome.Unavailable("the change timed out in the queue, behind " + WORK));
+            }
+            nodes.stagers.get(0).slowUpstream = "";
+            assertThat(outcome(dryRun)).isEqualTo(new Outcome.Accepted(2, hash("slow")));
         }
     }
 
@@ -95,8 +116,7 @@ class SlowChangesTest {
             slow.slowUpstream = "slow";
             CompletableFuture<Outcome> change = nodes.proposed(0, document("slow"), OptionalLong.empty());
             awaitWork(nodes.controls.get(0));
-            Origin hurried = new Origin("test", "", false, Duration.ofSeconds(3), Duration.ZERO, false);
-            assertThat(put(nodes.controls.get(0), "other", hurried))
+            assertThat(put(nodes.controls.get(0), "other", HURRIED))
                     .as("it does not wait for the change before it")
                     .isEqualTo(new Outcome.Unavailable("the change timed out in the queue, behind " + WORK));
 
