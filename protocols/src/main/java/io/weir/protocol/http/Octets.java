@@ -137,6 +137,27 @@ public final class Octets {
         return true;
     }
 
+    /** A quick hash of {@code buffer[start, end)}, for caches in which a collision only costs time. */
+    public static int hash(byte[] buffer, int start, int end) {
+        long hash = (long) end - start;
+        if (end - start < Long.BYTES) {
+            for (int i = start; i < end; i++) {
+                hash = hash << Byte.SIZE | buffer[i] & 0xff;
+            }
+        } else {
+            for (int i = start; i < end - Long.BYTES; i += Long.BYTES) {
+                hash = mix(hash ^ (long) WORDS.get(buffer, i));
+            }
+            hash ^= (long) WORDS.get(buffer, end - Long.BYTES);
+        }
+        return (int) mix(mix(hash));
+    }
+
+    private static long mix(long value) {
+        long product = value * 0x9e3779b97f4a7c15L;
+        return product ^ product >>> Integer.SIZE;
+    }
+
     public static byte lower(byte b) {
         return b >= 'A' && b <= 'Z' ? (byte) (b + 32) : b;
     }

@@ -36,6 +36,19 @@ class OctetsTest {
     }
 
     @Test
+    void theHashReadsOnlyItsRangeAndEachByteOfIt() {
+        for (int length = 1; length <= LENGTH; length++) {
+            byte[] bytes = new byte[length + 2];
+            int hash = Octets.hash(new byte[length], 0, length);
+            for (int at = 0; at < bytes.length; at++) {
+                bytes[at] = 'x';
+                assertThat(Octets.hash(bytes, 1, length + 1) == hash).isEqualTo(at == 0 || at > length);
+                bytes[at] = 0;
+            }
+        }
+    }
+
+    @Test
     void lookalikesAreFoundInBothCases() {
         for (String name : List.of("client_cert", "client-cert_chain", "x_request_id", "x_forwarded_client_cert")) {
             for (String spelling : List.of(name, name.toUpperCase(Locale.ROOT))) {

@@ -156,6 +156,10 @@ public final class HeaderListWriter {
     /** A direct-mapped cache of short strings that avoids repeated allocation. Bounded; single-threaded. */
     private static final class StringCache {
         private final @Nullable AsciiString[] texts;
+
+        /** Each text as it came, before its case was changed. */
+        private final byte[] @Nullable [] written;
+
         private final int longest;
         private final boolean lower;
 
@@ -166,6 +170,7 @@ public final class HeaderListWriter {
          */
         StringCache(int size, int longest, boolean lower) {
             this.texts = new AsciiString[size];
+            this.written = new byte[size][];
             this.longest = longest;
             this.lower = lower;
         }
@@ -175,33 +180,15 @@ public final class HeaderListWriter {
             if (length > longest) {
                 return make(bytes, start, end);
             }
-            int hash = length;
-            for (int i = start; i < end; i++) {
-                hash = hash * 31 + (bytes[i] & 0xdf); // case-insensitive
-            }
-            int slot = (hash ^ hash >>> 11) & texts.length - 1;
+            int slot = Octets.hash(bytes, start, end) & texts.length - 1;
             AsciiString known = texts[slot];
-            if (known == null || !isSame(known, bytes, start, end)) {
+            byte[] key = written[slot];
+            if (known == null || key == null || !Arrays.equals(key, 0, key.length, bytes, start, end)) {
                 known = make(bytes, start, end);
                 texts[slot] = known;
+                written[slot] = lower ? Arrays.copyOfRange(bytes, start, end) : known.array();
             }
             return known;
-        }
-
-        private boolean isSame(AsciiString known, byte[] bytes, int start, int end) {
-            byte[] text = known.array(); // an unshared array with offset 0
-            if (lower) {
-                return Octets.equalsIgnoreCase(bytes, start, end, text);
-            }
-            if (text.length != end - start) {
-                return false;
-            }
-            for (int i = 0; i < text.length; i++) {
-                if (text[i] != bytes[start + i]) {
-                    return false;
-                }
-            }
-            return true;
         }
 
         private AsciiString make(byte[] bytes, int start, int end) {
