@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 
 /** The errors of configuration changes. */
 public final class ConfigProblems {
+    private static final String CANCELLED = "change-cancelled";
+
     private ConfigProblems() {}
 
     /** For an outcome other than {@link Outcome.Accepted}. */
@@ -36,10 +38,17 @@ public final class ConfigProblems {
         }
         String detail = sentence(((Outcome.Unavailable) outcome).reason()) + " Nothing was changed.";
         if (outcome.equals(Outcome.Unavailable.CANCELLED)) {
-            return AdminException.of(409, "change-cancelled", "The change was cancelled", detail);
+            return AdminException.of(409, CANCELLED, "The change was cancelled", detail);
         }
         Problem problem = new Problem(503, "not-replicated", "The cluster cannot accept changes now", detail);
         return new AdminException(ProblemReport.of(problem), AdminResponses.header("Retry-After", "5"));
+    }
+
+    /** Whether the content was rejected. Nothing was changed then, and one change of several may be the cause. */
+    public static boolean blamesContent(Throwable failure) {
+        return translate(failure) instanceof AdminException problem
+                && problem.report().status() < 500
+                && !problem.report().type().endsWith(CANCELLED);
     }
 
     static String sentence(String reason) {

@@ -170,10 +170,7 @@ public final class ConfigChanges {
                 attempt(batch, attempt);
             }
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-            // If the content was rejected, nothing was changed, and one change may be the cause.
-            boolean rejected = ConfigProblems.translate(e) instanceof AdminException problem
-                    && problem.report().status() < 500;
-            if (rejected && batch.size() > 1) {
+            if (batch.size() > 1 && ConfigProblems.blamesContent(e)) {
                 apply(batch.subList(0, batch.size() / 2));
                 apply(batch.subList(batch.size() / 2, batch.size()));
             } else {
