@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -48,14 +49,16 @@ public final class BoundedJsonParser {
 
     private final JsonLimits limits;
     private final boolean wanted;
+    private final boolean signedZeros;
     private @Nullable JsonLevel level;
     private int depth;
     private @Nullable JsonNode root;
     private @Nullable Problem refused;
 
-    private BoundedJsonParser(JsonLimits limits, boolean wanted) {
+    private BoundedJsonParser(JsonLimits limits, boolean wanted, boolean signedZeros) {
         this.limits = limits;
         this.wanted = wanted;
+        this.signedZeros = signedZeros;
     }
 
     /** {@code refused} is null for valid input; {@code tree} is then set if it was requested. */
@@ -63,10 +66,18 @@ public final class BoundedJsonParser {
 
     /** @param tree whether to build a tree */
     public static Result read(byte[] text, JsonLimits limits, boolean tree) {
+        return read(text, new BoundedJsonParser(limits, tree, false));
+    }
+
+    /** Builds a tree in which a negative zero is a double, because neither int nor BigDecimal has one. */
+    public static Result readWithSignedZeros(byte[] text, JsonLimits limits) {
+        return read(text, new BoundedJsonParser(limits, true, true));
+    }
+
+    private static Result read(byte[] text, BoundedJsonParser reading) {
         if (!isPlainUtf8(text)) {
             return new Result(null, NOT_JSON.withDetail("The body is not UTF-8"));
         }
-        BoundedJsonParser reading = new BoundedJsonParser(limits, tree);
         try (JsonParser parser = FACTORY.createParser(text)) {
             reading.read(parser);
         } catch (JsonProcessingException e) {
@@ -132,6 +143,8 @@ public final class BoundedJsonParser {
         JsonNode number = JsonNumber.of(text);
         if (number == null) {
             refuse(JsonNumber.EXPECTED);
+        } else if (signedZeros && text.charAt(0) == '-' && number.decimalValue().signum() == 0) {
+            put(DoubleNode.valueOf(-0.0));
         } else {
             put(number);
         }
@@ -284,27 +297,6 @@ public final class BoundedJsonParser {
 
         /** Null when it is out of bounds. {@code text} is a number by RFC 8259 §6. */
         public static @Nullable JsonNode of(String text) {
-            JsonNode number = exact(text);
-            if (number == null || text.charAt(0) != '-' || number.decimalValue().signum() != 0) {
-                return number;
-            }
-            // Neither int nor BigDecimal has a negative zero. Only the conversion to double shows its sign.
-            return number.isInt()
-                    ? new IntNode(0) {
-                        @Override
-                        public double doubleValue() {
-                            return -0.0;
-                        }
-                    }
-                    : new DecimalNode(number.decimalValue()) {
-                        @Override
-                        public double doubleValue() {
-                            return -0.0;
-                        }
-                    };
-        }
-
-        private static @Nullable JsonNode exact(String text) {
             int length = text.length();
             if (length > MAX_LENGTH) {
                 return null;

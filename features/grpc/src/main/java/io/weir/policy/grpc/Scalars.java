@@ -9,6 +9,7 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.weir.config.json.BoundedJsonParser.JsonNumber;
 import io.weir.policy.grpc.InvalidFieldException.InputLocation;
+import io.weir.protocol.http.value.Utf8;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Base64;
@@ -132,26 +133,10 @@ final class Scalars {
 
     /** Rejects lone surrogates, which cannot be encoded for the backend. */
     static String text(JsonNode json, InputLocation at) throws InvalidFieldException {
-        if (!json.isTextual() || !isWhole(json.textValue())) {
+        if (!json.isTextual() || !Utf8.canEncode(json.textValue())) {
             throw new InvalidFieldException(at, "is not a string");
         }
         return json.textValue();
-    }
-
-    private static boolean isWhole(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (Character.isSurrogate(c)) {
-                boolean pair = Character.isHighSurrogate(c)
-                        && i + 1 < text.length()
-                        && Character.isLowSurrogate(text.charAt(i + 1));
-                if (!pair) {
-                    return false;
-                }
-                i++;
-            }
-        }
-        return true;
     }
 
     /** Base64 in either alphabet, with padding or without. */

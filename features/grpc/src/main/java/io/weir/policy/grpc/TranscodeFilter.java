@@ -243,7 +243,7 @@ public final class TranscodeFilter implements Filter {
             if (body.length > 0 && found.value().takesRaw()) {
                 read = new CallReader.Raw(contentType, body);
             } else if (body.length > 0) {
-                BoundedJsonParser.Result json = BoundedJsonParser.read(body, limits, true);
+                BoundedJsonParser.Result json = BoundedJsonParser.readWithSignedZeros(body, limits);
                 JsonNode tree = json.tree();
                 if (tree == null) {
                     return new Result(null, json.refused());

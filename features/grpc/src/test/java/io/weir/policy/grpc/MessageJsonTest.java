@@ -43,10 +43,8 @@ final class MessageJsonTest {
     }
 
     static JsonNode tree(String json) {
-        BoundedJsonParser.Result result = BoundedJsonParser.read(
-                json.getBytes(StandardCharsets.UTF_8),
-                new JsonLimits(100, 10_000, 10_000, 100_000, 1_000, false),
-                true);
+        BoundedJsonParser.Result result = BoundedJsonParser.readWithSignedZeros(
+                json.getBytes(StandardCharsets.UTF_8), new JsonLimits(100, 10_000, 10_000, 100_000, 1_000, false));
         return Objects.requireNonNull(result.tree(), () -> json + ": " + result.refused());
     }
 

@@ -13,11 +13,21 @@ public final class Utf8 {
     public static boolean isValid(byte[] text) {
         int at = 0;
         while (at < text.length) {
-            int length = length(text, at);
+            int length = text[at] >= 0 ? 1 : length(text, at);
             if (length == 0) {
                 return false;
             }
             at += length;
+        }
+        return true;
+    }
+
+    /** False if the text has a lone surrogate. */
+    public static boolean canEncode(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i)) && Character.isBmpCodePoint(text.codePointAt(i++))) {
+                return false;
+            }
         }
         return true;
     }
@@ -27,12 +37,9 @@ public final class Utf8 {
         return isValid(text) ? new String(text, StandardCharsets.UTF_8) : null;
     }
 
-    /** The byte length of the character at {@code at}; 0 if invalid. */
+    /** The byte length of the character at {@code at}, which is not ASCII; 0 if invalid. */
     private static int length(byte[] text, int at) {
         int first = text[at] & 0xff;
-        if (first < 0x80) {
-            return 1;
-        }
         if (first < 0xc2 || first > 0xf4) {
             return 0;
         }

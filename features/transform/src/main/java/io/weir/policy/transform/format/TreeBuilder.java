@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.weir.config.json.BoundedJsonParser.JsonNumber;
+import io.weir.protocol.http.value.Utf8;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -116,14 +117,8 @@ final class TreeBuilder {
 
     /** Rejects lone surrogates, which UTF-8 cannot encode. */
     static String wellFormed(String text) throws BodyFault {
-        for (int i = 0; i < text.length(); i++) {
-            if (Character.isSurrogate(text.charAt(i))) {
-                boolean pair = i + 1 < text.length() && Character.isSurrogatePair(text.charAt(i), text.charAt(i + 1));
-                if (!pair) {
-                    throw BodyFault.malformed("A string has a lone surrogate");
-                }
-                i++;
-            }
+        if (!Utf8.canEncode(text)) {
+            throw BodyFault.malformed("A string has a lone surrogate");
         }
         return text;
     }
