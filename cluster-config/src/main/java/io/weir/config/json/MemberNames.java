@@ -33,7 +33,7 @@ public final class MemberNames {
             return all.add(name);
         }
         for (int i = 0; i < count; i++) {
-            if (first[i].equals(name)) {
+            if (first[i].hashCode() == name.hashCode() && first[i].equals(name)) {
                 return false;
             }
         }

@@ -1,16 +1,15 @@
 package io.weir.policy.validate;
 
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.weir.config.json.BoundedJsonParser;
-import io.weir.config.json.BoundedJsonParser.JsonNumber;
 import io.weir.config.json.JsonLimits;
+import io.weir.config.json.JsonTokens;
+import io.weir.config.json.JsonTokens.MalformedException;
 import io.weir.config.json.MemberNames;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +37,7 @@ final class TokenCheck {
 
     /** True only if the library would accept the body within {@code maxSteps}. */
     static boolean passes(byte[] body, TokenRule rule, JsonLimits limits, long maxSteps) {
-        if (rule.types == 0 || !BoundedJsonParser.isPlainUtf8(body)) {
+        if (rule.types == 0) {
             return false;
         }
         TokenCheck check = new TokenCheck(limits, maxSteps - maxSteps / PARTS);
@@ -46,28 +45,29 @@ final class TokenCheck {
     }
 
     private void read(byte[] body, TokenRule rule) {
-        try (JsonParser parser = BoundedJsonParser.FACTORY.createParser(body)) {
-            passed = value(parser, parser.nextToken(), rule, new MemberNames(), Math.min(MAX_DEPTH, limits.depth()))
-                    && parser.nextToken() == null;
-        } catch (IOException malformed) {
+        JsonTokens tokens = new JsonTokens(body);
+        try {
+            passed = value(tokens, tokens.nextValue(), rule, new MemberNames(), Math.min(MAX_DEPTH, limits.depth()))
+                    && tokens.isAtEnd();
+        } catch (MalformedException malformed) {
             passed = false;
         }
     }
 
     /** @param levels how many objects and arrays may still be opened */
-    private boolean value(JsonParser parser, @Nullable JsonToken token, TokenRule rule, MemberNames outer, int levels)
-            throws IOException {
+    private boolean value(JsonTokens tokens, JsonToken token, TokenRule rule, MemberNames outer, int levels)
+            throws MalformedException {
         stepsLeft -= rule.steps + rule.referenceSteps;
-        if (token == null || stepsLeft < 0) {
+        if (stepsLeft < 0) {
             return false;
         }
         return switch (token) {
             case START_OBJECT ->
-                admits(rule, TokenRule.OBJECT) && levels > 0 && object(parser, rule, outer.openInner(), levels - 1);
-            case START_ARRAY -> admits(rule, TokenRule.ARRAY) && levels > 0 && array(parser, rule, outer, levels - 1);
-            case VALUE_STRING -> admits(rule, TokenRule.STRING) && string(parser, rule);
-            case VALUE_NUMBER_INT -> admits(rule, TokenRule.INTEGER) && number(parser, rule);
-            case VALUE_NUMBER_FLOAT -> admits(rule, TokenRule.FRACTION) && number(parser, rule);
+                admits(rule, TokenRule.OBJECT) && levels > 0 && object(tokens, rule, outer.openInner(), levels - 1);
+            case START_ARRAY -> admits(rule, TokenRule.ARRAY) && levels > 0 && array(tokens, rule, outer, levels - 1);
+            case VALUE_STRING -> admits(rule, TokenRule.STRING) && string(tokens, rule);
+            case VALUE_NUMBER_INT -> admits(rule, TokenRule.INTEGER) && number(tokens, rule);
+            case VALUE_NUMBER_FLOAT -> admits(rule, TokenRule.FRACTION) && number(tokens, rule);
             case VALUE_TRUE, VALUE_FALSE ->
                 admits(rule, TokenRule.BOOLEAN) && test(rule, BooleanNode.valueOf(token == JsonToken.VALUE_TRUE));
             case VALUE_NULL -> admits(rule, TokenRule.NULL) && test(rule, NullNode.instance);
@@ -79,65 +79,55 @@ final class TokenCheck {
         return (rule.types & type) != 0;
     }
 
-    private boolean object(JsonParser parser, TokenRule rule, MemberNames names, int levels) throws IOException {
+    private boolean object(JsonTokens tokens, TokenRule rule, MemberNames names, int levels) throws MalformedException {
         TokenRule others = rule.otherMembers == null ? TokenRule.ANY : rule.otherMembers;
         int count = 0;
         int required = 0;
-        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        for (String name = tokens.nextName(); name != null; name = tokens.nextName()) {
             if (++count > limits.members() || name.length() > limits.name() || !names.add(name)) {
                 return false;
             }
             TokenRule.Member member = rule.members.get(name);
             TokenRule own = member == null ? null : member.rule();
             required += member != null && member.required() ? 1 : 0;
-            if (!value(parser, parser.nextToken(), own == null ? others : own, names, levels)) {
+            if (!value(tokens, tokens.nextValue(), own == null ? others : own, names, levels)) {
                 return false;
             }
         }
         return required == rule.required && count >= rule.minMembers && count <= rule.maxMembers;
     }
 
-    private boolean array(JsonParser parser, TokenRule rule, MemberNames outer, int levels) throws IOException {
+    private boolean array(JsonTokens tokens, TokenRule rule, MemberNames outer, int levels) throws MalformedException {
         TokenRule items = rule.items == null ? TokenRule.ANY : rule.items;
         int count = 0;
-        for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
-            if (++count > limits.items() || !value(parser, token, items, outer, levels)) {
+        for (JsonToken token = tokens.nextItem(); token != null; token = tokens.nextItem()) {
+            if (++count > limits.items() || !value(tokens, token, items, outer, levels)) {
                 return false;
             }
         }
         return count >= rule.minItems && count <= rule.maxItems;
     }
 
-    private boolean string(JsonParser parser, TokenRule rule) throws IOException {
-        int chars = parser.getTextLength();
+    private boolean string(JsonTokens tokens, TokenRule rule) {
+        int chars = tokens.length();
         if (chars > limits.string()) {
             return false;
         }
         // A code point has one or two chars.
         if (chars > rule.maxLength || chars / 2 < rule.minLength) {
-            int length = Character.codePointCount(parser.getTextCharacters(), parser.getTextOffset(), chars);
+            int length = tokens.isPlain() ? chars : tokens.text().codePointCount(0, chars);
             if (length < rule.minLength || length > rule.maxLength) {
                 return false;
             }
         }
-        return rule.tests.isEmpty() || test(rule, TextNode.valueOf(parser.getText()));
+        return rule.tests.isEmpty() || test(rule, TextNode.valueOf(tokens.text()));
     }
 
-    private static boolean number(JsonParser parser, TokenRule rule) throws IOException {
-        int length = parser.getTextLength();
-        if (length > MAX_COMPARED_LENGTH || hasExponent(parser.getTextCharacters(), parser.getTextOffset(), length)) {
-            return rule.tests.isEmpty() && JsonNumber.of(parser.getText()) != null;
+    private static boolean number(JsonTokens tokens, TokenRule rule) {
+        if (tokens.length() > MAX_COMPARED_LENGTH || tokens.hasExponent()) {
+            return rule.tests.isEmpty() && tokens.number() != null;
         }
-        return rule.tests.isEmpty() || test(rule, JsonNumber.of(parser.getText()));
-    }
-
-    private static boolean hasExponent(char[] text, int start, int length) {
-        for (int i = start; i < start + length; i++) {
-            if (text[i] > '9') {
-                return true;
-            }
-        }
-        return false;
+        return rule.tests.isEmpty() || test(rule, tokens.number());
     }
 
     private static boolean test(TokenRule rule, @Nullable JsonNode scalar) {

@@ -1,12 +1,11 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.weir.config.json.BoundedJsonParser;
+import io.weir.config.json.JsonTokens;
+import io.weir.config.json.JsonTokens.MalformedException;
 import io.weir.config.json.MemberNames;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.format.XmlElement.XmlNames;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +33,8 @@ final class JsonToXml {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Tag(String name, byte[] bytes, boolean isArray, boolean isText) {}
 
-    private final JsonParser parser;
+    private final byte[] json;
+    private final JsonTokens tokens;
     private final Transform.Xml form;
     private final long maxBytes;
     private final @Nullable Tag[] tags = new Tag[CACHED_TAGS];
@@ -47,31 +47,32 @@ final class JsonToXml {
     /** The member of the object that has ended last, if it had only one and that was no array. */
     private @Nullable Tag onlyMember;
 
-    private JsonToXml(JsonParser parser, Transform.Xml form, int length) {
-        this.parser = parser;
+    private JsonToXml(byte[] json, Transform.Xml form) {
+        this.json = json;
+        tokens = new JsonTokens(json);
         this.form = form;
-        maxBytes = Math.min(MAX_GROWTH * (length + 64L), XmlWriter.MAX_REPEATED);
-        out = new byte[2 * length + 64];
+        maxBytes = Math.min(MAX_GROWTH * (json.length + 64L), XmlWriter.MAX_REPEATED);
+        out = new byte[2 * json.length + 64];
     }
 
     /** Null if the body needs a tree, or is faulty. */
     static byte @Nullable [] convert(byte[] json, Transform.Xml form, int depth) {
-        if (json.length > XmlWriter.MAX_REPEATED / 2 || !BoundedJsonParser.isPlainUtf8(json)) {
+        if (json.length > XmlWriter.MAX_REPEATED / 2) {
             return null;
         }
-        try (JsonParser parser = BoundedJsonParser.FACTORY.createParser(json)) {
-            return new JsonToXml(parser, form, json.length).document(depth);
-        } catch (IOException | BodyFault e) {
+        try {
+            return new JsonToXml(json, form).document(depth);
+        } catch (MalformedException | BodyFault e) {
             return null;
         }
     }
 
-    private byte @Nullable [] document(int depth) throws IOException, BodyFault {
+    private byte @Nullable [] document(int depth) throws MalformedException, BodyFault {
         Tag root = form.root()
                 .map(name -> tag(name, name))
                 .orElseGet(() -> form.hints() ? tag("", "weir:value") : tag("root", "root"));
-        JsonToken first = parser.nextToken();
-        if (!element(root, first, false, new MemberNames(), depth) || parser.nextToken() != null) {
+        JsonToken first = tokens.nextValue();
+        if (!element(root, first, false, new MemberNames(), depth) || !tokens.isAtEnd()) {
             return null;
         }
         Tag only = first == JsonToken.START_OBJECT && form.root().isEmpty() ? onlyMember : null;
@@ -97,9 +98,9 @@ final class JsonToXml {
     }
 
     /** @param levels how many objects and arrays may still be opened */
-    private boolean element(Tag tag, @Nullable JsonToken token, boolean isNoArray, MemberNames outer, int levels)
-            throws IOException, BodyFault {
-        if (token == null || ++values > TreeBuilder.MAX_VALUES || size > maxBytes) {
+    private boolean element(Tag tag, JsonToken token, boolean isNoArray, MemberNames outer, int levels)
+            throws MalformedException, BodyFault {
+        if (++values > TreeBuilder.MAX_VALUES || size > maxBytes) {
             return false;
         }
         write('<');
@@ -136,8 +137,8 @@ final class JsonToXml {
         return true;
     }
 
-    private boolean object(Tag tag, MemberNames names, int levels) throws IOException, BodyFault {
-        String name = parser.nextFieldName();
+    private boolean object(Tag tag, MemberNames names, int levels) throws MalformedException, BodyFault {
+        String name = tokens.nextName();
         if (name == null) {
             hint("type", "object");
             write("/>");
@@ -146,12 +147,12 @@ final class JsonToXml {
         }
         write('>');
         Tag only = null;
-        for (boolean isFirst = true; name != null; name = parser.nextFieldName(), isFirst = false) {
+        for (boolean isFirst = true; name != null; name = tokens.nextName(), isFirst = false) {
             Tag member = member(name);
             if (member == null || !names.add(name)) {
                 return false;
             }
-            JsonToken token = parser.nextToken();
+            JsonToken token = tokens.nextValue();
             boolean written = token == JsonToken.START_ARRAY
                     ? levels > 0 && repeated(member, names, levels - 1)
                     : element(member, token, member.isArray, names, levels);
@@ -166,10 +167,10 @@ final class JsonToXml {
     }
 
     /** Writes an array that is a member, as one element for each item. */
-    private boolean repeated(Tag tag, MemberNames outer, int levels) throws IOException, BodyFault {
+    private boolean repeated(Tag tag, MemberNames outer, int levels) throws MalformedException, BodyFault {
         int hintAt = size + 1 + tag.bytes.length;
         int items = 0;
-        for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
+        for (JsonToken token = tokens.nextItem(); token != null; token = tokens.nextItem()) {
             if (!element(tag, token, false, outer, levels)) {
                 return false;
             }
@@ -190,10 +191,10 @@ final class JsonToXml {
         return ++values <= TreeBuilder.MAX_VALUES;
     }
 
-    private boolean array(MemberNames outer, int levels) throws IOException, BodyFault {
+    private boolean array(MemberNames outer, int levels) throws MalformedException, BodyFault {
         endStartTag("array");
         Tag item = tag(XmlElement.ITEM, form.hints() ? XmlElement.ITEM : "item");
-        for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
+        for (JsonToken token = tokens.nextItem(); token != null; token = tokens.nextItem()) {
             if (!element(item, token, false, outer, levels)) {
                 return false;
             }
@@ -201,46 +202,43 @@ final class JsonToXml {
         return true;
     }
 
-    private boolean string(Tag tag) throws IOException, BodyFault {
-        char[] text = parser.getTextCharacters();
-        int start = parser.getTextOffset();
-        int length = parser.getTextLength();
+    private boolean string(Tag tag) throws BodyFault {
+        int length = tokens.length();
         boolean inferred = !tag.isText
                 && length > 0
-                && TypeInference.mayBegin(text[start])
-                && TypeInference.other(parser.getText()) != null;
+                && TypeInference.mayBegin(
+                        tokens.isPlain()
+                                ? (char) json[tokens.start()]
+                                : tokens.text().charAt(0))
+                && TypeInference.other(tokens.text()) != null;
         endStartTag(inferred ? "string" : null);
-        if (writeIfPlain(text, start, length)) {
+        if (tokens.isPlain() && writeIfPlain()) {
             return true;
         }
-        String whole = TreeBuilder.wellFormed(parser.getText());
+        String whole = TreeBuilder.wellFormed(tokens.text());
         StringBuilder escaped = new StringBuilder(length + 16);
         XmlWriter.escape(whole, escaped);
         write(bytes(escaped.toString()));
         return XmlNames.isText(whole);
     }
 
-    private void number(Tag tag) throws IOException, BodyFault {
-        char[] text = parser.getTextCharacters();
-        int start = parser.getTextOffset();
-        int length = parser.getTextLength();
+    private void number(Tag tag) throws BodyFault {
+        int start = tokens.start();
         // An exponent is written out, and zero loses its sign.
-        boolean asWritten = length <= SHORT_NUMBER && (text[start] != '-' || text[start + 1] != '0');
-        for (int i = start; asWritten && i < start + length; i++) {
-            asWritten = text[i] <= '9';
-        }
-        if (asWritten) {
+        if (tokens.length() <= SHORT_NUMBER
+                && !tokens.hasExponent()
+                && (json[start] != '-' || json[start + 1] != '0')) {
             endStartTag(tag.isText ? "number" : null);
-            writeIfPlain(text, start, length);
+            writeIfPlain();
         } else {
-            String plain = PlainNumber.text(TreeBuilder.numberOf(parser.getText()));
+            String plain = PlainNumber.text(TreeBuilder.numberOf(tokens.text()));
             endStartTag(tag.isText || TypeInference.other(plain) == null ? "number" : null);
             write(plain);
         }
     }
 
     /** Null if the member may be an attribute or the element's text. */
-    private @Nullable Tag member(String name) throws BodyFault {
+    private @Nullable Tag member(String name) {
         int slot = name.hashCode() & (CACHED_TAGS - 1);
         Tag known = tags[slot];
         if (known != null && !known.name.equals(name)) {
@@ -251,7 +249,7 @@ final class JsonToXml {
             if (name.startsWith("@") || name.equals("#text")) {
                 return null;
             }
-            known = tag(name, XmlWriter.elementName(TreeBuilder.wellFormed(name)));
+            known = tag(name, XmlWriter.elementName(name));
             tags[slot] = known;
         }
         return known;
@@ -273,10 +271,13 @@ final class JsonToXml {
     }
 
     private void endTag(Tag tag) {
-        write('<');
-        write('/');
-        write(tag.bytes);
-        write('>');
+        int length = tag.bytes.length;
+        reserve(length + "</>".length());
+        out[size] = '<';
+        out[size + 1] = '/';
+        System.arraycopy(tag.bytes, 0, out, size + 2, length);
+        out[size + 2 + length] = '>';
+        size += length + "</>".length();
     }
 
     private void hint(String name, String value) {
@@ -290,15 +291,17 @@ final class JsonToXml {
         }
     }
 
-    /** Writes nothing unless all of it is ASCII that needs no escape. */
-    private boolean writeIfPlain(char[] text, int start, int length) {
+    /** Copies the current plain token, unless it needs an escape. */
+    private boolean writeIfPlain() {
+        int start = tokens.start();
+        int length = tokens.length();
         reserve(length);
         for (int i = 0; i < length; i++) {
-            char c = text[start + i];
-            if (c < ' ' || c > '~' || c == '&' || c == '<' || c == '>' || c == '"') {
+            byte c = json[start + i];
+            if (c > '~' || c == '&' || c == '<' || c == '>') {
                 return false;
             }
-            out[size + i] = (byte) c;
+            out[size + i] = c;
         }
         size += length;
         return true;

@@ -1,13 +1,12 @@
 package io.weir.policy.transform.projection;
 
 import com.dashjoin.jsonata.Jsonata;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weir.config.json.BoundedJsonParser;
-import io.weir.config.json.BoundedJsonParser.JsonNumber;
+import io.weir.config.json.JsonTokens;
+import io.weir.config.json.JsonTokens.MalformedException;
 import io.weir.policy.transform.projection.Projection.JsonataValues;
-import java.io.IOException;
+import io.weir.protocol.http.value.Utf8;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,51 +18,47 @@ final class TokenValues {
     /** Such a text has fewer values than a tree may have. */
     private static final int MAX_BYTES = 1 << 20;
 
-    private static final int MAX_INT_LENGTH = 9;
-
     private TokenValues() {}
 
     static @Nullable Object read(byte[] json, int depth) {
-        if (json.length > MAX_BYTES || !BoundedJsonParser.isPlainUtf8(json)) {
+        if (json.length > MAX_BYTES) {
             return null;
         }
-        try (JsonParser parser = BoundedJsonParser.FACTORY.createParser(json)) {
-            Object value = value(parser, parser.nextToken(), depth);
-            return value != null && parser.nextToken() == null ? value : null;
-        } catch (IOException malformed) {
+        JsonTokens tokens = new JsonTokens(json);
+        try {
+            Object value = value(tokens, tokens.nextValue(), depth);
+            return value != null && tokens.isAtEnd() ? value : null;
+        } catch (MalformedException malformed) {
             return null;
         }
     }
 
-    private static @Nullable Object value(JsonParser parser, @Nullable JsonToken token, int levels) throws IOException {
-        if (token == null) {
-            return null;
-        }
+    private static @Nullable Object value(JsonTokens tokens, JsonToken token, int levels) throws MalformedException {
         return switch (token) {
-            case START_OBJECT -> levels == 0 ? null : object(parser, levels - 1);
-            case START_ARRAY -> levels == 0 ? null : array(parser, levels - 1);
-            case VALUE_STRING -> text(parser.getText());
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(parser, token);
+            case START_OBJECT -> levels == 0 ? null : object(tokens, levels - 1);
+            case START_ARRAY -> levels == 0 ? null : array(tokens, levels - 1);
+            case VALUE_STRING -> tokens.isPlain() || Utf8.canEncode(tokens.text()) ? tokens.text() : null;
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(tokens.number());
             case VALUE_TRUE, VALUE_FALSE -> token == JsonToken.VALUE_TRUE;
             default -> Jsonata.NULL_VALUE;
         };
     }
 
-    private static @Nullable Object object(JsonParser parser, int levels) throws IOException {
+    private static @Nullable Object object(JsonTokens tokens, int levels) throws MalformedException {
         Map<String, Object> members = new LinkedHashMap<>();
-        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-            Object value = value(parser, parser.nextToken(), levels);
-            if (value == null || text(name) == null || members.put(name, value) != null) {
+        for (String name = tokens.nextName(); name != null; name = tokens.nextName()) {
+            Object value = value(tokens, tokens.nextValue(), levels);
+            if (value == null || members.put(name, value) != null) {
                 return null;
             }
         }
         return members;
     }
 
-    private static @Nullable Object array(JsonParser parser, int levels) throws IOException {
+    private static @Nullable Object array(JsonTokens tokens, int levels) throws MalformedException {
         List<Object> items = new ArrayList<>();
-        for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
-            Object item = value(parser, token, levels);
+        for (JsonToken token = tokens.nextItem(); token != null; token = tokens.nextItem()) {
+            Object item = value(tokens, token, levels);
             if (item == null) {
                 return null;
             }
@@ -72,21 +67,7 @@ final class TokenValues {
         return items;
     }
 
-    private static @Nullable Object number(JsonParser parser, JsonToken token) throws IOException {
-        if (token == JsonToken.VALUE_NUMBER_INT && parser.getTextLength() <= MAX_INT_LENGTH) {
-            return parser.getIntValue();
-        }
-        JsonNode number = JsonNumber.of(parser.getText());
+    private static @Nullable Object number(@Nullable JsonNode number) {
         return number == null ? null : JsonataValues.of(number);
-    }
-
-    /** Null if it has a lone surrogate. */
-    private static @Nullable String text(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (Character.isSurrogate(text.charAt(i)) && Character.isBmpCodePoint(text.codePointAt(i++))) {
-                return null;
-            }
-        }
-        return text;
     }
 }
