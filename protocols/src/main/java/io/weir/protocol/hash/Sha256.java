@@ -15,6 +15,9 @@ public final class Sha256 {
     /** In bytes. */
     public static final int LENGTH = 32;
 
+    /** A copy costs far less than the search among the providers. */
+    private static final MessageDigest UNUSED = lookUp();
+
     private static final ThreadLocal<Sha256> OF_THREAD = ThreadLocal.withInitial(Sha256::new);
 
     private final MessageDigest digest = digest();
@@ -24,6 +27,14 @@ public final class Sha256 {
 
     /** A new digest for incremental input. */
     public static MessageDigest digest() {
+        try {
+            return (MessageDigest) UNUSED.clone();
+        } catch (CloneNotSupportedException ofThisProvider) {
+            return lookUp();
+        }
+    }
+
+    private static MessageDigest lookUp() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException impossible) {

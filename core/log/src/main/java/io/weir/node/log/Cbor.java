@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.CBORConstants;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /** The encoding of frames, commands and the file. */
@@ -19,6 +19,7 @@ final class Cbor {
                             .build())
                     .build())
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .addModule(CommandCodec.module())
             .build();
 
     private Cbor() {}
@@ -33,11 +34,13 @@ final class Cbor {
 
     /** The encoding of a list, from those of its elements. */
     static byte[] list(List<byte[]> elements) {
-        ByteArrayOutputStream list = new ByteArrayOutputStream();
-        list.write(CBORConstants.BYTE_ARRAY_INDEFINITE);
-        elements.forEach(list::writeBytes);
-        list.write(CBORConstants.BYTE_BREAK);
-        return list.toByteArray();
+        int size = 2;
+        for (byte[] element : elements) {
+            size += element.length;
+        }
+        ByteBuffer list = ByteBuffer.allocate(size).put(CBORConstants.BYTE_ARRAY_INDEFINITE);
+        elements.forEach(list::put);
+        return list.put(CBORConstants.BYTE_BREAK).array();
     }
 
     static <T> T decode(byte[] bytes, Class<T> type) {

@@ -33,6 +33,15 @@ public record Command(
                 .toList());
     }
 
+    /** The number of its rows with {@link Rows.Op#CLAIM}. */
+    int claims() {
+        int claims = 0;
+        for (Rows part : rows) {
+            claims += part.op() == Rows.Op.CLAIM ? Row.unpack(part.packed()).size() : 0;
+        }
+        return claims;
+    }
+
     public Command plus(List<Rows> more) {
         return new Command(
                 conditions, changes, Stream.concat(rows.stream(), more.stream()).toList());

@@ -28,12 +28,15 @@ final class Commands {
 
     /** @param repeated it has taken effect already, and only its {@link #counts} are needed */
     void run(Command command, boolean repeated) {
-        List<Unpacked> parts = command.rows().stream().map(this::unpack).toList();
+        List<Unpacked> parts = new ArrayList<>(command.rows().size());
+        for (Rows part : command.rows()) {
+            parts.add(unpack(part));
+        }
         int number = commands++;
         if (repeated) {
             return;
         }
-        if (!holds(command) || !parts.stream().allMatch(this::holds)) {
+        if (!holds(command) || !holds(parts)) {
             rejected.add(number);
             return;
         }
@@ -64,18 +67,35 @@ final class Commands {
             }
             lengths.put(entry, change.keepStart() + change.text().length() + change.keepEnd());
         }
-        return command.conditions().stream().allMatch(wanted -> text(wanted).equals(wanted.text()));
+        for (Change wanted : command.conditions()) {
+            if (!text(wanted).equals(wanted.text())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private String text(Change change) {
         return entries.text(change.set(), change.id());
     }
 
-    private boolean holds(Unpacked unpacked) {
-        Table table = tables.table(unpacked.part.table());
-        return unpacked.part.fits(unpacked.rows)
-                && (unpacked.part.op() != Rows.Op.EXPECT
-                        || unpacked.rows.stream().allMatch(row -> Arrays.equals(table.get(row.key()), row.value())));
+    private boolean holds(List<Unpacked> parts) {
+        for (Unpacked each : parts) {
+            if (!each.part.fits(each.rows) || each.part.op() == Rows.Op.EXPECT && !areAsExpected(each)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean areAsExpected(Unpacked expected) {
+        Table table = tables.table(expected.part.table());
+        for (Row row : expected.rows) {
+            if (!Arrays.equals(table.get(row.key()), row.value())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void apply(Unpacked unpacked) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -206,10 +206,7 @@ public final class LogClient {
 
     /** As {@link #write}, with the results of its claims. */
     public CompletableFuture<Optional<Written>> claim(Command command, Duration timeout) {
-        int claims = command.rows().stream()
-                .filter(rows -> rows.op() == Rows.Op.CLAIM)
-                .mapToInt(rows -> Row.unpack(rows.packed()).size())
-                .sum();
+        int claims = command.claims();
         return onLoop(result -> {
             try {
                 queued.add(new Proposal(Cbor.encode(command), claims, loop.millis() + timeout.toMillis(), result));
@@ -437,10 +434,12 @@ public final class LogClient {
     }
 
     private static Written written(Frame.Done done, int firstClaim, int end) {
-        Set<Integer> refused = done.refused().stream()
-                .filter(number -> number >= firstClaim && number < end)
-                .map(number -> number - firstClaim)
-                .collect(Collectors.toSet());
+        Set<Integer> refused = new HashSet<>(0);
+        for (int number : done.refused()) {
+            if (number >= firstClaim && number < end) {
+                refused.add(number - firstClaim);
+            }
+        }
         return new Written(done.position(), done.index(), refused, done.counts().subList(firstClaim, end));
     }
 

@@ -2,7 +2,7 @@ package io.weir.node.log;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -60,6 +60,16 @@ final class LogState {
                             Arrays.copyOfRange(
                                     all, number * PART_BYTES, Math.min(all.length, (number + 1) * PART_BYTES))))
                     .toList();
+        }
+
+        static byte[] join(List<Part> parts) {
+            if (parts.size() == 1) {
+                return parts.get(0).bytes;
+            }
+            ByteBuffer all = ByteBuffer.allocate(
+                    parts.stream().mapToInt(part -> part.bytes.length).sum());
+            parts.forEach(part -> all.put(part.bytes));
+            return all.array();
         }
     }
 
@@ -201,8 +211,7 @@ final class LogState {
     }
 
     private Optional<Frame.Done> complete(long entryIndex, Part last) {
-        ByteArrayOutputStream batch = new ByteArrayOutputStream();
-        unfinished.forEach(each -> batch.writeBytes(each.bytes()));
+        byte[] batch = Part.join(unfinished);
         unfinished.clear();
         Outcome outcome = sessions.get(last.session());
         if (outcome != null && outcome.sequence() > last.sequence()) {
@@ -210,7 +219,7 @@ final class LogState {
         }
         boolean repeated = outcome != null && outcome.sequence() == last.sequence();
         Commands commands = new Commands(entries, tables);
-        for (Command command : Cbor.decode(batch.toByteArray(), Command[].class)) {
+        for (Command command : Cbor.decode(batch, Command[].class)) {
             commands.run(command, repeated);
         }
         if (outcome == null || !repeated) {

@@ -2,7 +2,6 @@ package io.weir.node.log;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * The part of a {@link Command} that concerns one {@link Table}.
@@ -13,8 +12,8 @@ import java.util.regex.Pattern;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Rows(String table, Op op, byte[] packed, int sums, int width) {
-    /** It becomes the name of a file. */
-    private static final Pattern NAME = Pattern.compile("~?[a-z-]{1,40}(@[0-9]{1,18})?");
+    private static final int MAX_NAME_LETTERS = 40;
+    private static final int MAX_NAME_DIGITS = 18;
 
     public enum Op {
         /** A condition: the rows have these values before the command. */
@@ -37,8 +36,18 @@ public record Rows(String table, Op op, byte[] packed, int sums, int width) {
         return new Rows(table, Op.ADD, Row.pack(rows), sums, width);
     }
 
+    /** Such as {@code ~usage-days@20}: the prefix and the number are optional. It becomes the name of a file. */
     public static boolean isName(String table) {
-        return NAME.matcher(table).matches();
+        int start = table.startsWith(Change.UNFOLLOWED) ? 1 : 0;
+        int at = table.indexOf('@');
+        int end = at < 0 ? table.length() : at;
+        int digits = table.length() - end - 1;
+        boolean valid = end > start && end - start <= MAX_NAME_LETTERS && digits != 0 && digits <= MAX_NAME_DIGITS;
+        for (int i = start; valid && i < table.length(); i++) {
+            char c = table.charAt(i);
+            valid = i < end ? c >= 'a' && c <= 'z' || c == '-' : i == end || c >= '0' && c <= '9';
+        }
+        return valid;
     }
 
     boolean followed() {
@@ -47,9 +56,12 @@ public record Rows(String table, Op op, byte[] packed, int sums, int width) {
 
     /** Copies of a followed table repeat its changes, and know only {@link Op#PUT}. */
     boolean fits(List<Row> rows) {
-        return isName(table)
-                && (!followed() || op == Op.EXPECT || op == Op.PUT)
-                && rows.stream().allMatch(row -> row.key().length > 0 && row.key().length <= Row.MAX_KEY_BYTES);
+        for (Row row : rows) {
+            if (row.key().length == 0 || row.key().length > Row.MAX_KEY_BYTES) {
+                return false;
+            }
+        }
+        return isName(table) && (!followed() || op == Op.EXPECT || op == Op.PUT);
     }
 
     /** The value after an {@link Op#ADD}. Counts stay between 0 and the highest number. */

@@ -1,0 +1,106 @@
+package io.weir.node.log;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Writes and reads a {@link Command} as the library would, but without reflection. That is slow with the flags of a node, and requests
+ * with an idempotency key write two commands each. Part of the stored format.
+ */
+final class CommandCodec {
+    private CommandCodec() {}
+
+    static SimpleModule module() {
+        return new SimpleModule()
+                .addSerializer(Command.class, new Writer())
+                .addDeserializer(Command.class, new Reader());
+    }
+
+    private static final class Writer extends JsonSerializer<Command> {
+        @Override
+        public void serialize(Command command, JsonGenerator out, SerializerProvider others) throws IOException {
+            out.writeStartObject();
+            write("conditions", command.conditions(), out, others);
+            write("changes", command.changes(), out, others);
+            out.writeFieldName("rows");
+            out.writeStartArray(command.rows(), command.rows().size());
+            for (Rows rows : command.rows()) {
+                out.writeStartObject();
+                out.writeStringField("table", rows.table());
+                out.writeStringField("op", rows.op().name());
+                out.writeBinaryField("packed", rows.packed());
+                out.writeNumberField("sums", rows.sums());
+                out.writeNumberField("width", rows.width());
+                out.writeEndObject();
+            }
+            out.writeEndArray();
+            out.writeEndObject();
+        }
+
+        private static void write(String name, List<Change> changes, JsonGenerator out, SerializerProvider others)
+                throws IOException {
+            out.writeFieldName(name);
+            out.writeStartArray(changes, changes.size());
+            for (Change change : changes) {
+                others.defaultSerializeValue(change, out);
+            }
+            out.writeEndArray();
+        }
+    }
+
+    /** Skips the fields of later releases. The commands of the first releases have no rows. */
+    private static final class Reader extends JsonDeserializer<Command> {
+        @Override
+        public Command deserialize(JsonParser in, DeserializationContext others) throws IOException {
+            List<Change> conditions = new ArrayList<>();
+            List<Change> changes = new ArrayList<>();
+            List<Rows> rows = new ArrayList<>();
+            for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+                boolean isList = in.nextToken() == JsonToken.START_ARRAY;
+                while (isList && in.nextToken() != JsonToken.END_ARRAY) {
+                    switch (name) {
+                        case "conditions" -> conditions.add(others.readValue(in, Change.class));
+                        case "changes" -> changes.add(others.readValue(in, Change.class));
+                        case "rows" -> rows.add(rows(in, others));
+                        default -> in.skipChildren();
+                    }
+                }
+                in.skipChildren();
+            }
+            return new Command(conditions, changes, rows);
+        }
+
+        private static Rows rows(JsonParser in, DeserializationContext others) throws IOException {
+            String table = "";
+            String op = "";
+            byte[] packed = Row.NONE;
+            int sums = 0;
+            int width = 0;
+            for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+                in.nextToken();
+                switch (name) {
+                    case "table" -> table = in.getText();
+                    case "op" -> op = in.getText();
+                    case "packed" -> packed = in.getBinaryValue();
+                    case "sums" -> sums = in.getIntValue();
+                    case "width" -> width = in.getIntValue();
+                    default -> in.skipChildren();
+                }
+            }
+            try {
+                return new Rows(table, Rows.Op.valueOf(op), packed, sums, width);
+            } catch (IllegalArgumentException unknown) {
+                throw others.weirdStringException(op, Rows.Op.class, "an unknown operation");
+            }
+        }
+    }
+}
