@@ -14,9 +14,12 @@ public final class CombinedKey {
 
     /** The key of these parts; a single part stands for itself. */
     public static byte[] of(List<byte[]> parts) {
+        if (parts.size() == 1) {
+            return parts.get(0);
+        }
         CombinedKey key = new CombinedKey();
         parts.forEach(part -> key.add(part, 0, part.length));
-        return parts.size() == 1 ? parts.get(0) : Arrays.copyOf(key.array(), key.length());
+        return Arrays.copyOf(key.array(), key.length());
     }
 
     /** The key of a request. Allocates. */

@@ -59,10 +59,13 @@ final class BudgetFilter implements Filter {
     /** With a space before it; empty if it has no name. */
     private final String currency;
 
+    private final CurrentPeriod period;
+
     BudgetFilter(BudgetPolicy policy, BudgetPolicy terms, CoreModule.CoreRoute route, CoreModule.CoreGateway gateway) {
         others = Operations.of(route.description());
         this.policy = policy;
         this.terms = terms;
+        period = new CurrentPeriod(policy::periodEnd);
         keys = route.keyReaders(policy);
         state = gateway.clusterState(policy);
         bodies = new ModelBodies(terms.maxBody(), gateway);
@@ -192,7 +195,7 @@ final class BudgetFilter implements Filter {
         BudgetKey whose = BudgetKey.ofRequest(policy.keys(), keys, exchange);
         long ceiling = policy.amountOf(whose.text(), whose.plan());
         String key = whose.id();
-        Instant end = policy.periodEnd(exchange.clock().instant());
+        Instant end = period.end(exchange.clock().instant());
         DryRun dry = DryRun.of(exchange);
         if (dry != null) {
             return dry.isReplay()

@@ -22,13 +22,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * The body of a request to a model API: JSON, or a form with files. Changes replace single members, and keep all other bytes. Immutable.
  */
 public final class ModelRequest {
-    private static final Pattern POSITIVE = Pattern.compile("[1-9]\\d{0,7}");
+    private static final int MAX_DIGITS = 8;
 
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -36,7 +35,7 @@ public final class ModelRequest {
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .build();
 
-    static final Pattern MODEL = Pattern.compile("[!-~]{1,200}");
+    private static final int MAX_MODEL = 200;
     private static final int MAX_MEMBERS = 200;
     private static final int MAX_SCALAR = 200;
     private static final int MAX_KINDS = 100;
@@ -131,10 +130,19 @@ public final class ModelRequest {
         String model = api.isGemini()
                 ? api.modelIn(path)
                 : member == null || member.token != JsonToken.VALUE_STRING ? "" : member.text;
-        if (!MODEL.matcher(model).matches()) {
+        if (!isModel(model)) {
             throw new InvalidException("The body must have the name of a model in \"model\".");
         }
         return read.with(model, body, read.members);
+    }
+
+    /** Whether the text can be the name of a model. It appears in headers and logs. */
+    static boolean isModel(String text) {
+        boolean valid = !text.isEmpty() && text.length() <= MAX_MODEL;
+        for (int i = 0; valid && i < text.length(); i++) {
+            valid = text.charAt(i) >= '!' && text.charAt(i) <= '~';
+        }
+        return valid;
     }
 
     private ModelRequest with(String otherModel, byte[] otherBytes, Map<String, Member> otherMembers) {
@@ -171,8 +179,11 @@ public final class ModelRequest {
     }
 
     private static void checkSpelling(String name) throws InvalidException {
+        if (DECISIVE.contains(name)) {
+            return;
+        }
         String folded = name.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT);
-        if (!folded.equals(name) && DECISIVE.contains(folded)) {
+        if (DECISIVE.contains(folded)) {
             throw new InvalidException("\"" + folded + "\" must be written in lower case.");
         }
     }
@@ -336,7 +347,9 @@ public final class ModelRequest {
             return 0;
         }
         if (member.token != JsonToken.VALUE_NUMBER_INT
-                || !POSITIVE.matcher(member.text).matches()) {
+                || member.text.isEmpty()
+                || member.text.length() > MAX_DIGITS
+                || member.text.charAt(0) < '1') {
             throw new InvalidException("\"" + field + "\" must be a whole number from 1 to 99999999.");
         }
         return Long.parseLong(member.text);

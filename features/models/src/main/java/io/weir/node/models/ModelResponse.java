@@ -2,6 +2,7 @@ package io.weir.node.models;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.node.limits.decide.JsonScanner;
 import io.weir.protocol.http.ResponseHeaderLines;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** What a response of a model API says about its usage and its failure, read while it passes. Its memory is bounded. Not thread-safe. */
 public final class ModelResponse implements JsonScanner.Members {
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectReader TREES = JSON.readerFor(JsonNode.class);
 
     /** Events of OpenAI's responses have their members in {@code response}, and Anthropic's first event in {@code message}. */
     private static final JsonScanner.Pointers POINTERS = new JsonScanner.Pointers(Stream.concat(
@@ -87,11 +89,11 @@ public final class ModelResponse implements JsonScanner.Members {
     public void accept(String pointer, byte[] json) {
         JsonNode value;
         try {
-            value = JSON.readTree(json);
+            value = TREES.readValue(json);
         } catch (IOException malformed) {
             return; // without its usage, a request costs its reservation
         }
-        if (value.isNull() || value.isMissingNode()) {
+        if (value.isNull()) {
             return;
         }
         String name = pointer.substring(pointer.lastIndexOf('/') + 1);
@@ -102,8 +104,7 @@ public final class ModelResponse implements JsonScanner.Members {
             }
             case "service_tier" -> usage.set(name, value);
             case "duration" -> usage.putIfAbsent("seconds", value);
-            case "model", "modelVersion" ->
-                model = ModelRequest.MODEL.matcher(value.asText()).matches() ? value.asText() : "";
+            case "model", "modelVersion" -> model = ModelRequest.isModel(value.asText()) ? value.asText() : "";
             default -> current.set(name, value);
         }
     }
