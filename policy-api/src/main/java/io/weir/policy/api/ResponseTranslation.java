@@ -1,6 +1,7 @@
 package io.weir.policy.api;
 
 import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.ResponseHeaderLines;
 
 /** Transforms the upstream response of one attempt; see {@code ClientResponse.translate}. */
 public interface ResponseTranslation extends BodyTranslation<ResponseTranslation.Response> {
@@ -26,5 +27,10 @@ public interface ResponseTranslation extends BodyTranslation<ResponseTranslation
          * head.
          */
         void passThrough(int status, byte[] lines);
+
+        /** The same for the head that the translation has just received, without a change. */
+        default void passThrough(ParsedResponse head) {
+            passThrough(head.status(), ResponseHeaderLines.of(head).bytes());
+        }
     }
 }

@@ -3,8 +3,10 @@ package io.weir.protocol.http;
 import io.weir.protocol.http.value.MediaType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.StringJoiner;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +14,25 @@ import org.jspecify.annotations.Nullable;
 public final class ResponseHeaderLines {
     private final List<Line> lines;
 
-    /** @param name in lower case */
-    private record Line(String name, String text) {}
+    /** A range of {@code bytes}, without the line end. Texts are made only of the headers that are read. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Line(byte[] bytes, int start, int colon, int end) {
+        boolean hasName(String lower) {
+            if (colon - start != lower.length()) {
+                return false;
+            }
+            for (int i = start; i < colon; i++) {
+                if (Octets.lower(bytes[i]) != lower.charAt(i - start)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        String value() {
+            return Octets.latin1(bytes, colon + 1, end).strip();
+        }
+    }
 
     private ResponseHeaderLines(List<Line> lines) {
         this.lines = lines;
@@ -22,13 +41,10 @@ public final class ResponseHeaderLines {
     /** All headers in order. Hop-by-hop headers are dropped later, by the connection's writer. */
     public static ResponseHeaderLines of(ParsedResponse head) {
         HeaderTable fields = head.headers();
-        byte[] buffer = head.buffer();
-        List<Line> lines = new ArrayList<>(fields.count() + 2);
+        byte[] buffer = Arrays.copyOf(head.buffer(), fields.end());
+        List<Line> lines = new ArrayList<>(fields.count() + 8);
         for (int field = 0; field < fields.count(); field++) {
-            lines.add(new Line(
-                    Octets.latin1(buffer, fields.nameStart(field), fields.nameEnd(field))
-                            .toLowerCase(Locale.ROOT),
-                    Octets.latin1(buffer, fields.nameStart(field), fields.valueEnd(field))));
+            lines.add(new Line(buffer, fields.nameStart(field), fields.nameEnd(field), fields.valueEnd(field)));
         }
         return new ResponseHeaderLines(lines);
     }
@@ -47,9 +63,9 @@ public final class ResponseHeaderLines {
 
     /** The header's first value, or null. Lookups in this class take lower-case names. */
     public @Nullable String value(String name) {
-        for (Line line : lines) {
-            if (line.name().equals(name)) {
-                return value(line);
+        for (int i = 0; i < lines.size(); i++) {
+            if (lines.get(i).hasName(name)) {
+                return lines.get(i).value();
             }
         }
         return null;
@@ -57,35 +73,44 @@ public final class ResponseHeaderLines {
 
     /** The header's comma-joined values, or null. */
     public @Nullable String joined(String name) {
-        StringBuilder all = new StringBuilder();
-        int count = 0;
-        for (Line line : lines) {
-            if (line.name().equals(name)) {
-                all.append(count++ == 0 ? "" : ", ").append(value(line));
+        StringJoiner all = null;
+        for (int i = 0; i < lines.size(); i++) {
+            if (lines.get(i).hasName(name)) {
+                all = (all == null ? new StringJoiner(", ") : all)
+                        .add(lines.get(i).value());
             }
         }
-        return count == 0 ? null : all.toString();
+        return all == null ? null : all.toString();
     }
 
-    private static String value(Line line) {
-        return line.text().substring(line.text().indexOf(':') + 1).strip();
-    }
-
-    /** Removes the headers. */
     public boolean isEventStream() {
         String type = value("content-type");
         return type != null && MediaType.essence(type).equals("text/event-stream");
     }
 
+    /** Removes the headers. */
     public ResponseHeaderLines drop(String... names) {
-        List<String> dropped = List.of(names);
-        lines.removeIf(line -> dropped.contains(line.name()));
+        int kept = 0;
+        for (int i = 0; i < lines.size(); i++) {
+            Line line = lines.get(i);
+            boolean dropped = false;
+            for (String name : names) {
+                dropped |= line.hasName(name);
+            }
+            if (!dropped) {
+                lines.set(kept++, line);
+            }
+        }
+        while (lines.size() > kept) {
+            lines.remove(lines.size() - 1);
+        }
         return this;
     }
 
     /** Appends a header. {@code name} keeps its case; the value must not contain line breaks. */
     public ResponseHeaderLines add(String name, String value) {
-        lines.add(new Line(name.toLowerCase(Locale.ROOT), name + ": " + value));
+        byte[] line = (name + ": " + value).getBytes(StandardCharsets.ISO_8859_1);
+        lines.add(new Line(line, 0, name.length(), line.length));
         return this;
     }
 
@@ -145,10 +170,18 @@ public final class ResponseHeaderLines {
 
     /** The lines, each with CR LF. */
     public byte[] bytes() {
-        StringBuilder all = new StringBuilder(256);
-        for (Line line : lines) {
-            all.append(line.text()).append("\r\n");
+        int size = 0;
+        for (int i = 0; i < lines.size(); i++) {
+            size += lines.get(i).end - lines.get(i).start + 2;
         }
-        return all.toString().getBytes(StandardCharsets.ISO_8859_1);
+        byte[] all = new byte[size];
+        for (int i = 0, at = 0; i < lines.size(); i++) {
+            Line line = lines.get(i);
+            System.arraycopy(line.bytes, line.start, all, at, line.end - line.start);
+            at += line.end - line.start;
+            all[at++] = '\r';
+            all[at++] = '\n';
+        }
+        return all;
     }
 }

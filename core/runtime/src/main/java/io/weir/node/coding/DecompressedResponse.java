@@ -7,7 +7,6 @@ import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,25 +29,28 @@ public final class DecompressedResponse implements ResponseTranslation {
     public void onHead(ParsedResponse head, Response to) {
         ResponseHeaderLines lines = ResponseHeaderLines.of(head);
         int status = head.status();
-        String coded = lines.joined("content-encoding");
+        if (status == 304) {
+            to.passThrough(status, lines.weakTag().bytes());
+            return;
+        }
+        String coded = status == 204 || status == 206 ? null : lines.joined("content-encoding");
+        List<ContentCoding> codings = coded == null ? List.of() : decodable(coded);
+        if (codings.isEmpty()) {
+            to.passThrough(head);
+            return;
+        }
+        if (!isHead) {
+            decoding = new ContentDecoder(codings, maxBytes, 0);
+        }
+        to.head(status, lines.onBodyReplaced().drop("content-encoding").bytes());
+    }
+
+    /** Empty if one of them is unknown or unavailable. */
+    private static List<ContentCoding> decodable(String coded) {
         List<ContentCoding> able = Arrays.stream(ContentCoding.values())
                 .filter(Codings::isAvailable)
                 .toList();
-        Optional<List<ContentCoding>> codings =
-                coded == null ? Optional.empty() : ContentEncodingHeader.codings(coded, able);
-        if (status == 304) {
-            to.passThrough(status, lines.weakTag().bytes());
-        } else if (status == 204
-                || status == 206
-                || codings.isEmpty()
-                || codings.get().isEmpty()) {
-            to.passThrough(status, lines.bytes());
-        } else {
-            if (!isHead) {
-                decoding = new ContentDecoder(codings.get(), maxBytes, 0);
-            }
-            to.head(status, lines.onBodyReplaced().drop("content-encoding").bytes());
-        }
+        return ContentEncodingHeader.codings(coded, able).orElse(List.of());
     }
 
     @Override

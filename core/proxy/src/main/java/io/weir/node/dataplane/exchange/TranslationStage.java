@@ -20,7 +20,6 @@ final class TranslationStage implements ResponseTranslation.Response, RequestTra
     private final @Nullable TranslationStage next;
 
     private final ArrayDeque<byte[]> data = new ArrayDeque<>(2);
-    private final ParsedResponse outputHead = new ParsedResponse();
     private byte @Nullable [] trailers;
     private boolean endDelivered;
     private boolean busy;
@@ -120,6 +119,7 @@ final class TranslationStage implements ResponseTranslation.Response, RequestTra
         System.arraycopy(lines, 0, all, first.length, lines.length);
         all[all.length - 2] = '\r';
         all[all.length - 1] = '\n';
+        ParsedResponse outputHead = new ParsedResponse();
         TranslationStage to = next;
         if (outputHead.parse(all, all.length) != all.length) {
             abort();
@@ -133,6 +133,22 @@ final class TranslationStage implements ResponseTranslation.Response, RequestTra
     @Override
     public void passThrough(int status, byte[] lines) {
         head(status, lines);
+        passRest();
+    }
+
+    /** The outlet keeps its head beyond the call, and so needs a copy. */
+    @Override
+    public void passThrough(ParsedResponse head) {
+        TranslationStage to = next;
+        if (to == null) {
+            ResponseTranslation.Response.super.passThrough(head);
+        } else {
+            to.deliverHead(head);
+            passRest();
+        }
+    }
+
+    private void passRest() {
         passThrough = true;
         while (!data.isEmpty()) {
             body(data.remove());
