@@ -62,7 +62,7 @@ final class ClusterSums {
 
     CompletionStage<Optional<ClusterState.Reservation>> reserve(SumKey key, long amount, long ceiling, SumTerms terms) {
         if (ledger.tryReserve(key, amount, ceiling, terms, System.nanoTime())) {
-            if (ledger.hasChanges()) {
+            if (ledger.needsCredit(key)) {
                 driver.wake();
             }
             return CompletableFuture.completedFuture(Optional.of(reservation(key, amount)));

@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -73,7 +74,9 @@ public final class ClusterSpending implements Spending, SpendReports {
     private final Set<String> models = new HashSet<>();
     private long sweptDay;
 
-    private record Entry(String consumer, String model, Spend spend, long second) {}
+    private record Spender(String consumer, String model, long second) {}
+
+    private record Entry(Spender spender, Spend spend) {}
 
     private record Place(String table, String key) {}
 
@@ -93,7 +96,7 @@ public final class ClusterSpending implements Spending, SpendReports {
 
     @Override
     public void add(String consumer, String model, Spend spend) {
-        entries.add(new Entry(consumer, model, spend, clock.instant().getEpochSecond()));
+        entries.add(new Entry(new Spender(consumer, model, clock.instant().getEpochSecond()), spend));
         timer.wake();
     }
 
@@ -118,6 +121,7 @@ public final class ClusterSpending implements Spending, SpendReports {
 
     /** Returns whether something is left to write. */
     private synchronized boolean flush() {
+        Map<Spender, long[]> sums = new LinkedHashMap<>();
         for (Entry entry = entries.poll(); entry != null; entry = entries.poll()) {
             Spend spend = entry.spend;
             long[] counts = {
@@ -128,21 +132,26 @@ public final class ClusterSpending implements Spending, SpendReports {
                 spend.cost(),
                 spend.unknown()
             };
-            long day = entry.second / DAY_SECONDS;
-            if (models.size() < MAX_MODELS) {
-                models.add(entry.model);
-            }
-            String model = models.contains(entry.model) ? entry.model : "(other)";
-            count(new Place(days(day), subject(entry.consumer, model)), counts);
-            for (String subject :
-                    new HashSet<>(List.of(subject(entry.consumer, ""), subject("", model), subject("", "")))) {
-                count(new Place(minutes(day), subject + '\0' + minute(entry.second)), counts);
-            }
+            add(sums.computeIfAbsent(entry.spender, absent -> new long[WIDTH]), counts);
         }
+        sums.forEach(this::countEverywhere);
         if (!pending.isEmpty() && written.isDone()) {
             write();
         }
         return !pending.isEmpty() || !written.isDone();
+    }
+
+    private void countEverywhere(Spender spender, long[] counts) {
+        long day = spender.second / DAY_SECONDS;
+        if (models.size() < MAX_MODELS) {
+            models.add(spender.model);
+        }
+        String model = models.contains(spender.model) ? spender.model : "(other)";
+        count(new Place(days(day), subject(spender.consumer, model)), counts);
+        for (String subject :
+                new HashSet<>(List.of(subject(spender.consumer, ""), subject("", model), subject("", "")))) {
+            count(new Place(minutes(day), subject + '\0' + minute(spender.second)), counts);
+        }
     }
 
     /** Completes with whether the log has all that was added before this call. */

@@ -128,7 +128,7 @@ public final class SumLedger {
             long debt,
             int last) {}
 
-    /** Reserves from this node's credit. Any thread. Afterwards, see {@link #hasChanges}. */
+    /** Reserves from this node's credit. Any thread. Afterwards, see {@link #needsCredit}. */
     public boolean tryReserve(SumKey key, long amount, long ceiling, SumTerms terms, long nowNanos) {
         SumAccount account = accounts.get(key);
         if (account != null && account.terms.credit() != terms.credit()) {
@@ -151,9 +151,10 @@ public final class SumLedger {
         return true;
     }
 
-    /** Any thread. Whether {@link #next} has something new to look at. */
-    public boolean hasChanges() {
-        return !changed.isEmpty();
+    /** Any thread. Whether {@link #next} should be called at once. Settlements can wait for the next tick. */
+    public boolean needsCredit(SumKey key) {
+        SumAccount account = changed.isEmpty() ? null : accounts.get(key);
+        return account != null && account.isLow();
     }
 
     /** Any thread. The counts, if they have just led to a denial. */

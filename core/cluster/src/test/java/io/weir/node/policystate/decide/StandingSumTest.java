@@ -35,6 +35,17 @@ class StandingSumTest {
         assertThat(recalls).containsExactly(KEY);
     }
 
+    @Test
+    void onlyLowCreditIsUrgent() {
+        reserve(3_000, STANDING);
+        assertThat(ledger.trySettle(KEY, 1, 1)).isTrue();
+        assertThat(ledger.tryReserve(KEY, 1, 3_000, STANDING, 0)).isTrue();
+        assertThat(ledger.needsCredit(KEY)).isFalse();
+
+        assertThat(ledger.tryReserve(KEY, 60, 3_000, STANDING, 0)).isTrue();
+        assertThat(ledger.needsCredit(KEY)).isTrue();
+    }
+
     private void reserve(long ceiling, SumTerms terms) {
         ledger.reserve(KEY, 1, ceiling, terms, 0, decisions::add);
         for (int step = 0; step < 3; step++) {
