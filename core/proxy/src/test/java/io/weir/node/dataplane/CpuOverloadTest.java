@@ -3,10 +3,13 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.channel.ChannelConfig;
 import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.node.dataplane.exchange.ExchangeProbe;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.loop.NodeCapacity;
+import io.weir.node.dataplane.loop.Sockets;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EveryTransport;
@@ -25,6 +28,7 @@ import io.weir.protocol.http.Problem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -104,6 +108,59 @@ final class CpuOverloadTest {
             loop.awaitWaiting(1);
             loop.serve();
             assertThat(client.answer().body()).isEqualTo(body);
+        }
+    }
+
+    @Test
+    void anHttp2ClientThatKeepsUpGetsLargeWritesFromALoopThatIsBehind() {
+        String body = "0123456789".repeat(1000);
+        ExchangeProbe probe = new ExchangeProbe();
+        try (TestBackend backend = echo();
+                TestGateway gateway = TestGateway.filtering(
+                        probe,
+                        Documents.to(backend).listener("protocols: [h2c]").toString());
+                FrameClient client = FrameClient.plain(gateway.address("public"))) {
+            int first = client.request("POST", "/", false);
+            ChannelConfig output = probe.channel().config();
+            client.data(first, true, body);
+            assertThat(client.answer(first).body()).isEqualTo(body);
+            assertThat(output.getWriteBufferHighWaterMark()).isEqualTo(Sockets.WATER_MARK.high());
+
+            LateLoop loop = new LateLoop(gateway);
+            int second = client.request("POST", "/", false);
+            client.data(second, true, body);
+            loop.awaitWaiting(1);
+            loop.serve();
+            assertThat(client.answer(second).body()).isEqualTo(body);
+            Await.until(
+                    () -> "the writes are large",
+                    () -> output.getWriteBufferHighWaterMark() == Sockets.SHARED_WATER_MARK.high());
+        }
+    }
+
+    @EveryTransport
+    void aConnectionThatIsResetBeforeItIsAcceptedIsNoError(Transport transport) throws IOException {
+        CompletableFuture<Boolean> isReset = new CompletableFuture<>();
+        try (TestBackend backend = echo();
+                TestGateway gateway = gateway(transport, 100, Documents.to(backend))) {
+            CountDownLatch busy = new CountDownLatch(1);
+            gateway.plane().loop(0).events().execute(() -> {
+                busy.countDown();
+                isReset.join();
+            });
+            try (Socket socket = new Socket()) {
+                Await.until(() -> "the loop is busy", () -> busy.getCount() == 0);
+                socket.connect(gateway.address("public"));
+                socket.getOutputStream().write(GET.getBytes(StandardCharsets.US_ASCII));
+                socket.setSoLinger(true, 0);
+            } finally {
+                isReset.complete(true);
+            }
+            try (WireClient next = gateway.client()) {
+                assertThat(next.get("/").status()).isEqualTo(200);
+            }
+            Await.until(() -> "all are closed", () -> gateway.connections() == 0);
+            assertThat(gateway.ended()).noneMatch(ended -> ended.status() == 500);
         }
     }
 

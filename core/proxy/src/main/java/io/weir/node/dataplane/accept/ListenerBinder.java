@@ -260,17 +260,17 @@ final class ListenerBinder {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             Channel connection = (Channel) message;
-            if (connection.remoteAddress() instanceof InetSocketAddress peer) {
-                if (loop.sockets().isForeign(peer)) {
-                    reset(connection);
-                    return;
-                }
-                ConnectionRefusal refusal = refusal(connection, peer.getAddress());
-                if (refusal != null) {
-                    loop.recorder().connectionRefused(gate.name(), refusal);
-                    reset(connection);
-                    return;
-                }
+            // With io_uring, a connection that the client has already reset has no address.
+            if (!(connection.remoteAddress() instanceof InetSocketAddress peer)
+                    || loop.sockets().isForeign(peer)) {
+                reset(connection);
+                return;
+            }
+            ConnectionRefusal refusal = refusal(connection, peer.getAddress());
+            if (refusal != null) {
+                loop.recorder().connectionRefused(gate.name(), refusal);
+                reset(connection);
+                return;
             }
             context.fireChannelRead(message);
         }

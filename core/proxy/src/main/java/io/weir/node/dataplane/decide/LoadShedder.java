@@ -57,6 +57,7 @@ public final class LoadShedder {
     /** The time by which waits are measured. It leaves out pauses, which no rejection would shorten. */
     private long waitTime;
 
+    private long turns;
     private long turnStart;
     private long cpuAtTurnStart;
 
@@ -112,6 +113,16 @@ public final class LoadShedder {
     /** Whether new requests and handshakes must wait. */
     public boolean isBehind() {
         return behind;
+    }
+
+    /** The number of the current turn. It only advances while the loop is behind. */
+    public long turn() {
+        return turns;
+    }
+
+    /** Whether the loop is behind, and has only just learned the result of a write of that turn. Such a wait says nothing about the peer. */
+    public boolean explainsWaitSince(long turn) {
+        return behind && turns - turn <= 2;
     }
 
     /** Whether this lag would put the loop behind. */
@@ -222,6 +233,7 @@ public final class LoadShedder {
     }
 
     private void beginTurn(long now, long cpu) {
+        turns++;
         turnStart = now;
         cpuAtTurnStart = cpu;
         lastEvent = now;

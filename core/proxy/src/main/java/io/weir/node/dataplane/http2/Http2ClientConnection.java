@@ -68,6 +68,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     private boolean closing;
     private final Pace pace = new Pace();
     private long unwritableSinceNanos;
+    private long unwritableSinceTurn;
 
     /** Takes over from the handler for HTTP/1; {@code counted} if the listener has already counted the connection. */
     public static Http2ClientConnection after(
@@ -194,6 +195,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
             lifetime.watchIdle();
         } else if (!closing) {
             unwritableSinceNanos = System.nanoTime();
+            unwritableSinceTurn = loop.shedder().turn();
             lifetime.setDeadline(gate.settings().bodyNanos());
         }
     }
@@ -201,7 +203,9 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     /** Only a client that keeps up gets a large output buffer. */
     private void adaptWaterMark(Channel channel) {
         pace.moved(channel.config().getWriteBufferHighWaterMark());
-        if (unwritableSinceNanos != 0) {
+        if (loop.shedder().explainsWaitSince(unwritableSinceTurn)) {
+            pace.hurry();
+        } else if (unwritableSinceNanos != 0) {
             pace.waited(System.nanoTime() - unwritableSinceNanos);
         }
         unwritableSinceNanos = 0;

@@ -33,6 +33,11 @@ public final class Pace {
         }
     }
 
+    /** The peer keeps up, but the event loop is slow. Small parts would take one of its long turns each. */
+    public void hurry() {
+        sinceStall = Math.max(sinceStall, FAST_AFTER_BYTES);
+    }
+
     /** Whether it has stalled recently. */
     public boolean isSlow() {
         return sinceStall < RECOVERED_AFTER_BYTES;

@@ -375,6 +375,18 @@ class LoadShedderTest {
     }
 
     @Test
+    void onlyAWaitOfAFewTurnsOfALoopThatIsBehindIsItsOwn() {
+        Loop loop = new Loop();
+        assertThat(loop.shedder.explainsWaitSince(loop.shedder.turn())).isFalse();
+        loop.shedder.onLag(SECOND);
+        long turn = loop.shedder.turn();
+        for (boolean expected : List.of(true, true, false)) {
+            loop.shedder.endTurn();
+            assertThat(loop.shedder.explainsWaitSince(turn)).isEqualTo(expected);
+        }
+    }
+
+    @Test
     void aPauseDoesNotCountAsWaiting() {
         Loop loop = new Loop();
         loop.connect(200);

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.testkit.Await;
@@ -65,6 +66,11 @@ public final class ExchangeProbe implements Filter {
             forwarder(exchange).onBody(Unpooled.wrappedBuffer(new byte[count]), 0, count, false);
             return count;
         });
+    }
+
+    /** The client's connection. Call while the exchange is in progress. */
+    public Channel channel() {
+        return onLoop(exchange -> requireNonNull(exchange.client().channel()));
     }
 
     /** Acts as the timer does at the deadline, and returns whether the backend is still connected. */
