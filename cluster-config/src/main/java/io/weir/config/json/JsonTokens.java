@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The tokens of a JSON text (RFC 8259) in UTF-8, read in place, for policies that handle the usual body without a tree. The library takes
- * several times as long, because it decodes the whole text and copies each name. This class explains no fault: its callers leave such a
+ * twice as long, because it decodes the whole text and copies each name. This class explains no fault: its callers leave such a
  * body to the library. They also limit the depth, and find duplicate names. Single use.
  */
 public final class JsonTokens {
