@@ -97,6 +97,20 @@ public record RoutePlan(
                 billed);
     }
 
+    /** Whether the two treat requests with the same objects, as after {@link #forRoute}. */
+    @SuppressWarnings("ReferenceEquality") // comparing the contents would cost more than sharing saves
+    public boolean hasShapeOf(RoutePlan other) {
+        return filters == other.filters
+                && action == other.action
+                && targets == other.targets
+                && rewrite.equals(other.rewrite)
+                && request == other.request
+                && response == other.response
+                && missing == other.missing
+                && responseLines == other.responseLines
+                && secrets == other.secrets;
+    }
+
     /** For a request that has passed the filters. They may refer to most of their revision, such as all its consumers. */
     public RoutePlan decided() {
         return with(

@@ -360,7 +360,7 @@ public final class Exchange {
         }
         plan = snapshot.routing().branchOfSession(plan, context);
         record.route = plan;
-        preparedRoute = traffic.preparedRoute(plan);
+        preparedRoute = traffic.preparedRoutes.of(plan);
         if (record.trace != null) {
             record.trace.sample(plan.name());
         }
@@ -697,7 +697,7 @@ public final class Exchange {
     /** Keeps only what forwarding needs. A stream may outlast many revisions, and each may fill much of the heap. */
     void releaseRevision() {
         snapshot = Snapshot.EMPTY;
-        record.route = preparedRoute().decided;
+        record.route = traffic.preparedRoutes.decided(route());
     }
 
     /** Until when the exchange may continue if its credential expires at {@code end}; Unix milliseconds. */
@@ -1015,7 +1015,7 @@ public final class Exchange {
             return;
         }
         record.route = plan.name().equals(first.route().name()) ? first.route() : plan; // the same branch
-        preparedRoute = traffic.preparedRoute(route());
+        preparedRoute = traffic.preparedRoutes.of(route());
         context.identifyAs(first.context);
         changes.copy(first.changes);
         client().beginBody(body, request.headers(), changes.refusedTrailers);

@@ -15,7 +15,6 @@ import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.upstream.UpstreamPools;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.InUse;
-import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.support.LogThrottle;
@@ -59,9 +58,7 @@ public final class LoopExchanges {
     private final ArrayDeque<Exchange> spare = new ArrayDeque<>();
     private final Map<String, UpstreamState> upstreamStatesByName = new HashMap<>();
     private @Nullable UpstreamState[] upstreamStates = new UpstreamState[0];
-    private @Nullable PreparedRoute[] preparedRoutes = new PreparedRoute[0];
-    /** Indexed like {@link #preparedRoutes}. */
-    private @Nullable RoutePlan[] preparedPlans = new RoutePlan[0];
+    final PreparedRoutes preparedRoutes = new PreparedRoutes();
 
     private final HeaderListReader fieldsReader = new HeaderListReader();
     private final HeaderListWriter fieldsWriter = new HeaderListWriter();
@@ -145,27 +142,9 @@ public final class LoopExchanges {
         return pools;
     }
 
-    /** The route's precomputed bytes, built once per loop and revision. */
-    @SuppressWarnings("ReferenceEquality") // one object for each route of a revision
-    PreparedRoute preparedRoute(RoutePlan plan) {
-        int id = plan.id();
-        if (id >= preparedRoutes.length) {
-            preparedRoutes = Arrays.copyOf(preparedRoutes, Math.max(16, id * 2));
-            preparedPlans = Arrays.copyOf(preparedPlans, preparedRoutes.length);
-        }
-        PreparedRoute preparedRoute = preparedRoutes[id];
-        if (preparedRoute == null || preparedPlans[id] != plan) {
-            preparedRoute = new PreparedRoute(plan);
-            preparedRoutes[id] = preparedRoute;
-            preparedPlans[id] = plan;
-        }
-        return preparedRoute;
-    }
-
     /** Call after a revision change, so that the old one does not stay in memory. */
     public void releaseOldRevisions() {
-        preparedRoutes = new PreparedRoute[0];
-        preparedPlans = new RoutePlan[0];
+        preparedRoutes.clear();
         upstreamStates = new UpstreamState[0];
         spare.clear(); // each refers to the revision of its last request
     }

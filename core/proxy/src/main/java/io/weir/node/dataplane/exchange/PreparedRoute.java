@@ -16,13 +16,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A route's header edits and path rewrite, precomputed as bytes. Each loop makes one for each route and revision, while a request waits,
- * so a route without edits costs next to nothing. Immutable.
+ * A route's header edits and path rewrite, precomputed as bytes. Each loop makes one for each revision and {@link RoutePlan#hasShapeOf
+ * shape of route}, while a request waits. Immutable.
  */
 final class PreparedRoute {
     private static final HeaderName VIA = HeaderName.of("via");
@@ -31,8 +32,7 @@ final class PreparedRoute {
     private static final byte[] NO_BYTES = {};
     private static final String TYPE = "Content-Type";
 
-    /** See {@link RoutePlan#decided}. */
-    final RoutePlan decided;
+    final Optional<Route.Rewrite> rewrite;
 
     final byte[] requestLines;
     final byte[] requestLinesWithoutSecrets;
@@ -47,7 +47,6 @@ final class PreparedRoute {
     /** Whether responses get a {@code Via} header. */
     final boolean addsVia;
 
-    final boolean rewrites;
     final int prefixLength;
     final byte[] replacement;
 
@@ -80,7 +79,7 @@ final class PreparedRoute {
     private final @Nullable VaryLine vary;
 
     PreparedRoute(RoutePlan plan) {
-        decided = plan.decided();
+        rewrite = plan.rewrite();
         hedge = plan.action() instanceof Action.Forward forward
                 ? forward.hedge().orElse(null)
                 : null;
@@ -116,22 +115,17 @@ final class PreparedRoute {
         ownResponseLines = joined(lines(plan.response(), TYPE), plan.responseLines());
         vary = varies == null ? null : ifAbsent(new VaryLine(varies));
         fixedBody = plan.action() instanceof Action.Respond fixed ? bytes(fixed.body()) : NO_BYTES;
-        rewrites = plan.rewrite().isPresent();
-        prefixLength = plan.rewrite()
-                .map(rewrite -> bytes(rewrite.barePrefix()).length)
-                .orElse(0);
-        replacement =
-                plan.rewrite().map(rewrite -> bytes(rewrite.bareReplacement())).orElse(NO_BYTES);
-        wholeLength = plan.rewrite().map(rewrite -> rewrite.prefix().length()).orElse(0);
-        wholeReplacement = bytes(plan.rewrite()
-                .map(rewrite -> rewrite.apply(rewrite.barePrefix()))
-                .orElse(""));
+        prefixLength = rewrite.map(rule -> bytes(rule.barePrefix()).length).orElse(0);
+        replacement = rewrite.map(rule -> bytes(rule.bareReplacement())).orElse(NO_BYTES);
+        wholeLength = rewrite.map(rule -> rule.prefix().length()).orElse(0);
+        wholeReplacement =
+                bytes(rewrite.map(rule -> rule.apply(rule.barePrefix())).orElse(""));
         redirect = plan.action() instanceof Action.Redirect to ? new RedirectTemplate(to) : null;
         host = plan.action() instanceof Action.Forward forward ? forward.host().orElse(null) : null;
         boolean replacesHost = host != null
                 || Stream.of(plan.targets().upstreams())
                         .anyMatch(upstream -> upstream.model().replacesHost());
-        relocation = LocationRewriter.of(plan.rewrite().orElse(Route.Rewrite.identity(replacesHost)));
+        relocation = LocationRewriter.of(rewrite.orElse(Route.Rewrite.identity(replacesHost)));
     }
 
     /** Includes the headers to set, which are removed first. */

@@ -134,18 +134,18 @@ final class RequestHeadWriter {
         if (exchange.context.match().isForwardedAsSent()) {
             String sent = request.sentPath();
             out.add(
-                    preparedRoute.rewrites
-                            ? preparedRoute.decided.rewrite().orElseThrow().applyToSpelling(sent)
+                    preparedRoute.rewrite.isPresent()
+                            ? preparedRoute.rewrite.orElseThrow().applyToSpelling(sent)
                             : sent);
             return;
         }
         int end = request.pathEnd();
         int rest = Math.min(request.pathStart() + preparedRoute.prefixLength, end);
-        if (preparedRoute.rewrites && end - request.pathStart() <= preparedRoute.wholeLength) {
+        if (preparedRoute.rewrite.isPresent() && end - request.pathStart() <= preparedRoute.wholeLength) {
             out.add(preparedRoute.wholeReplacement);
             return;
         }
-        if (preparedRoute.rewrites) {
+        if (preparedRoute.rewrite.isPresent()) {
             out.add(preparedRoute.replacement);
         }
         if (request.hasDoubledSlashes()) {
