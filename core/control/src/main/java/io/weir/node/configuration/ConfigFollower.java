@@ -73,6 +73,7 @@ final class ConfigFollower {
     private Optional<StagedRevision> candidate = Optional.empty();
     private ConfigMark attempted = ConfigMark.NONE;
     private ConfigMark stored;
+    private boolean hasActivated;
 
     /**
      * @param base a position of the log that includes the parent of the revision
@@ -220,7 +221,7 @@ final class ConfigFollower {
                         held -> {
                             store(next); // first, so that the history has each revision that a client can see
                             staging.activate(held, next.mark());
-                            liveState.caughtUp();
+                            onActivated(next.mark());
                         },
                         blocking)
                 .whenComplete((done, failure) -> {
@@ -230,6 +231,14 @@ final class ConfigFollower {
                         failed(next.mark(), failure);
                     }
                 });
+    }
+
+    /** A starting node first takes what has changed while it was compiling, but only once: changes may never pause. */
+    private void onActivated(ConfigMark mark) {
+        if (hasActivated || logged.mark().same(mark)) {
+            liveState.caughtUp();
+        }
+        hasActivated = true;
     }
 
     private boolean holds(ConfigMark mark) {

@@ -9,6 +9,7 @@ import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Origin;
 import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.node.cluster.ClusterCalls;
+import io.weir.node.cluster.ClusterLog;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
@@ -105,6 +106,34 @@ class SlowChangesTest {
             assertThat(slow.cancelled).hasValue(1);
             assertThat(joiner.failure()).isEmpty();
             assertThat(joiner.ready()).isTrue();
+        }
+    }
+
+    @Test
+    void aStartingNodeIsNotReadyWithARevisionThatWasReplacedWhileItCompiled() throws IOException {
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
+            ConfigNodes nodes = ConfigNodes.start(cluster, 1, directory, Optional.of(document("first")));
+            assertThat(nodes.put(0, document("slow"), OptionalLong.empty())).isInstanceOf(Outcome.Accepted.class);
+            FakeStager slow = new FakeStager();
+            slow.slowUpstream = "slow";
+            ActorSystem<Void> system = cluster.grow();
+            ConfigControl joiner = ConfigControl.start(
+                    system, ClusterCalls.start(system), directory.resolve("node-2"), slow, Optional.empty());
+            awaitWork(joiner);
+            assertThat(nodes.put(0, document("next"), OptionalLong.empty())).isInstanceOf(Outcome.Accepted.class);
+            ClusterLog.get(system)
+                    .catchUp(ClusterLog.TIMEOUT)
+                    .toCompletableFuture()
+                    .join();
+
+            slow.slowUpstream = "next";
+            Await.until(
+                    () -> "it compiles the next",
+                    () -> joiner.compiling().orElse("").contains("revision 3"));
+            assertThat(joiner.ready()).isFalse();
+            slow.slowUpstream = "";
+            Await.until(() -> "it is ready", joiner::ready);
+            assertThat(joiner.live().revision()).isEqualTo(3);
         }
     }
 
