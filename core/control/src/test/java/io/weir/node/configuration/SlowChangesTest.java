@@ -92,13 +92,8 @@ class SlowChangesTest {
     void aRollbackStopsANodeThatIsCatchingUp() throws IOException {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
             ConfigNodes nodes = ConfigNodes.start(cluster, 1, directory, Optional.of(document("first")));
-            assertThat(nodes.put(0, document("slow"), OptionalLong.empty())).isInstanceOf(Outcome.Accepted.class);
             FakeStager slow = new FakeStager();
-            slow.slowUpstream = "slow";
-            ActorSystem<Void> system = cluster.grow();
-            ConfigControl joiner = ConfigControl.start(
-                    system, ClusterCalls.start(system), directory.resolve("node-2"), slow, Optional.empty());
-            awaitWork(joiner);
+            ConfigControl joiner = joinSlowly(cluster, nodes, slow);
             assertThat(joiner.ready()).isFalse();
 
             assertThat(put(joiner, "first", Origin.ofRollback("test", "", false)))
@@ -113,15 +108,10 @@ class SlowChangesTest {
     void aStartingNodeIsNotReadyWithARevisionThatWasReplacedWhileItCompiled() throws IOException {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
             ConfigNodes nodes = ConfigNodes.start(cluster, 1, directory, Optional.of(document("first")));
-            assertThat(nodes.put(0, document("slow"), OptionalLong.empty())).isInstanceOf(Outcome.Accepted.class);
             FakeStager slow = new FakeStager();
-            slow.slowUpstream = "slow";
-            ActorSystem<Void> system = cluster.grow();
-            ConfigControl joiner = ConfigControl.start(
-                    system, ClusterCalls.start(system), directory.resolve("node-2"), slow, Optional.empty());
-            awaitWork(joiner);
+            ConfigControl joiner = joinSlowly(cluster, nodes, slow);
             assertThat(nodes.put(0, document("next"), OptionalLong.empty())).isInstanceOf(Outcome.Accepted.class);
-            ClusterLog.get(system)
+            ClusterLog.get(cluster.system(1))
                     .catchUp(ClusterLog.TIMEOUT)
                     .toCompletableFuture()
                     .join();
@@ -156,6 +146,17 @@ class SlowChangesTest {
             Await.until(() -> "it is cancelled", () -> slow.cancelled.get() == 1);
             nodes.assertLive(1, "first");
         }
+    }
+
+    /** Returns when the new node is compiling revision 2. */
+    private ConfigControl joinSlowly(InProcessCluster cluster, ConfigNodes nodes, FakeStager slow) throws IOException {
+        assertThat(nodes.put(0, document("slow"), OptionalLong.empty())).isInstanceOf(Outcome.Accepted.class);
+        slow.slowUpstream = "slow";
+        ActorSystem<Void> system = cluster.grow();
+        ConfigControl joiner = ConfigControl.start(
+                system, ClusterCalls.start(system), directory.resolve("node-2"), slow, Optional.empty());
+        awaitWork(joiner);
+        return joiner;
     }
 
     private static void awaitWork(ConfigControl node) {
