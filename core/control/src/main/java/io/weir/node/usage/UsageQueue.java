@@ -6,7 +6,6 @@ import io.weir.config.model.Route.Action;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.FormerRoutes;
-import io.weir.node.state.NodeResources;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.usage.ClusterUsage.Outcome;
 import io.weir.protocol.http.RequestHead;
@@ -88,7 +87,8 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
                 || outcome == Outcome.UNROUTED
                 || (outcome == Outcome.FAILED
                         && (exchange.policy != null
-                                || NodeResources.LOW_CPU.type().equals(exchange.problemType)));
+                                || "overloaded".equals(exchange.problemType)
+                                || "undecided".equals(exchange.problemType)));
     }
 
     private static Outcome outcome(ExchangeRecord exchange) {

@@ -124,16 +124,18 @@ class UsageResourceTest {
         rejected.cost(5);
         rejected.deniedBy("quota");
         count(rejected);
-        ExchangeRecord shed = request("no-credit", "", 503, 1);
-        shed.problemType = "overloaded";
-        count(shed);
+        for (String type : List.of("overloaded", "undecided")) {
+            ExchangeRecord shed = request("no-credit", "", 503, 1);
+            shed.problemType = type;
+            count(shed);
+        }
 
         assertThat(admin.get(HOUR + "&route=no-credit&by=outcome&format=csv")
                         .body()
                         .lines()
                         .toList()
                         .get(1))
-                .startsWith("failed,2,2,")
+                .startsWith("failed,3,3,")
                 .endsWith(",0,0,0");
     }
 
