@@ -23,6 +23,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.Filter;
+import io.weir.policy.api.support.HeapBudget;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.http.Problem;
 import java.io.IOException;
@@ -222,6 +223,23 @@ final class CpuOverloadTest {
     @Test
     void frequentRejectionsByABusyPolicyWaitForTheirDeadline() {
         Filter busy = exchange -> exchange.deny(Problem.of(503, "overloaded", "Too many bodies are waiting"));
+        assertDelayed(busy, "Too many bodies are waiting");
+    }
+
+    @Test
+    void soDoThoseOfBodiesThatFindNoRoom() {
+        long all = Runtime.getRuntime().maxMemory();
+        HeapBudget.COLLECTED_BODIES.add(all);
+        try {
+            assertDelayed(
+                    exchange -> exchange.body().collect(100, () -> exchange.resume(Filter.Outcome.CONTINUE)),
+                    "Too many request bodies in transit");
+        } finally {
+            HeapBudget.COLLECTED_BODIES.release(all);
+        }
+    }
+
+    private static void assertDelayed(Filter busy, String title) {
         try (TestBackend backend = echo();
                 TestGateway gateway = TestGateway.filtering(
                         busy, Documents.to(backend).listener("protocols: [h2c]").toString());
@@ -231,7 +249,8 @@ final class CpuOverloadTest {
             AtomicInteger stream = new AtomicInteger();
             Await.until(() -> "a rejection is delayed", () -> {
                 for (int i = 0; i < 10; i++) {
-                    stream.set(client.get("/"));
+                    stream.set(client.request("POST", "/", false));
+                    client.data(stream.get(), true, "body");
                 }
                 client.sync();
                 return loop.events()
@@ -240,7 +259,7 @@ final class CpuOverloadTest {
                         .syncUninterruptibly()
                         .getNow();
             });
-            assertThat(client.answer(stream.get()).body()).contains("Too many bodies are waiting");
+            assertThat(client.answer(stream.get()).body()).contains(title);
             assertThat(backend.requests()).isEmpty();
         }
     }

@@ -235,7 +235,7 @@ final class BufferedRequestBody implements RequestBody {
             case MORE ->
                 client.setDeadline(System.nanoTime() + client.settings().bodyNanos());
             case TOO_LARGE -> exchange.respondWithProblem(DataPlaneProblems.BODY_TOO_LARGE);
-            case NO_ROOM -> exchange.respondWithProblem(DataPlaneProblems.TOO_MANY_BODIES);
+            case NO_ROOM -> exchange.rejectBody();
             case MALFORMED -> exchange.respondWithProblem(DataPlaneProblems.BAD_BODY);
             case WHOLE, MESSAGE -> {
                 exchange.awaitDecision(0);

@@ -590,6 +590,17 @@ public final class Exchange {
         }
     }
 
+    /** There is no room to collect it. Reading the bodies of retries would take the time that the collected ones need. */
+    void rejectBody() {
+        if (phase == Phase.AWAIT && !progress.admitted) {
+            enter(Phase.DECIDE);
+            context.denied = DataPlaneProblems.TOO_MANY_BODIES;
+        }
+        if (!delaysRejection(DataPlaneProblems.TOO_MANY_BODIES)) {
+            respondWithProblem(DataPlaneProblems.TOO_MANY_BODIES);
+        }
+    }
+
     /** The phase stays, so that no late result of a filter resumes the request. */
     private boolean delaysRejection(Problem problem) {
         if (problem.status() != 503 || phase != Phase.DECIDE || progress.background || progress.admitted) {
