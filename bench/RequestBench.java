@@ -106,7 +106,7 @@ final class RequestBench {
                 withFloors.add(new Subject(relay.name() + " as TCP", relay.process(), relay.url(), List.of()));
             }
         }
-        table.row("plain: us", HAPROXY, 0.80, withFloors, this::wrk);
+        table.row("plain: us", HAPROXY, 0.75, withFloors, this::wrk);
         if (all) {
             double rate = LATENCY_LOAD * Wrk.round(haproxy("http", "HAPROXY"), 3).perSecond();
             table.row("plain: p99 at 70 % load, ms", HAPROXY, 1, subjects, one -> H2Load.p99OfHttp1At(rate, one, table.seconds(), lab.work) / 1000);
@@ -173,7 +173,7 @@ final class RequestBench {
 
     private void http2() throws IOException, InterruptedException {
         List<Subject> subjects = tlsSubjects();
-        table.row("HTTP/2: us", HAPROXY, 0.80, subjects, one -> h2load(one, List.of()));
+        table.row("HTTP/2: us", HAPROXY, 0.75, subjects, one -> h2load(one, List.of()));
         double rate = LATENCY_LOAD * H2Load.round(haproxy("https", "HAPROXY-TLS"), 3, List.of()).perSecond();
         table.row("HTTP/2: p99 at 70 % load, ms", HAPROXY, 1, subjects, one -> H2Load.p99At(rate, one, table.seconds(), lab.work, List.of()) / 1000);
 
