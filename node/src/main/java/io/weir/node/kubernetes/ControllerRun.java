@@ -139,6 +139,9 @@ final class ControllerRun implements ControllerHost {
         if (outcome instanceof Outcome.Unavailable unavailable) {
             return new Result.Failed(unavailable.reason());
         }
+        if (outcome instanceof Outcome.Cancelled) {
+            return new Result.Failed(Outcome.Cancelled.REASON);
+        }
         if (outcome instanceof Outcome.Unknown unknown) {
             return new Result.Failed(unknown.reason());
         }

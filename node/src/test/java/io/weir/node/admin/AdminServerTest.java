@@ -310,7 +310,7 @@ class AdminServerTest {
         assertThat(refused.path("node").asText()).isEqualTo("node-2");
         assertThat(refused.path("detail").asText()).isEqualTo("port 8080 is in use");
 
-        accept(Outcome.Unavailable.CANCELLED);
+        accept(new Outcome.Cancelled());
         assertThat(json(send(put(FakeNode.DOCUMENT))).path("status").asInt())
                 .as("clients send a change again after 503")
                 .isEqualTo(409);

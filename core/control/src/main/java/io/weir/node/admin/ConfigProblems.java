@@ -14,7 +14,11 @@ import java.util.stream.Stream;
 
 /** The errors of configuration changes. */
 public final class ConfigProblems {
-    private static final String CANCELLED = "change-cancelled";
+    private static final ProblemReport CANCELLED = ProblemReport.of(new Problem(
+            409,
+            "change-cancelled",
+            "The change was cancelled",
+            sentence(Outcome.Cancelled.REASON) + " Nothing was changed."));
 
     private ConfigProblems() {}
 
@@ -36,10 +40,10 @@ public final class ConfigProblems {
                             + " was live: if GET /v1/config still has that, nothing was changed.");
             return new AdminException(ProblemReport.of(problem).at("ETag", ChangeOptions.entityTag(unknown.before())));
         }
-        String detail = sentence(((Outcome.Unavailable) outcome).reason()) + " Nothing was changed.";
-        if (outcome.equals(Outcome.Unavailable.CANCELLED)) {
-            return AdminException.of(409, CANCELLED, "The change was cancelled", detail);
+        if (outcome instanceof Outcome.Cancelled) {
+            return new AdminException(CANCELLED);
         }
+        String detail = sentence(((Outcome.Unavailable) outcome).reason()) + " Nothing was changed.";
         Problem problem = new Problem(503, "not-replicated", "The cluster cannot accept changes now", detail);
         return new AdminException(ProblemReport.of(problem), AdminResponses.header("Retry-After", "5"));
     }
@@ -48,7 +52,7 @@ public final class ConfigProblems {
     public static boolean blamesContent(Throwable failure) {
         return translate(failure) instanceof AdminException problem
                 && problem.report().status() < 500
-                && !problem.report().type().endsWith(CANCELLED);
+                && !problem.report().equals(CANCELLED);
     }
 
     static String sentence(String reason) {

@@ -136,15 +136,17 @@ public interface ConfigService {
 
         /** It could not be made now, and nothing was changed. */
         record Unavailable(String reason) implements Outcome {
-            /** Unlike the others, such a change is not meant to be sent again. */
-            public static final Unavailable CANCELLED =
-                    new Unavailable("a rollback has cancelled the compilation of this change");
 
             /** @param compiling see {@link ConfigService#compiling} */
             public static Unavailable timedOut(Optional<String> compiling) {
                 return new Unavailable("the change timed out in the queue"
                         + compiling.map(what -> ", behind " + what).orElse(""));
             }
+        }
+
+        /** A rollback has cancelled it, and nothing was changed. It is not meant to be sent again. */
+        record Cancelled() implements Outcome {
+            public static final String REASON = "a rollback has cancelled the compilation of this change";
         }
 
         /**

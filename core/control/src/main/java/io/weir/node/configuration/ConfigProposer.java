@@ -276,7 +276,7 @@ final class ConfigProposer {
             return staging.run()
                     .thenComposeAsync(
                             verdicts -> (staging.hasYielded()
-                                            ? Optional.<Outcome>of(Outcome.Unavailable.CANCELLED)
+                                            ? Optional.<Outcome>of(new Outcome.Cancelled())
                                             : obstacle(verdicts, mark))
                                     .map(outcome -> discard(mark, verdicts, outcome))
                                     .orElseGet(() -> commit(base.replaceBy(mark, change), mark, verdicts)),

@@ -152,9 +152,9 @@ public final class StartFile {
             remember(hash);
         } else if (outcome instanceof Outcome.Refused refused) {
             notApplied("on " + refused.node() + ": " + refused.reason());
-        } else if (outcome.equals(Outcome.Unavailable.CANCELLED)) {
+        } else if (outcome instanceof Outcome.Cancelled) {
             remember(hash);
-            notApplied(Outcome.Unavailable.CANCELLED.reason() + ". Change the file to apply it again");
+            notApplied(Outcome.Cancelled.REASON + ". Change the file to apply it again");
         } else {
             due = true;
             stale = outcome instanceof Outcome.Stale;

@@ -12,7 +12,7 @@ class ConfigProblemsTest {
     void onlyARejectionLetsTheChangesOfABatchBeTriedSeparately() {
         assertThat(Stream.of(
                                 new Outcome.Refused("a", "port 80 is in use"),
-                                Outcome.Unavailable.CANCELLED,
+                                new Outcome.Cancelled(),
                                 new Outcome.Unavailable("no majority"),
                                 new Outcome.Unknown(1, "no majority"))
                         .map(outcome -> ConfigProblems.blamesContent(ConfigProblems.of(outcome, OptionalLong.empty()))))

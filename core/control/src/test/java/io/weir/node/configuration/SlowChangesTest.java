@@ -60,7 +60,7 @@ class SlowChangesTest {
             cluster.clock.advance(Duration.ofMillis(1_500));
             assertThat(put(nodes.controls.get(1), "first", Origin.ofRollback("test", "", false)))
                     .isEqualTo(new Outcome.Accepted(3, hash("first")));
-            assertThat(outcome(change)).isEqualTo(Outcome.Unavailable.CANCELLED);
+            assertThat(outcome(change)).isEqualTo(new Outcome.Cancelled());
             assertThat(nodes.stagers)
                     .allSatisfy(stager -> assertThat(stager.cancelled).hasValue(1));
         }

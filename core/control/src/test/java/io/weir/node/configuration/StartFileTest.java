@@ -44,7 +44,7 @@ class StartFileTest {
                 "lone"));
         FakeNode node = new FakeNode();
         node.outcome = CompletableFuture.completedFuture(
-                cancelled ? Outcome.Unavailable.CANCELLED : new Outcome.Unavailable("no majority"));
+                cancelled ? new Outcome.Cancelled() : new Outcome.Unavailable("no majority"));
         StartFile file = new StartFile(Files.writeString(dataDir.resolve("weir.yaml"), "weir: 1\n"), settings, node);
         file.poll();
         assertThat(node.lastIfMatch).isPresent();
