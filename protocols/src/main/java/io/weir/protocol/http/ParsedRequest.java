@@ -78,6 +78,7 @@ public final class ParsedRequest implements RequestHead {
         http10 = false;
         hidesParent = false;
         sentLength = 0;
+        clientAddress = NO_ADDRESS;
     }
 
     /** Saves the original path in {@code buffer[start, end)} before it is normalised. */
