@@ -81,7 +81,7 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
         onWork.run();
     }
 
-    /** A quota on a node without credit rejects with 503, and so does a node that is overloaded. */
+    /** A 503 is a rejection if a policy has sent it, or if the node had no time for the request or for one of its policies. */
     private static boolean isRejected(ExchangeRecord exchange, Outcome outcome) {
         return outcome == Outcome.DENIED
                 || outcome == Outcome.UNROUTED

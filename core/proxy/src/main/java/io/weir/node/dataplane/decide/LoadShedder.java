@@ -218,14 +218,20 @@ public final class LoadShedder {
         long cpu = clock.cpuNanos();
         long length = now - turnStart;
         long cpuInTurn = cpu - cpuAtTurnStart;
-        waitTime += waitOf(ownLag(length, cpuInTurn));
-        double served = servingTime(length, cpuInTurn);
+        long own = ownLag(length, cpuInTurn);
+        boolean isLong = length > targetTurn;
+        // In a short turn, the time before an event may have been idle. In a long one, it may have been a pause.
+        double served = isLong ? (double) servingInTurn * own / length : Math.min(servingInTurn, cpuInTurn);
+        double spare = isLong
+                ? SERVING_SHARE * own - served
+                : Math.max((double) (length - cpuInTurn), SERVING_SHARE * length - served);
+        waitTime += waitOf(own);
         measure(served);
-        long allowed = grantCredit(length, cpuInTurn, served);
+        long allowed = grantCredit(own, served, spare, isLong);
         beginTurn(now, cpu);
         serve(allowed);
         rejectOverdue();
-        if (waiting() > 0 || length > targetTurn) {
+        if (waiting() > 0 || isLong) {
             lastBusyTurn = now;
         }
         behind = now - lastBusyTurn < 2 * targetTurn;
@@ -242,20 +248,8 @@ public final class LoadShedder {
         endedInTurn = 0;
     }
 
-    /** In a short turn, the time before an event may have been idle. In a long one, it may have been a pause. */
-    private double servingTime(long length, long cpu) {
-        return length > targetTurn
-                ? (double) servingInTurn * ownLag(length, cpu) / length
-                : Math.min(servingInTurn, cpu);
-    }
-
     /** Returns how long the next turn may serve. */
-    private long grantCredit(long length, long cpu, double served) {
-        long own = ownLag(length, cpu);
-        boolean isLong = length > targetTurn;
-        double spare = isLong
-                ? SERVING_SHARE * own - served
-                : Math.max((double) (length - cpu), SERVING_SHARE * length - served);
+    private long grantCredit(long own, double served, double spare, boolean isLong) {
         double allowed = Math.max((double) targetTurn, (own - served) * SERVING_SHARE / (1 - SERVING_SHARE));
         if (streamingInTurn < maxLag) {
             credit += endedInTurn * Math.min(1, allowed / Math.max(1, served)) + Math.max(0, spare) / cost();

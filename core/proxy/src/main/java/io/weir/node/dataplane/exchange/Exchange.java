@@ -584,9 +584,12 @@ public final class Exchange {
             reply(own.status(), own.contentType(), own.body());
             return;
         }
-        Problem problem = context.denied;
-        if (problem == null || !delaysRejection(problem)) {
-            respondWithProblem(problem == null ? DataPlaneProblems.INTERNAL : problem);
+        respondOrDelay(Objects.requireNonNullElse(context.denied, DataPlaneProblems.INTERNAL));
+    }
+
+    private void respondOrDelay(Problem problem) {
+        if (!delaysRejection(problem)) {
+            respondWithProblem(problem);
         }
     }
 
@@ -596,9 +599,7 @@ public final class Exchange {
             enter(Phase.DECIDE);
             context.denied = DataPlaneProblems.TOO_MANY_BODIES;
         }
-        if (!delaysRejection(DataPlaneProblems.TOO_MANY_BODIES)) {
-            respondWithProblem(DataPlaneProblems.TOO_MANY_BODIES);
-        }
+        respondOrDelay(DataPlaneProblems.TOO_MANY_BODIES);
     }
 
     /** The phase stays, so that no late result of a filter resumes the request. */
