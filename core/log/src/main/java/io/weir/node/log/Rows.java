@@ -2,6 +2,7 @@ package io.weir.node.log;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * The part of a {@link Command} that concerns one {@link Table}.
@@ -12,8 +13,8 @@ import java.util.List;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Rows(String table, Op op, byte[] packed, int sums, int width) {
-    private static final int MAX_NAME_LETTERS = 40;
-    private static final int MAX_NAME_DIGITS = 18;
+    /** It becomes the name of a file. Voters of all releases must reject the same names. */
+    private static final Pattern NAME = Pattern.compile("~?[a-z-]{1,40}(@[0-9]{1,18})?");
 
     public enum Op {
         /** A condition: the rows have these values before the command. */
@@ -36,18 +37,8 @@ public record Rows(String table, Op op, byte[] packed, int sums, int width) {
         return new Rows(table, Op.ADD, Row.pack(rows), sums, width);
     }
 
-    /** Such as {@code ~usage-days@20}: the prefix and the number are optional. It becomes the name of a file. */
     public static boolean isName(String table) {
-        int start = table.startsWith(Change.UNFOLLOWED) ? 1 : 0;
-        int at = table.indexOf('@');
-        int end = at < 0 ? table.length() : at;
-        int digits = table.length() - end - 1;
-        boolean valid = end > start && end - start <= MAX_NAME_LETTERS && digits != 0 && digits <= MAX_NAME_DIGITS;
-        for (int i = start; valid && i < table.length(); i++) {
-            char c = table.charAt(i);
-            valid = i < end ? c >= 'a' && c <= 'z' || c == '-' : i == end || c >= '0' && c <= '9';
-        }
-        return valid;
+        return NAME.matcher(table).matches();
     }
 
     boolean followed() {

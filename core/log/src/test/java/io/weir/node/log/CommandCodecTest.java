@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 final class CommandCodecTest {
@@ -70,17 +69,9 @@ final class CommandCodecTest {
     /** Voters of all releases must reject the same commands. */
     @Test
     void namesOfTablesAreThoseOfEarlierReleases() {
-        Pattern earlier = Pattern.compile("~?[a-z-]{1,40}(@[0-9]{1,18})?");
-        for (String prefix : List.of("", "~", "~~", "@")) {
-            for (String word : List.of("", "a-z", "a".repeat(40), "a".repeat(41), "A", "a1", "a/b", "`", "{", "é")) {
-                for (String suffix :
-                        List.of("", "@", "@09", "@" + "1".repeat(18), "@" + "1".repeat(19), "@a", "@1@1", "@/", "@:")) {
-                    String name = prefix + word + suffix;
-                    assertThat(Rows.isName(name))
-                            .as(name)
-                            .isEqualTo(earlier.matcher(name).matches());
-                }
-            }
-        }
+        assertThat(List.of("a-z", "~a@09", "a".repeat(40) + "@" + "1".repeat(18)))
+                .allMatch(Rows::isName);
+        assertThat(List.of("", "~~a", "A", "a1", "a/b", "a@", "a@a", "a@1@1", "a".repeat(41), "a@" + "1".repeat(19)))
+                .noneMatch(Rows::isName);
     }
 }
