@@ -36,8 +36,8 @@ public enum ModelApi {
     /** The operations that a route always reads. It reads the others only where they would be rejected otherwise. */
     private static final Set<ModelApi> BASIC = EnumSet.range(CHAT, COUNT_OF_MESSAGE);
 
-    /** Beside letters and digits. */
-    private static final String PLAIN_SIGNS = "_./:@-";
+    /** Without escapes and parameters, which a backend may read in another way. */
+    private static final Pattern PLAIN_PATH = Pattern.compile("[\\w./:@-]*");
 
     private static final Pattern OF_THREAD = Pattern.compile("/threads/[\\w-]+/messages$");
 
@@ -84,15 +84,8 @@ public enum ModelApi {
                 && !(this == MESSAGES && OF_THREAD.matcher(path).find());
     }
 
-    /** Without escapes and parameters, which a backend may read in another way. */
     static boolean isPlain(String path) {
-        for (int i = 0; i < path.length(); i++) {
-            char c = path.charAt(i);
-            if (c > 'z' || !Character.isLetterOrDigit(c) && PLAIN_SIGNS.indexOf(c) < 0) {
-                return false;
-            }
-        }
-        return true;
+        return PLAIN_PATH.matcher(path).matches();
     }
 
     static String withoutTrailingSlash(String path) {

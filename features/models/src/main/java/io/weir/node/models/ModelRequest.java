@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The body of a request to a model API: JSON, or a form with files. Changes replace single members, and keep all other bytes. Immutable.
@@ -35,7 +36,7 @@ public final class ModelRequest {
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .build();
 
-    private static final int MAX_MODEL = 200;
+    private static final Pattern MODEL = Pattern.compile("[!-~]{1,200}");
     private static final int MAX_MEMBERS = 200;
     private static final int MAX_SCALAR = 200;
     private static final int MAX_KINDS = 100;
@@ -138,11 +139,7 @@ public final class ModelRequest {
 
     /** Whether the text can be the name of a model. It appears in headers and logs. */
     static boolean isModel(String text) {
-        boolean valid = !text.isEmpty() && text.length() <= MAX_MODEL;
-        for (int i = 0; valid && i < text.length(); i++) {
-            valid = text.charAt(i) >= '!' && text.charAt(i) <= '~';
-        }
-        return valid;
+        return MODEL.matcher(text).matches();
     }
 
     private ModelRequest with(String otherModel, byte[] otherBytes, Map<String, Member> otherMembers) {

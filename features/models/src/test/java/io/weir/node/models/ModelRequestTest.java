@@ -31,9 +31,7 @@ final class ModelRequestTest {
 
     @Test
     void plainPathsHaveNoEscapesOrParameters() {
-        for (char c = 0; c < 512; c++) {
-            String path = "/" + c;
-            assertThat(ModelApi.isPlain(path)).as(path).isEqualTo(path.matches("[\\w./:@-]*"));
-        }
+        assertThat(ModelApi.isPlain("/v1/a_b.c-D:e@f")).isTrue();
+        assertThat(List.of("/%41", "/a;b", "/a\\b", "/a b", "/é")).noneMatch(ModelApi::isPlain);
     }
 }
