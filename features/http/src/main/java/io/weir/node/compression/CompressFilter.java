@@ -190,7 +190,7 @@ public final class CompressFilter implements Filter {
                     || status == 101
                     || !isCompressible(lines)
                     || length >= 0 && length < filter.minBytes()) {
-                to.passThrough(status, lines.bytes());
+                to.passThrough(head);
             } else if (status == 206 || coding.isEmpty()) {
                 to.passThrough(status, lines.vary(ACCEPT_ENCODING).bytes());
             } else {

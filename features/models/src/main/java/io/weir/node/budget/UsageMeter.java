@@ -38,13 +38,13 @@ final class UsageMeter implements ResponseTranslation {
 
     @Override
     public void onHead(ParsedResponse head, Response to) {
-        ResponseHeaderLines lines = ResponseHeaderLines.of(head);
         status = head.status();
         bill.onStatus(status);
         if (status >= 300) {
-            to.passThrough(status, lines.bytes());
+            to.passThrough(head);
             return;
         }
+        ResponseHeaderLines lines = ResponseHeaderLines.of(head);
         if (!bill.needsUsage()) {
             bill.end();
             to.passThrough(status, bill.describe(lines).bytes());

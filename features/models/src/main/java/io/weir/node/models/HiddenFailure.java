@@ -75,7 +75,7 @@ final class HiddenFailure implements ResponseTranslation {
         if (wanted && mayHide) {
             head = new Head(status, lines, response);
         } else {
-            to.passThrough(status, lines.bytes());
+            to.passThrough(received);
         }
     }
 
