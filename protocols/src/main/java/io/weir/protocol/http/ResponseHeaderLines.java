@@ -17,16 +17,8 @@ public final class ResponseHeaderLines {
     /** A range of {@code bytes}, without the line end. Texts are made only of the headers that are read. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Line(byte[] bytes, int start, int colon, int end) {
-        boolean hasName(String lower) {
-            if (colon - start != lower.length()) {
-                return false;
-            }
-            for (int i = start; i < colon; i++) {
-                if (Octets.lower(bytes[i]) != lower.charAt(i - start)) {
-                    return false;
-                }
-            }
-            return true;
+        boolean hasName(byte[] lower) {
+            return Octets.equalsIgnoreCase(bytes, start, colon, lower);
         }
 
         String value() {
@@ -63,8 +55,9 @@ public final class ResponseHeaderLines {
 
     /** The header's first value, or null. Lookups in this class take lower-case names. */
     public @Nullable String value(String name) {
+        byte[] lower = Octets.ascii(name);
         for (int i = 0; i < lines.size(); i++) {
-            if (lines.get(i).hasName(name)) {
+            if (lines.get(i).hasName(lower)) {
                 return lines.get(i).value();
             }
         }
@@ -73,9 +66,10 @@ public final class ResponseHeaderLines {
 
     /** The header's comma-joined values, or null. */
     public @Nullable String joined(String name) {
+        byte[] lower = Octets.ascii(name);
         StringJoiner all = null;
         for (int i = 0; i < lines.size(); i++) {
-            if (lines.get(i).hasName(name)) {
+            if (lines.get(i).hasName(lower)) {
                 all = (all == null ? new StringJoiner(", ") : all)
                         .add(lines.get(i).value());
             }
@@ -90,19 +84,9 @@ public final class ResponseHeaderLines {
 
     /** Removes the headers. */
     public ResponseHeaderLines drop(String... names) {
-        int kept = 0;
-        for (int i = 0; i < lines.size(); i++) {
-            Line line = lines.get(i);
-            boolean dropped = false;
-            for (String name : names) {
-                dropped |= line.hasName(name);
-            }
-            if (!dropped) {
-                lines.set(kept++, line);
-            }
-        }
-        while (lines.size() > kept) {
-            lines.remove(lines.size() - 1);
+        for (String name : names) {
+            byte[] lower = Octets.ascii(name);
+            lines.removeIf(line -> line.hasName(lower));
         }
         return this;
     }
