@@ -18,7 +18,7 @@ import io.weir.node.dataplane.http2.OutboundQueue.StreamScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection's outbound flow control (RFC 9113 §5.2). Data that fits is written at once, in one buffer with the head.
+ * A connection's outbound flow control (RFC 9113 §5.2). Data that fits is written at once, into the {@link FrameBatch}.
  * The rest waits in its {@link OutboundQueue} and is sent in {@link StreamScheduler}. Never flushes. Allocates a tenth as many
  * objects per frame as Netty's controller.
  */
@@ -27,6 +27,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
     private final Http2Connection.PropertyKey key;
     private final FrameEncoder frames;
     private final StreamScheduler order = new StreamScheduler();
+    private final FrameBatch batch = new FrameBatch();
     private @Nullable Http2ConnectionEncoder encoder;
     private @Nullable ChannelHandlerContext context;
     private int window = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
@@ -53,11 +54,13 @@ final class OutboundFlowController implements Http2RemoteFlowController {
     @Override
     public void channelHandlerContext(ChannelHandlerContext newContext) {
         context = newContext;
+        newContext.pipeline().addBefore(newContext.name(), null, batch);
     }
 
     /** Discards all further output. */
     void close() {
         closed = true;
+        batch.pass();
     }
 
     private ChannelHandlerContext context() {
@@ -85,7 +88,8 @@ final class OutboundFlowController implements Http2RemoteFlowController {
         }
         int max = maxPayload();
         boolean fits = length <= max && fits(to, length);
-        ByteBuf bytes = context().alloc().buffer(512 + (fits ? length : 0));
+        ByteBuf bytes = batch.take(512 + (fits ? length : 0));
+        int before = bytes.writerIndex();
         try {
             frames.head(bytes, to.stream.id(), fields, end && length == 0, max);
             if (fits && length > 0) {
@@ -94,10 +98,11 @@ final class OutboundFlowController implements Http2RemoteFlowController {
                 sent(to, length);
             }
         } catch (Http2Exception | RuntimeException e) {
-            bytes.release();
+            bytes.writerIndex(before);
             throw e;
+        } finally {
+            batch.put(bytes);
         }
-        write(bytes);
         if (fits || length == 0) {
             if (end) {
                 to.ended = true;
@@ -123,11 +128,11 @@ final class OutboundFlowController implements Http2RemoteFlowController {
         }
         to.ended = end;
         if (length <= maxPayload() && fits(to, length)) {
-            ByteBuf bytes = context().alloc().buffer(FrameEncoder.HEADER + length);
+            ByteBuf bytes = batch.take(FrameEncoder.HEADER + length);
             FrameEncoder.data(bytes, to.stream.id(), length, end);
             bytes.writeBytes(in, start, length);
             sent(to, length);
-            write(bytes);
+            batch.put(bytes);
             if (end) {
                 to.stream.closeLocalSide();
             }
@@ -156,14 +161,16 @@ final class OutboundFlowController implements Http2RemoteFlowController {
     }
 
     private void writeHead(OutboundQueue to, Http2Headers fields, boolean end) throws Http2Exception {
-        ByteBuf bytes = context().alloc().buffer(256);
+        ByteBuf bytes = batch.take(256);
+        int before = bytes.writerIndex();
         try {
             frames.head(bytes, to.stream.id(), fields, end, maxPayload());
         } catch (Http2Exception | RuntimeException e) {
-            bytes.release();
+            bytes.writerIndex(before);
             throw e;
+        } finally {
+            batch.put(bytes);
         }
-        write(bytes);
     }
 
     /** An end without data needs no window. */
