@@ -13,7 +13,7 @@ import io.weir.node.log.Rows;
 import io.weir.node.log.Tables;
 import io.weir.node.policystate.HeldCredit;
 import io.weir.node.policystate.LedgerDriver;
-import io.weir.node.quotas.decide.FloorPin;
+import io.weir.node.quotas.decide.EdgeIsolation;
 import io.weir.node.quotas.decide.QuotaAccount;
 import io.weir.node.quotas.decide.QuotaCredit;
 import io.weir.node.quotas.decide.QuotaGrants;
@@ -271,15 +271,6 @@ public final class ClusterQuotas {
                 .collect(Collectors.toSet());
     }
 
-    private FloorPin.Copy nearestCopy(Members members) {
-        if (members.isCore()) {
-            return FloorPin.Copy.OWN;
-        }
-        return !members.hasRegions() || Home.get(scope.system()).isNear(members)
-                ? FloorPin.Copy.NEAR
-                : FloorPin.Copy.FAR;
-    }
-
     private QuotaCredit.Counts local() {
         Optional<Tables> tables = log.votersTables();
         return tables.isPresent() ? new Applied(tables.get()) : QuotaCredit.Counts.NONE;
@@ -298,19 +289,32 @@ public final class ClusterQuotas {
     }
 
     private final class Steps implements LedgerDriver.Ledger {
+        private final EdgeIsolation isolation = new EdgeIsolation();
         private @Nullable Members lastMembers;
+        private boolean lastIsolated;
         private List<?> lastFacts = List.of();
+        private boolean returnsCredit;
 
         @SuppressWarnings("ReferenceEquality")
         private void note(Members members) {
-            if (members != lastMembers) {
+            boolean isolated = isIsolated(members);
+            if (members != lastMembers || isolated != lastIsolated) {
                 lastMembers = members;
-                List<?> facts = List.of(reachable(), members.count(), members.hasRegions(), members.isIsolated());
+                lastIsolated = isolated;
+                List<?> facts = List.of(reachable(), members.count(), members.hasRegions(), isolated);
                 if (!facts.equals(lastFacts)) {
                     lastFacts = facts;
-                    ledger.onMembers(members.hasRegions(), members.isIsolated(), System.nanoTime());
+                    ledger.onMembers(members.hasRegions(), isolated, System.nanoTime());
                 }
             }
+        }
+
+        private boolean isIsolated(Members members) {
+            return isolation.update(
+                    members.isIsolated(),
+                    members.hasRegions() && !members.isCore() && !returnsCredit && ledger.hasStandingCredit(),
+                    () -> Home.get(scope.system()).isNear(members),
+                    System.nanoTime());
         }
 
         @Override
@@ -334,7 +338,6 @@ public final class ClusterQuotas {
         public void step(boolean stopping) {
             Members members = scope.members();
             note(members);
-            ledger.onHome(nearestCopy(members), System.nanoTime());
             ledger.nextLookup(local(), System.nanoTime()).ifPresent(ClusterQuotas.this::lookUp);
             // Whether the others are reachable is only known to a member.
             if (members.isServing() || stopping) {
@@ -350,6 +353,7 @@ public final class ClusterQuotas {
 
         @Override
         public void stop() {
+            returnsCredit = true;
             ledger.stop();
             tick();
         }
@@ -361,7 +365,7 @@ public final class ClusterQuotas {
 
         @Override
         public boolean isIdle() {
-            return ledger.isIdle() || ledger.isResting(System.nanoTime());
+            return !isolation.isProlonged() && (ledger.isIdle() || ledger.isResting(System.nanoTime()));
         }
     }
 
@@ -509,7 +513,7 @@ public final class ClusterQuotas {
 
         @Override
         public long extraWaitNanos() {
-            return Math.max(RegionLoss.ELECTION_NANOS, RegionLoss.REJOIN_NANOS);
+            return RegionLoss.ELECTION_NANOS;
         }
 
         private void reply(QuotaKey key, long result, Executor loop, Waiter waiter) {

@@ -2,7 +2,7 @@ package io.weir.node.quotas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.quotas.decide.FloorPin;
+import io.weir.node.quotas.decide.EdgeIsolation;
 import io.weir.node.quotas.decide.QuotaAccount;
 import io.weir.node.quotas.decide.QuotaCredit;
 import io.weir.node.quotas.decide.QuotaGrants;
@@ -124,8 +124,8 @@ final class QuotaRegionsSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"18, 20, 0", "100, 0, 20"})
-    void anEdgeNodeWaitsForACoreNodeThatJoinsAgain(long awaySeconds, long admitted, long undecided) {
+    @CsvSource({"3, 20, 0", "100, 0, 20"})
+    void anEdgeNodeWaitsForItsCoreNodeAsLongAsForAnElection(long awaySeconds, long admitted, long undecided) {
         World world = new World(1, 10, 1_000_000, 0.03);
         world.pass(60);
         world.cut(0);
@@ -136,12 +136,15 @@ final class QuotaRegionsSimulationTest {
 
         assertThat(world.total()).isEqualTo(admitted);
         assertThat(world.undecided).isEqualTo(undecided);
+        assertThat(world.longestWaitNanos).isLessThan(12_500 * MS);
     }
 
-    @Test
-    void anEdgeNodeKeepsItsCreditIfTheLinkFailsAgainBeforeItsCoreNodeHasCaughtUp() {
+    @ParameterizedTest
+    @CsvSource({"3, 2", "100, 12"})
+    void anEdgeNodeKeepsItsCreditIfTheLinkFailsAgainBeforeItsCoreNodeHasCaughtUp(long catchUpSeconds, long upSeconds) {
         Seeds.ofCommit(SCHEDULES).forEach(seed -> {
-            World world = flapping(seed, 1_000_000, 0.03);
+            World world = flapping(seed, 1_000_000, 0.03, upSeconds);
+            world.catchUpSeconds = catchUpSeconds;
             world.load(node -> node.region == 0 && !node.core, 5, 20, () -> 1 + world.random.nextInt(1_000));
             world.pass(20);
             world.load(node -> node.region == 0 && !node.core, 5, 20, () -> 1 + world.random.nextInt(1_000));
@@ -152,16 +155,10 @@ final class QuotaRegionsSimulationTest {
     }
 
     @Test
-    void anEdgeNodeKeepsItsCreditIfItsHomeWasNotRemovedAndHasNotCaughtUp() {
+    void anEdgeNodeKeepsItsCreditIfItsHomeStaysAndHasNotCaughtUp() {
         Seeds.ofCommit(SCHEDULES).forEach(seed -> {
-            World world = new World(seed, 10, 1_000_000, 0.03);
-            world.pass(90);
-            world.cut(0);
-            world.pass(10);
-            world.behind = 0;
-            world.removed = false;
-            world.scheduler.after(2_000 * MS, world::heal);
-            world.scheduler.after(6_000 * MS, () -> world.cut(0));
+            World world = flapping(seed, 1_000_000, 0.03, 2);
+            world.homesMove = false;
             world.load(node -> node.region == 0 && !node.core, 5, 30, () -> 1 + world.random.nextInt(1_000));
 
             assertThat(world.undecided).isZero();
@@ -169,12 +166,35 @@ final class QuotaRegionsSimulationTest {
         });
     }
 
-    @Test
-    void neverExceedsTheQuotaWhileALinkComesAndGoes() {
-        Seeds.ofCommit(Scale.of(4, 100)).forEach(seed -> {
-            World world = flapping(seed, 1_000, 0.1);
-            world.scheduler.after(60_000 * MS, world::heal);
-            world.scheduler.after(70_000 * MS, () -> world.behind = -1);
+    @ParameterizedTest
+    @CsvSource({"3, 3", "1000, 20"})
+    void anEdgeNodeReportsWhenItsCoreNodeHasCaughtUpOrAfterTwentySeconds(long catchUpSeconds, long silentSeconds) {
+        Seeds.ofCommit(SCHEDULES).forEach(seed -> {
+            World world = new World(seed, 10, 1_000_000, 0.03);
+            world.catchUpSeconds = catchUpSeconds;
+            world.pass(90);
+            world.cut(0);
+            world.pass(10);
+            world.load(node -> node.region == 0 && !node.core, 5, 4, () -> 1);
+            world.heal();
+            world.pass(silentSeconds);
+            assertThat(world.log.counted()).isZero();
+
+            world.pass(10);
+            assertThat(world.log.counted()).isEqualTo(20);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 2", "3, 20", "100, 25"})
+    void neverExceedsTheQuotaWhileALinkComesAndGoes(long catchUpSeconds, long upSeconds) {
+        Seeds.ofCommit(Scale.of(2, 100)).forEach(seed -> {
+            World world = flapping(seed, 1_000, 0.1, upSeconds);
+            world.catchUpSeconds = catchUpSeconds;
+            world.scheduler.after(60_000 * MS, () -> {
+                world.catchUpSeconds = 10;
+                world.heal();
+            });
             // The keys reach the end of their quota one after the other.
             world.load(node -> true, 12, 100, () -> Integer.numberOfTrailingZeros(world.random.nextInt(1, 16)));
 
@@ -182,15 +202,14 @@ final class QuotaRegionsSimulationTest {
         });
     }
 
-    /** The first region is cut off. Its link returns in 10 s, and fails again 20 s later. */
-    private static World flapping(long seed, long limit, double credit) {
+    /** The first region is cut off. Its link returns in 10 s, and fails again when it has been up for that long. */
+    private static World flapping(long seed, long limit, double credit, long upSeconds) {
         World world = new World(seed, 10, limit, credit);
         world.pass(90);
         world.cut(0);
         world.pass(10);
-        world.behind = 0;
         world.scheduler.after(10_000 * MS, world::heal);
-        world.scheduler.after(30_000 * MS, () -> world.cut(0));
+        world.scheduler.after((10 + upSeconds) * 1_000 * MS, () -> world.cut(0));
         return world;
     }
 
@@ -272,12 +291,17 @@ final class QuotaRegionsSimulationTest {
         double rejectedShare;
         boolean copiesAway;
 
-        /** The region whose core node has not caught up since a cut. */
+        /** The region whose core node has not caught up since a cut. That node is isolated until it has. */
         int behind = -1;
 
-        /** Whether that node was removed, so that its edge nodes have a home elsewhere. */
-        boolean removed = true;
+        /** From the return of the link. */
+        long catchUpSeconds = 3;
 
+        /** Whether the edge nodes of that region have a home elsewhere meanwhile. Otherwise they are isolated too. */
+        boolean homesMove = true;
+
+        long cuts;
+        long longestWaitNanos;
         int isolated = -1;
         long serial;
         long undecided;
@@ -321,6 +345,7 @@ final class QuotaRegionsSimulationTest {
 
         void cut(int region) {
             links.cut(region);
+            cuts++;
             scheduler.after(6_000 * MS, () -> {
                 isolated = region;
                 changeMembers();
@@ -333,8 +358,17 @@ final class QuotaRegionsSimulationTest {
                 node.run = ++serial;
                 node.ledger.continueAs(node.run);
             });
+            behind = isolated;
             isolated = -1;
             changeMembers();
+            long cutsBefore = cuts;
+            scheduler.after(catchUpSeconds * 1_000 * MS, () -> {
+                if (cuts == cutsBefore && behind >= 0) {
+                    applied[behind] = log.index;
+                    behind = -1;
+                    changeMembers();
+                }
+            });
         }
 
         void configure(long nextLimit, double nextCredit) {
@@ -347,10 +381,10 @@ final class QuotaRegionsSimulationTest {
         void changeMembers() {
             running.clear();
             for (Node node : nodes) {
-                if (node.region != isolated) {
+                if (!node.lacksMajority()) {
                     running.add(node.run);
                 }
-                node.ledger.onMembers(true, node.region == isolated, scheduler.now());
+                node.noteMembers(true);
                 node.after(1, () -> {});
             }
         }
@@ -384,10 +418,14 @@ final class QuotaRegionsSimulationTest {
             final boolean core;
             long run = ++serial;
             final QuotaLedger ledger = new QuotaLedger(run, NodeClock.SYSTEM::isMissed);
+            final EdgeIsolation isolation = new EdgeIsolation();
             QuotaAccount account = newAccount();
+            boolean countsAsIsolated;
             boolean crashed;
             boolean ticking;
             int waiting;
+            long lookups;
+            long endedLookups;
 
             Node(int number) {
                 region = number % RegionLinks.REGIONS;
@@ -414,6 +452,23 @@ final class QuotaRegionsSimulationTest {
                 return log.count(id, applied[region]);
             }
 
+            boolean hasFarHome() {
+                return !core && region == behind && homesMove && region != isolated;
+            }
+
+            boolean lacksMajority() {
+                return region == isolated || region == behind && !hasFarHome();
+            }
+
+            void noteMembers(boolean changed) {
+                boolean before = countsAsIsolated;
+                countsAsIsolated = isolation.update(
+                        lacksMajority(), !core && ledger.hasStandingCredit(), () -> !hasFarHome(), scheduler.now());
+                if (changed || countsAsIsolated != before) {
+                    ledger.onMembers(true, countsAsIsolated, scheduler.now());
+                }
+            }
+
             void after(long nanos, Runnable action) {
                 scheduler.after(nanos, () -> {
                     if (!crashed) {
@@ -437,6 +492,7 @@ final class QuotaRegionsSimulationTest {
 
             void decided(QuotaKey key, long result, long since) {
                 waiting--;
+                longestWaitNanos = Math.max(longestWaitNanos, scheduler.now() - since);
                 waited += scheduler.now() - since >= 20 * MS ? 1 : 0;
                 undecided += result == QuotaCredit.WAIT ? 1 : 0;
                 denied += result == QuotaCredit.DENIED ? 1 : 0;
@@ -452,9 +508,7 @@ final class QuotaRegionsSimulationTest {
             }
 
             void advance() {
-                ledger.onHome(
-                        core ? FloorPin.Copy.OWN : region == behind && removed ? FloorPin.Copy.FAR : FloorPin.Copy.NEAR,
-                        scheduler.now());
+                noteMembers(false);
                 ledger.nextLookup(this, scheduler.now()).ifPresent(lookup -> after(MS, () -> lookUp(lookup)));
                 ledger.next(this, running.size(), scheduler.now(), 0)
                         .ifPresent(step -> links.call(region, () -> {
@@ -463,7 +517,8 @@ final class QuotaRegionsSimulationTest {
                         }));
                 // Hours of ticks without an effect would only take time.
                 boolean skips = region == isolated && waiting == 0;
-                if (!ticking && !skips && !ledger.isIdle() && !ledger.isResting(scheduler.now())) {
+                boolean idle = !isolation.isProlonged() && (ledger.isIdle() || ledger.isResting(scheduler.now()));
+ if (!ticking && !skips && !idle) {
                     ticking = true;
                     after(200 * MS, () -> {
                         ticking = false;
@@ -472,20 +527,31 @@ final class QuotaRegionsSimulationTest {
                 }
             }
 
+            /** It has one result: the counts, or a failure after 5 s. */
             void lookUp(QuotaLedger.Lookup lookup) {
+                long number = ++lookups;
+                after(5_000 * MS, () -> endLookup(number, -1, Map.of()));
                 if (copiesAway) {
-                    after(5_000 * MS, () -> ledger.onLookup(-1, Map.of()));
-                } else if (applied[region] >= lookup.index() && (region != behind || !removed || region == isolated)) {
-                    select(lookup, applied[region]).run();
+                    return;
+                }
+                if (applied[region] >= lookup.index() && !hasFarHome()) {
+                    select(number, lookup, applied[region]).run();
                 } else {
-                    links.call(region, () -> select(lookup, log.index));
+                    links.call(region, () -> select(number, lookup, log.index));
                 }
             }
 
-            Runnable select(QuotaLedger.Lookup lookup, long index) {
+            Runnable select(long number, QuotaLedger.Lookup lookup, long index) {
                 Map<Long, Long> counts = new HashMap<>();
                 lookup.keys().forEach(key -> counts.put(key.id(), log.count(key.id(), index)));
-                return () -> after(MS, () -> ledger.onLookup(index, counts));
+                return () -> after(MS, () -> endLookup(number, index, counts));
+            }
+
+            void endLookup(long number, long index, Map<Long, Long> counts) {
+                if (number > endedLookups) {
+                    endedLookups = number;
+                    ledger.onLookup(index, counts);
+                }
             }
         }
     }

@@ -63,7 +63,7 @@ public final class QuotaLedger {
     private static final int MAX_FAILURES = 2;
 
     /** With regions, the same for lookups, which fail after 5 s. Together they last as long as a request may wait for one. */
-    private static final long MAX_REGIONAL_LOOKUPS = (MAX_WAIT_NANOS + RegionLoss.REJOIN_NANOS) / (5_000 * MILLIS) + 1;
+    private static final long MAX_REGIONAL_LOOKUPS = (MAX_WAIT_NANOS + RegionLoss.ELECTION_NANOS) / (5_000 * MILLIS) + 1;
 
     /** Bounds the memory of a node that cannot report. */
     private static final int MAX_UNREPORTED = 200_000;
@@ -76,7 +76,6 @@ public final class QuotaLedger {
     public final QuotaCredit credit = new QuotaCredit();
     public final QuotaRefunds refunds = new QuotaRefunds();
 
-    private final FloorPin pin = new FloorPin();
     private final LongPredicate isMissed;
 
     /** Earlier runs of this process whose credit the log may still have. */
@@ -242,20 +241,8 @@ public final class QuotaLedger {
         watch(nowNanos);
     }
 
-    /** Call before each step. */
-    public void onHome(FloorPin.Copy copy, long nowNanos) {
-        boolean was = pin.holds();
-        pin.update(
-                copy,
-                isolated,
-                regions
-                        && (isolated || credit.view().recent().size() < 2 * MAX_UNREPORTED)
-                        && accounts.stream().anyMatch(account -> account.isStanding() && account.credit > 0),
-                nowNanos);
-        if (was && !pin.holds()) {
-            forgetCounts(0);
-            watch(nowNanos);
-        }
+    public boolean hasStandingCredit() {
+        return accounts.stream().anyMatch(account -> account.isStanding() && account.credit > 0);
     }
 
     /** Reads the grants, and goes on doing so for a while if credit is lost or missing. */
@@ -382,10 +369,6 @@ public final class QuotaLedger {
         return MAX_WAIT_NANOS + (regions ? RegionLoss.ELECTION_NANOS : 0);
     }
 
-    private long maxWaitNanos(Waiter waiter) {
-        return regions && needsLookup(waiter) ? MAX_WAIT_NANOS + RegionLoss.REJOIN_NANOS : maxWaitNanos();
-    }
-
     /** A request that lacks only its count needs no majority. */
     private boolean isHopeless(Waiter waiter, long nowNanos) {
         return isStuck(nowNanos) && (!needsLookup(waiter) || lacksCounts());
@@ -431,7 +414,7 @@ public final class QuotaLedger {
         refunds.drain();
         credit.drain(unreported);
         for (Waiter waiter : List.copyOf(waiters)) {
-            boolean late = isMissed.test(nowNanos - waiter.sinceNanos - maxWaitNanos(waiter));
+            boolean late = isMissed.test(nowNanos - waiter.sinceNanos - maxWaitNanos());
             if (late && isReserved(waiter, nowNanos)) {
                 waiters.remove(waiter);
                 waiter.callback.accept(QuotaCredit.DENIED);
@@ -486,7 +469,6 @@ public final class QuotaLedger {
                 && refunds.isEmpty()
                 && !unconfirmed
                 && !outdated
-                && (isolated || !pin.holds())
                 && !recalls
                 && recalledIndex == 0
                 && credit.view().recent().isEmpty()
@@ -527,8 +509,7 @@ public final class QuotaLedger {
                 .distinct()
                 .toList();
         boolean probes = lookupFailures > 0
-                || pin.awaitsCopy()
-                || copyIndex < view.recentIndex() && local.index() < 0 && !isolated && !pin.holds();
+                || copyIndex < view.recentIndex() && local.index() < 0 && !isolated;
         if (keys.isEmpty() && probes && nowNanos - lookupNanos >= REPORT_NANOS) {
             // Only to learn whether the copy replies, and its index.
             keys = accounts.stream()
@@ -545,7 +526,7 @@ public final class QuotaLedger {
 
     /** A core node that has started without a majority may have entries that are not final. */
     private void noteCopy(long index) {
-        copyIndex = index < 0 || isolated || pin.holds() ? copyIndex : index;
+        copyIndex = index < 0 || isolated ? copyIndex : index;
     }
 
     private boolean needsLookup(Waiter waiter) {
@@ -572,9 +553,6 @@ public final class QuotaLedger {
         View view = credit.view();
         if (index >= Math.max(view.floor(), view.recentIndex()) && view.recent().size() < MAX_UNREPORTED) {
             view.recent().putAll(counts);
-        }
-        if (index >= view.recentIndex()) {
-            pin.onCurrentCopy();
         }
         Counts copy = new Copied(index, counts);
         for (Waiter waiter : List.copyOf(waiters)) {
@@ -619,13 +597,13 @@ public final class QuotaLedger {
             account.holders = QuotaShares.holders(account, members);
             long share = wanted(account, members, nowNanos, nowMillis);
             wanted.put(
-                    account, pin.holds() || backsOff && account.isStanding() ? Math.min(share, account.credit) : share);
+                    account, backsOff && account.isStanding() ? Math.min(share, account.credit) : share);
         }
         Map<QuotaAccount, Long> credits = QuotaShares.credits(known, run, wanted);
         View view = credit.view();
         // The link may fail during this write. The floor must then be one that the nearest copy has.
         long latest = isStretched() ? Math.max(copyIndex, recalledIndex) : view.recentIndex();
-        long seen = pin.holds() ? view.floor() : Math.max(local.index(), Math.max(view.floor(), latest));
+        long seen = Math.max(local.index(), Math.max(view.floor(), latest));
         QuotaGrants planned = known.with(run, QuotaShares.holding(seen, credits));
         List<Waiter> unknown = waiters.stream()
                 .filter(waiter -> !isStretched() && !waiter.peeked && waiter.key.account().credit > 0)
@@ -679,7 +657,7 @@ public final class QuotaLedger {
                 || credit.isUrgent()
                 || !formerRuns.isEmpty()
                 || recalls && hasPassed(recallNanos, HEARTBEAT_NANOS, nowNanos)
-                || (!unreported.isEmpty() || recalledIndex > 0 && !pin.holds() || unconfirmed)
+                || (!unreported.isEmpty() || recalledIndex > 0 || unconfirmed)
                         && silence >= REPORT_NANOS
                 || holds && beats && silence >= HEARTBEAT_NANOS;
     }
@@ -778,7 +756,7 @@ public final class QuotaLedger {
             recalls = false;
             recallNanos = OptionalLong.of(nowNanos);
         }
-        recalledIndex = pin.holds() ? recalledIndex : 0;
+        recalledIndex = 0;
         unconfirmed = false;
         return new Write(
                 run,
@@ -838,23 +816,16 @@ public final class QuotaLedger {
         }
         // Others have not left room for new credit, or for a higher threshold, before this index.
         boolean gains = write.version.isPresent()
-                || !pin.holds()
-                        && write.credits.keySet().stream()
+                || write.credits.keySet().stream()
                                 .anyMatch(
                                         account -> account.credit > 0 && account.threshold < after.threshold(account));
         // The counts of the write before are dropped. A cluster that was formed anew has lower indexes.
         long floor = gains
                 ? index
                 : Math.min(index, Math.max(credit.view().floor(), credit.view().recentIndex()));
-        if (pin.holds() && !gains && index >= credit.view().recentIndex()) {
-            floor = credit.view().floor();
-            credit.view().recent().forEach(recent::putIfAbsent);
-        }
         copyIndex = Math.min(copyIndex, index);
         credit.setView(new View(floor, index, recent));
-        if (gains || !pin.holds()) {
-            write.credits.keySet().forEach(account -> account.threshold = after.threshold(account));
-        }
+        write.credits.keySet().forEach(account -> account.threshold = after.threshold(account));
         write.claims.subList(0, write.reports).forEach(claim -> credit.release(claim.key.id(), claim.amount));
         reporting = Map.of();
         write.version.ifPresent(version -> write.credits.forEach((account, amount) -> account.credit = amount));
