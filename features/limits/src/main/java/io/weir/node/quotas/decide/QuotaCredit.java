@@ -1,8 +1,13 @@
 package io.weir.node.quotas.decide;
 
+import io.weir.node.quotas.decide.CountView.State;
+import io.weir.node.quotas.decide.QuotaLedger.Claim;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -10,6 +15,10 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /**
  * Admits requests on credit. It keeps nothing for a key but what is not reported yet. Any loop may call the public methods, without
  * locks; the rest belongs to the {@link QuotaLedger}.
+ *
+ * <p>Invariant: a request is admitted only while its key's count is below the threshold, and while the key's amount that the log has not
+ * confirmed stays within the credit. That amount is in the key's slot, and in exactly one of three places: queued, unreported, or in the
+ * write that is under way. Only {@link #charge} can exceed the credit.
  */
 public final class QuotaCredit {
     public static final long DENIED = -1;
@@ -19,6 +28,9 @@ public final class QuotaCredit {
     /** Keys that share a slot share their credit, except in {@link #takeExactly}. */
     private static final int SLOTS = 1 << 17;
 
+    /** Bounds the memory of a node that cannot report. */
+    private static final int MAX_UNREPORTED = 200_000;
+
     private static final int PENDING = 0;
     private static final int ADMITTED = 1;
     private static final int VOID = 2;
@@ -27,7 +39,9 @@ public final class QuotaCredit {
     private final AtomicLongArray slots = new AtomicLongArray(SLOTS);
 
     private final Queue<Use> uses = new ConcurrentLinkedQueue<>();
-    private volatile View view = new View(0, 0, new ConcurrentHashMap<>());
+    private final CountView view;
+    private Map<QuotaKey, Long> unreported = new HashMap<>();
+    private Map<QuotaKey, Long> reporting = Map.of();
     private volatile boolean urgent;
 
     /** The counts that this node has applied from the log. */
@@ -51,23 +65,6 @@ public final class QuotaCredit {
         long count(QuotaAccount account, long id);
     }
 
-    /**
-     * @param floor no count from before this index may be used
-     * @param recent counts that the leader has replied with, at or after {@code recentIndex}
-     */
-    record View(long floor, long recentIndex, Map<Long, Long> recent) {
-        long count(QuotaAccount account, long id, Counts local) {
-            long index = local.index();
-            if (index < floor || index < recentIndex) {
-                Long known = recent.get(id);
-                if (known != null || index < floor) {
-                    return known == null ? UNKNOWN : known;
-                }
-            }
-            return local.count(account, id);
-        }
-    }
-
     private static final class Use {
         static final AtomicIntegerFieldUpdater<Use> STATE = AtomicIntegerFieldUpdater.newUpdater(Use.class, "state");
 
@@ -86,12 +83,16 @@ public final class QuotaCredit {
         }
     }
 
+    QuotaCredit(CountView view) {
+        this.view = view;
+    }
+
     /** Returns what remains of the quota after this request, or {@link #DENIED} or {@link #WAIT}. */
     public long take(QuotaAccount account, long id, Counts local) {
         if (!account.used) {
             account.used = true;
         }
-        View before = view;
+        State before = view.state();
         long count = before.count(account, id, local);
         if (count != UNKNOWN && account.isExhausted(count)) {
             return DENIED;
@@ -117,25 +118,18 @@ public final class QuotaCredit {
         return account.remaining(count + taken);
     }
 
-    /**
-     * As {@link #take}, for a key whose slot may be filled by other keys, as it is after hours without a report.
-     *
-     * @param reporting the key's amount in the write that is under way
-     */
-    long takeExactly(QuotaKey key, Counts local, Map<QuotaKey, Long> unreported, long reporting) {
+    /** As {@link #take}, for a key whose slot may be filled by other keys, as it is after hours without a report. */
+    long takeExactly(QuotaKey key, Counts local) {
         QuotaAccount account = key.account();
-        View before = view;
-        long count = before.count(account, key.id(), local);
-        if (count == UNKNOWN
-                || count >= account.threshold
-                || reporting + unreported.getOrDefault(key, 0L) + account.cost > account.credit) {
+        long count = view.count(key, local);
+        if (count == UNKNOWN || count >= account.threshold || unconfirmed(key) + account.cost > account.credit) {
             return WAIT;
         }
         // Each request on a loop now either finds this amount in the slot, or is drained, or is not admitted.
         slots.addAndGet(slot(key.id()), account.cost);
-        setView(new View(before.floor, before.recentIndex, before.recent));
-        drain(unreported);
-        long taken = reporting + unreported.getOrDefault(key, 0L) + account.cost;
+        view.renew();
+        drain();
+        long taken = unconfirmed(key) + account.cost;
         if (taken > account.credit) {
             release(key.id(), account.cost);
             return WAIT;
@@ -144,9 +138,13 @@ public final class QuotaCredit {
         return account.remaining(count + taken);
     }
 
+    private long unconfirmed(QuotaKey key) {
+        return reporting.getOrDefault(key, 0L) + unreported.getOrDefault(key, 0L);
+    }
+
     @SuppressWarnings("ReferenceEquality")
-    private boolean isCurrent(View before) {
-        return view == before;
+    private boolean isCurrent(State before) {
+        return view.state() == before;
     }
 
     /** Counts further tokens for a request that was admitted. */
@@ -171,20 +169,8 @@ public final class QuotaCredit {
         return (int) id & (SLOTS - 1);
     }
 
-    View view() {
-        return view;
-    }
-
-    /** Requests that were decided with an earlier view are in the next {@link #drain}, or are not admitted. */
-    void setView(View next) {
-        view = next;
-    }
-
-    void beginReport() {
-        urgent = false;
-    }
-
-    void drain(Map<QuotaKey, Long> unreported) {
+    /** Moves the queued amounts to the unreported ones. */
+    void drain() {
         for (Use use = uses.poll(); use != null; use = uses.poll()) {
             if (Use.STATE.compareAndSet(use, PENDING, VOID)) {
                 release(use.id, use.amount);
@@ -194,8 +180,56 @@ public final class QuotaCredit {
         }
     }
 
-    /** Call once the view has a count that includes this amount. */
-    void release(long id, long amount) {
+    boolean hasUnreported() {
+        return !unreported.isEmpty();
+    }
+
+    /** Whether so many keys are unreported that the credit may no longer be used. */
+    boolean isFull() {
+        return unreported.size() >= MAX_UNREPORTED;
+    }
+
+    /** Takes back as much of this amount as is unreported, and returns that part. */
+    long cancel(QuotaKey key, long maxAmount) {
+        long amount = Math.min(maxAmount, unreported.getOrDefault(key, 0L));
+        unreported.computeIfPresent(key, (same, before) -> before == amount ? null : before - amount);
+        release(key.id(), amount);
+        return amount;
+    }
+
+    /** For each account, the most that one key has used of the credit. */
+    Map<QuotaAccount, Long> mostUsed() {
+        Map<QuotaAccount, Long> most = new HashMap<>();
+        reporting.forEach((key, amount) -> most.merge(key.account(), amount, Math::max));
+        unreported.keySet().forEach(key -> most.merge(key.account(), unconfirmed(key), Math::max));
+        return most;
+    }
+
+    /** Returns all that was admitted before the view's state was last replaced, as claims without a ceiling. */
+    List<Claim> beginReport() {
+        urgent = false;
+        drain();
+        List<Claim> claims = new ArrayList<>();
+        unreported.forEach((key, amount) -> claims.add(new Claim(key, amount, Long.MAX_VALUE)));
+        claims.sort(Comparator.comparingLong(claim -> claim.key().account().endMillis));
+        reporting = unreported;
+        unreported = new HashMap<>();
+        return claims;
+    }
+
+    /** Call once the view has counts that include the report. */
+    void onReported() {
+        reporting.forEach((key, amount) -> release(key.id(), amount));
+        reporting = Map.of();
+    }
+
+    /** The next report has these amounts again. */
+    void takeBackReport() {
+        reporting.forEach((key, amount) -> unreported.merge(key, amount, Long::sum));
+        reporting = Map.of();
+    }
+
+    private void release(long id, long amount) {
         slots.addAndGet(slot(id), -amount);
     }
 }

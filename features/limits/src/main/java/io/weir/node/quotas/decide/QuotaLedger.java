@@ -2,11 +2,9 @@ package io.weir.node.quotas.decide;
 
 import io.weir.node.cluster.decide.RegionLoss;
 import io.weir.node.quotas.decide.QuotaCredit.Counts;
-import io.weir.node.quotas.decide.QuotaCredit.View;
 import io.weir.node.quotas.decide.QuotaGrants.Holding;
 import io.weir.node.quotas.decide.QuotaGrants.Observation;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,7 +16,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -63,17 +60,17 @@ public final class QuotaLedger {
     private static final int MAX_FAILURES = 2;
 
     /** With regions, the same for lookups, which fail after 5 s. Together they last as long as a request may wait for one. */
-    private static final long MAX_REGIONAL_LOOKUPS = (MAX_WAIT_NANOS + RegionLoss.ELECTION_NANOS) / (5_000 * MILLIS) + 1;
-
-    /** Bounds the memory of a node that cannot report. */
-    private static final int MAX_UNREPORTED = 200_000;
+    private static final long MAX_REGIONAL_LOOKUPS =
+            (MAX_WAIT_NANOS + RegionLoss.ELECTION_NANOS) / (5_000 * MILLIS) + 1;
 
     private static final int MAX_OBSERVED = 50_000;
 
     /** For each member, the most by which a node delays its next attempt to raise standing credit. Only one of a race succeeds. */
     private static final long BACKOFF_NANOS = 400 * MILLIS;
 
-    public final QuotaCredit credit = new QuotaCredit();
+    private final CountView view = new CountView();
+
+    public final QuotaCredit credit = new QuotaCredit(view);
     public final QuotaRefunds refunds = new QuotaRefunds();
 
     private final LongPredicate isMissed;
@@ -87,8 +84,6 @@ public final class QuotaLedger {
     /** Keys that have passed their threshold, the oldest first. */
     private final Map<QuotaKey, Observation> observed = new LinkedHashMap<>();
 
-    private Map<QuotaKey, Long> unreported = new HashMap<>();
-    private Map<QuotaKey, Long> reporting = Map.of();
     private @Nullable Lookup lookup;
     private long lookupNanos;
     private int lookupFailures;
@@ -266,11 +261,7 @@ public final class QuotaLedger {
 
     /** For each account, the most that one key has used of the credit. */
     public Map<QuotaAccount, Long> mostUsed() {
-        Map<QuotaAccount, Long> most = new HashMap<>();
-        reporting.forEach((key, amount) -> most.merge(key.account(), amount, Math::max));
-        unreported.forEach(
-                (key, amount) -> most.merge(key.account(), amount + reporting.getOrDefault(key, 0L), Math::max));
-        return most;
+        return credit.mostUsed();
     }
 
     /** Whether the leader may be far away, or out of reach for long. Counts then come from the nearest copy. */
@@ -332,7 +323,7 @@ public final class QuotaLedger {
         if (held < account.cost) {
             return false;
         }
-        long count = Math.max(waiter.count, credit.view().count(account, waiter.key.id(), local));
+        long count = Math.max(waiter.count, view.count(waiter.key, local));
         if (count == QuotaCredit.UNKNOWN || account.isExhausted(count - held)) {
             return false;
         }
@@ -355,10 +346,10 @@ public final class QuotaLedger {
                 ? QuotaCredit.DENIED
                 : credit.take(account, key.id(), local);
         if (result == QuotaCredit.WAIT && account.isStanding()) {
-            result = credit.takeExactly(key, local, unreported, reporting.getOrDefault(key, 0L));
+            result = credit.takeExactly(key, local);
         }
         if (result == QuotaCredit.WAIT || refunding && result == QuotaCredit.DENIED) {
-            waiter.lacksCount = isStretched() && credit.view().count(account, key.id(), local) == QuotaCredit.UNKNOWN;
+            waiter.lacksCount = isStretched() && view.count(key, local) == QuotaCredit.UNKNOWN;
             return false;
         }
         waiter.callback.accept(result);
@@ -404,7 +395,7 @@ public final class QuotaLedger {
     }
 
     private void chargeIfAdmitted(Waiter waiter) {
-        if (waiter.admittedUncounted && unreported.size() < MAX_UNREPORTED) {
+        if (waiter.admittedUncounted && !credit.isFull()) {
             credit.charge(waiter.key.account(), waiter.key.id(), waiter.key.account().cost);
         }
     }
@@ -412,7 +403,7 @@ public final class QuotaLedger {
     /** Call every few dozen milliseconds until it {@link #isIdle}. */
     public void tick(long nowNanos) {
         refunds.drain();
-        credit.drain(unreported);
+        credit.drain();
         for (Waiter waiter : List.copyOf(waiters)) {
             boolean late = isMissed.test(nowNanos - waiter.sinceNanos - maxWaitNanos());
             if (late && isReserved(waiter, nowNanos)) {
@@ -427,7 +418,7 @@ public final class QuotaLedger {
                 account.used = false;
                 account.usedNanos = nowNanos;
             }
-            if (unreported.size() >= MAX_UNREPORTED) {
+            if (credit.isFull()) {
                 account.credit = 0;
             }
             if (account.credit == 0
@@ -438,21 +429,18 @@ public final class QuotaLedger {
                 accounts.remove(account);
             }
         }
-        View view = credit.view();
         // A count may have been reset.
         if (step == null
                 && nowNanos - writtenNanos >= 2 * HEARTBEAT_NANOS
                 && (!isStretched() || copyIndex >= view.recentIndex())
-                && !view.recent().isEmpty()) {
+                && view.hasRecent()) {
             forgetCounts(view.recentIndex());
         }
     }
 
     /** Counts from before this index are no longer used. */
     public void forgetCounts(long index) {
-        long floor =
-                Math.max(index, Math.max(credit.view().floor(), credit.view().recentIndex()));
-        credit.setView(new View(floor, floor, new ConcurrentHashMap<>()));
+        view.forget(index);
     }
 
     public boolean isIdle() {
@@ -465,13 +453,13 @@ public final class QuotaLedger {
                 && step == null
                 && lookup == null
                 && waiters.isEmpty()
-                && unreported.isEmpty()
+                && !credit.hasUnreported()
                 && refunds.isEmpty()
                 && !unconfirmed
                 && !outdated
                 && !recalls
                 && recalledIndex == 0
-                && credit.view().recent().isEmpty()
+                && !view.hasRecent()
                 && accounts.stream().allMatch(account -> account.isStanding() && !isInUse(account, nowNanos));
     }
 
@@ -481,7 +469,7 @@ public final class QuotaLedger {
 
     /** Whether the log has all that this node has admitted, and no credit of it. */
     public boolean isSettled() {
-        return step == null && waiters.isEmpty() && unreported.isEmpty() && refunds.isEmpty() && !holds;
+        return step == null && waiters.isEmpty() && !credit.hasUnreported() && refunds.isEmpty() && !holds;
     }
 
     /** Returns the credit of the quotas that get no further request. */
@@ -502,14 +490,12 @@ public final class QuotaLedger {
             return Optional.empty();
         }
         noteCopy(local.index());
-        View view = credit.view();
         List<QuotaKey> keys = waiters.stream()
                 .filter(this::needsLookup)
                 .map(waiter -> waiter.key)
                 .distinct()
                 .toList();
-        boolean probes = lookupFailures > 0
-                || copyIndex < view.recentIndex() && local.index() < 0 && !isolated;
+        boolean probes = lookupFailures > 0 || copyIndex < view.recentIndex() && local.index() < 0 && !isolated;
         if (keys.isEmpty() && probes && nowNanos - lookupNanos >= REPORT_NANOS) {
             // Only to learn whether the copy replies, and its index.
             keys = accounts.stream()
@@ -518,7 +504,7 @@ public final class QuotaLedger {
                     .toList();
         }
         if (!keys.isEmpty()) {
-            lookup = new Lookup(keys, view.floor());
+            lookup = new Lookup(keys, view.minIndex());
             lookupNanos = nowNanos;
         }
         return Optional.ofNullable(lookup);
@@ -550,15 +536,12 @@ public final class QuotaLedger {
         lookup = null;
         lookupFailures = index < 0 ? lookupFailures + 1 : 0;
         noteCopy(index);
-        View view = credit.view();
-        if (index >= Math.max(view.floor(), view.recentIndex()) && view.recent().size() < MAX_UNREPORTED) {
-            view.recent().putAll(counts);
-        }
+        view.addFromCopy(index, counts);
         Counts copy = new Copied(index, counts);
         for (Waiter waiter : List.copyOf(waiters)) {
             if (needsLookup(waiter) && counts.containsKey(waiter.key.id())) {
                 // It is read again if a write has raised the floor meanwhile.
-                waiter.peeked = index >= view.floor() || index < asked.index;
+                waiter.peeked = index >= view.minIndex() || index < asked.index;
                 if (decidesLocally(waiter, copy)) {
                     waiters.remove(waiter);
                 }
@@ -575,8 +558,8 @@ public final class QuotaLedger {
         // Before the credit, so that no refund is written ahead of its request.
         refunds.drain();
         waiters.removeIf(waiter -> decidesLocally(waiter, local));
-        credit.drain(unreported);
-        refunds.offset(unreported, credit, nowMillis);
+        credit.drain();
+        refunds.offset(credit, nowMillis);
         QuotaGrants known = grants;
         if (isIdle()) {
             failures = 0;
@@ -596,18 +579,16 @@ public final class QuotaLedger {
         for (QuotaAccount account : accounts) {
             account.holders = QuotaShares.holders(account, members);
             long share = wanted(account, members, nowNanos, nowMillis);
-            wanted.put(
-                    account, backsOff && account.isStanding() ? Math.min(share, account.credit) : share);
+            wanted.put(account, backsOff && account.isStanding() ? Math.min(share, account.credit) : share);
         }
         Map<QuotaAccount, Long> credits = QuotaShares.credits(known, run, wanted);
-        View view = credit.view();
         // The link may fail during this write. The floor must then be one that the nearest copy has.
         long latest = isStretched() ? Math.max(copyIndex, recalledIndex) : view.recentIndex();
-        long seen = Math.max(local.index(), Math.max(view.floor(), latest));
+        long seen = Math.max(local.index(), Math.max(view.minIndex(), latest));
         QuotaGrants planned = known.with(run, QuotaShares.holding(seen, credits));
         List<Waiter> unknown = waiters.stream()
                 .filter(waiter -> !isStretched() && !waiter.peeked && waiter.key.account().credit > 0)
-                .filter(waiter -> view.count(waiter.key.account(), waiter.key.id(), local) == QuotaCredit.UNKNOWN)
+                .filter(waiter -> view.count(waiter.key, local) == QuotaCredit.UNKNOWN)
                 .toList();
         List<Waiter> ready = new ArrayList<>();
         boolean blocked = false;
@@ -657,8 +638,7 @@ public final class QuotaLedger {
                 || credit.isUrgent()
                 || !formerRuns.isEmpty()
                 || recalls && hasPassed(recallNanos, HEARTBEAT_NANOS, nowNanos)
-                || (!unreported.isEmpty() || recalledIndex > 0 || unconfirmed)
-                        && silence >= REPORT_NANOS
+                || (credit.hasUnreported() || recalledIndex > 0 || unconfirmed) && silence >= REPORT_NANOS
                 || holds && beats && silence >= HEARTBEAT_NANOS;
     }
 
@@ -682,7 +662,7 @@ public final class QuotaLedger {
     /** The share of this node, if the quota is in use with these terms. */
     private long wanted(QuotaAccount account, int members, long nowNanos, long nowMillis) {
         boolean inUse = !stopping
-                && unreported.size() < MAX_UNREPORTED
+                && !credit.isFull()
                 && (account.isStanding() || isInUse(account, nowNanos))
                 && nowMillis < account.endMillis;
         return inUse ? QuotaShares.share(account, members) : 0;
@@ -710,18 +690,8 @@ public final class QuotaLedger {
             account.credit = Math.min(account.credit, amount);
             account.threshold = Math.min(account.threshold, after.threshold(account));
         });
-        View view = credit.view();
-        credit.setView(
-                view.recentIndex() >= holding.seen()
-                        ? new View(holding.seen(), view.recentIndex(), view.recent())
-                        : new View(holding.seen(), holding.seen(), new ConcurrentHashMap<>()));
-        credit.beginReport();
-        credit.drain(unreported);
-        List<Claim> claims = new ArrayList<>();
-        unreported.forEach((key, amount) -> claims.add(new Claim(key, amount, Long.MAX_VALUE)));
-        claims.sort(Comparator.comparingLong(claim -> claim.key.account().endMillis));
-        reporting = unreported;
-        unreported = new HashMap<>();
+        view.beginWrite(holding.seen());
+        List<Claim> claims = credit.beginReport();
         int reports = claims.size();
         List<Claim> refunded = refunds.beginWrite(after, announces);
         claims.addAll(refunded);
@@ -794,7 +764,7 @@ public final class QuotaLedger {
     public void onCounts(List<Long> counts) {
         List<QuotaKey> keys = ((Peek) Objects.requireNonNull(step)).keys;
         for (int i = 0; i < keys.size(); i++) {
-            credit.view().recent().put(keys.get(i).id(), counts.get(i));
+            view.addFromLeader(keys.get(i), counts.get(i));
         }
         end();
     }
@@ -806,7 +776,7 @@ public final class QuotaLedger {
     public void onWritten(long index, Set<Integer> refused, List<Long> counts) {
         Write write = (Write) Objects.requireNonNull(step);
         QuotaGrants after = write.planned.withMargins(write.margins);
-        Map<Long, Long> recent = new ConcurrentHashMap<>(write.claims.size());
+        Map<Long, Long> recent = new HashMap<>();
         for (int i = 0; i < write.claims.size(); i++) {
             QuotaKey key = write.claims.get(i).key;
             recent.put(key.id(), counts.get(i));
@@ -817,17 +787,11 @@ public final class QuotaLedger {
         // Others have not left room for new credit, or for a higher threshold, before this index.
         boolean gains = write.version.isPresent()
                 || write.credits.keySet().stream()
-                                .anyMatch(
-                                        account -> account.credit > 0 && account.threshold < after.threshold(account));
-        // The counts of the write before are dropped. A cluster that was formed anew has lower indexes.
-        long floor = gains
-                ? index
-                : Math.min(index, Math.max(credit.view().floor(), credit.view().recentIndex()));
+                        .anyMatch(account -> account.credit > 0 && account.threshold < after.threshold(account));
         copyIndex = Math.min(copyIndex, index);
-        credit.setView(new View(floor, index, recent));
+        view.onWritten(index, recent, gains);
         write.credits.keySet().forEach(account -> account.threshold = after.threshold(account));
-        write.claims.subList(0, write.reports).forEach(claim -> credit.release(claim.key.id(), claim.amount));
-        reporting = Map.of();
+        credit.onReported();
         write.version.ifPresent(version -> write.credits.forEach((account, amount) -> account.credit = amount));
         if (write.exclusive) {
             Map<Long, Holding> byRun = new HashMap<>(after.byRun());
@@ -895,14 +859,11 @@ public final class QuotaLedger {
 
     private void takeBack(Consumer<Claim> ofRefund) {
         if (step instanceof Write write) {
-            reporting = Map.of();
             unconfirmed = standing;
             recalls |= write.recalls;
             watch(stepNanos);
             write.refunded().forEach(ofRefund);
-            write.claims
-                    .subList(0, write.reports)
-                    .forEach(claim -> unreported.merge(claim.key, claim.amount, Long::sum));
+            credit.takeBackReport();
             claiming.forEach(waiter -> conclude(waiter, false, waiter.count));
             claiming = List.of();
         }

@@ -85,11 +85,9 @@ public final class QuotaRefunds {
     }
 
     /** Cancels what the log does not have yet, and drops the refunds of periods that have ended. */
-    void offset(Map<QuotaKey, Long> unreported, QuotaCredit credit, long nowMillis) {
+    void offset(QuotaCredit credit, long nowMillis) {
         for (QuotaKey key : List.copyOf(held.keySet())) {
-            long amount = Math.min(held(key), unreported.getOrDefault(key, 0L));
-            unreported.computeIfPresent(key, (same, before) -> before == amount ? null : before - amount);
-            credit.release(key.id(), amount);
+            long amount = credit.cancel(key, held(key));
             spend(key, nowMillis < key.account().endMillis ? amount : held(key));
         }
     }
