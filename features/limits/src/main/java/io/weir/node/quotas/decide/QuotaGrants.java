@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param version changes whenever a node takes more credit
  * @param resets changes whenever a count is lowered that may have passed its threshold
  * @param margins by scope, for the quotas that have had standing credit in their period. Each write has them as a condition
- * @param byRun by the incarnation of each node
+ * @param byRun by the run of each node, which is its id as a member
  */
 public record QuotaGrants(String version, String resets, Map<Long, Margin> margins, Map<Long, Holding> byRun) {
     /** Ids of the entries besides those of the runs. Part of the stored format. */
@@ -43,7 +43,7 @@ public record QuotaGrants(String version, String resets, Map<Long, Margin> margi
         }
     }
 
-    /** @param seen the counts have all that this node has admitted without knowing the log up to this index */
+    /** @param seen the minimum index of the node's {@link CountView}. It has reported all that it admitted on earlier counts */
     public record Holding(long seen, List<Grant> grants) {
         /** Empty without grants. */
         public String encode() {

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -26,6 +27,9 @@ public final class QuotaRefunds {
     /** Bounds the memory of a node that cannot write. */
     private static final int MAX_KEYS = 50_000;
 
+    /** For each member, the time between two writes of this node that announce refunds. */
+    private static final long ANNOUNCE_NANOS = 5_000_000_000L;
+
     /** For each slot of keys, the amount that is queued, held or being written. */
     private final AtomicLongArray unsettled = new AtomicLongArray(SLOTS);
 
@@ -33,6 +37,7 @@ public final class QuotaRefunds {
     private final Map<QuotaKey, Long> held = new LinkedHashMap<>();
     private final Set<QuotaKey> high = new HashSet<>();
     private final Set<QuotaKey> writing = new HashSet<>();
+    private OptionalLong announcedNanos = OptionalLong.empty();
 
     /** Returns the cost of one request that was admitted. */
     public void add(QuotaKey key) {
@@ -96,15 +101,19 @@ public final class QuotaRefunds {
         return held.size() > high.size();
     }
 
-    boolean hasHigh() {
-        return !high.isEmpty();
+    boolean isAnnouncementDue(int members, boolean stopping, long nowNanos) {
+        return !high.isEmpty()
+                && (stopping
+                        || announcedNanos.isEmpty()
+                        || nowNanos - announcedNanos.getAsLong() >= members * ANNOUNCE_NANOS);
     }
 
     /** The claims for the next write, with negative amounts. Pass each to {@link #onSpent}, {@link #onRefused} or {@link #takeBack}. */
-    List<QuotaLedger.Claim> beginWrite(QuotaGrants grants, boolean announced) {
+    List<QuotaLedger.Claim> beginWrite(QuotaGrants grants, boolean announced, long nowNanos) {
         List<QuotaLedger.Claim> claims = new ArrayList<>();
         if (announced) {
             high.clear();
+            announcedNanos = OptionalLong.of(nowNanos);
         }
         held.forEach((key, amount) -> {
             long ceiling = announced || !grants.allowsCredit(key.account())
