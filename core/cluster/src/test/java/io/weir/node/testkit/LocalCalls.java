@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** Calls between nodes without a network. Values are encoded as on the wire. */
@@ -33,6 +34,7 @@ public final class LocalCalls implements NodeCalls {
     private final Map<String, Function<Object, CompletionStage<?>>> handlers = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final List<String> called = new CopyOnWriteArrayList<>();
+    private final AtomicLong replyBytes = new AtomicLong();
     private volatile String id = UUID.randomUUID().toString();
     private volatile boolean reachable = true;
 
@@ -102,6 +104,11 @@ public final class LocalCalls implements NodeCalls {
         return all;
     }
 
+    /** Of all replies that this node has received. */
+    public long replyBytes() {
+        return replyBytes.get();
+    }
+
     @Override
     public NodeClock clock() {
         return clock;
@@ -156,12 +163,23 @@ public final class LocalCalls implements NodeCalls {
                 peer != null && (peer == this || reachable && peer.reachable) ? peer.handlers.get(topic.name()) : null;
         return handler == null
                 ? CompletableFuture.failedFuture(new IOException(node + " cannot be called"))
-                : handler.apply(request).thenApply(reply -> copy(reply, topic.reply()));
+                : handler.apply(request).thenApply(reply -> {
+                    replyBytes.addAndGet(encode(reply).length);
+                    return copy(reply, topic.reply());
+                });
+    }
+
+    private static byte[] encode(Object value) {
+        try {
+            return CBOR.writeValueAsBytes(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static <T> T copy(Object value, Class<T> type) {
         try {
-            return CBOR.readValue(CBOR.writeValueAsBytes(value), type);
+            return CBOR.readValue(encode(value), type);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -396,23 +396,19 @@ public final class ClusterUsage implements AutoCloseable {
         }
     }
 
-    /** Without new counts, there is work only after the end of an hour. */
+    /** Without new counts or unmerged changes, there is work only after the end of an hour. */
     private boolean compactNow() {
         long now = clock.instant().getEpochSecond() - COMPACT.toSeconds();
         compaction.wakeAfter(Duration.ofSeconds(Step.HOUR.ceiling(now + 1) + 1 - now));
         try {
-            store.compact();
+            return store.compact();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return false;
     }
 
     CompletableFuture<Boolean> compact() {
-        return reports.call(() -> {
-            store.compact();
-            return true;
-        });
+        return reports.call(store::compact);
     }
 
     /** Takes the requests of one event loop. */
@@ -620,6 +616,7 @@ public final class ClusterUsage implements AutoCloseable {
                 round(from).getEpochSecond(),
                 round(to).getEpochSecond(),
                 groups.longestStep(),
+                groups.usesConsumers(),
                 content -> groups.add(label, content.segment().start(), content.bytes())));
     }
 
@@ -669,7 +666,10 @@ public final class ClusterUsage implements AutoCloseable {
         collector.drain();
         daily.ifPresent(DailyUsage::close);
         replicator.save();
-        disk.call(Executors.callable(store::tryWriteInventory));
+        disk.call(() -> {
+            store.close();
+            return true;
+        });
         crashes.close();
         Stream.of(counting, reports, disk).forEach(Worker::stop);
     }

@@ -18,6 +18,9 @@ final class UsageCollector {
 
     private static final int MAX_TAPS = 16;
 
+    /** In a row. A minute has 20, and each report adds one. */
+    static final int MAX_CHANGES = 60;
+
     private final InstantSource clock;
     private final String region;
     private final @Nullable DailyUsage daily;
@@ -28,6 +31,7 @@ final class UsageCollector {
     private long minute;
     private long second;
     private long encodedRequests;
+    private int changes;
     private long lost;
     private boolean counted;
 
@@ -55,7 +59,7 @@ final class UsageCollector {
         second = clock.instant().getEpochSecond();
         long now = Step.MINUTE.floor(second);
         if (now != minute) {
-            encode();
+            encode(true);
             origin = now < minute ? newOrigin() : origin; // a clock that was set back must not overwrite a minute
             minute = now;
             current = current.nextMinute();
@@ -83,27 +87,43 @@ final class UsageCollector {
         }
     }
 
-    private void encode() {
+    /** @param last whether the minute is over. It is then also encoded as a whole, in case the store has lost an earlier change */
+    private void encode(boolean last) {
         if (current.requests() == encodedRequests) {
             return;
         }
-        encodedRequests = current.requests();
-        unsaved.removeIf(old -> old.segment().start() == minute && old.segment().origin() == origin);
-        while (unsaved.stream().mapToLong(old -> old.bytes().length).sum() > MAX_UNSAVED_BYTES) {
-            lost += unsaved.remove(0).segment().requests();
+        Segment segment = new Segment(Step.MINUTE, minute, origin, current.requests());
+        boolean waited = unsaved.removeIf(old -> old.segment().period().equals(segment.period()));
+        while (Content.size(unsaved) > MAX_UNSAVED_BYTES) {
+            Content oldest = unsaved.remove(0);
+            lost += oldest.hasAllRows() ? oldest.segment().requests() : 0;
         }
-        unsaved.add(new Content(new Segment(Step.MINUTE, minute, origin, encodedRequests), current.encode()));
+        Optional<byte[]> change =
+                current.takeChange().filter(any -> encodedRequests > 0 && !waited && changes < MAX_CHANGES);
+        change.ifPresent(bytes -> unsaved.add(new Content(segment, encodedRequests, bytes)));
+        if (change.isEmpty() || last) {
+            unsaved.add(new Content(segment, current.encode()));
+        }
+        changes = change.isPresent() ? changes + 1 : 0;
+        encodedRequests = segment.requests();
     }
 
-    /** The minutes that have changed since they were {@link #saved}, up to this moment. */
+    /** What has changed since it was {@link #saved}, up to this moment, in the order in which it must be stored. */
     synchronized List<Content> unsaved() {
         drain();
-        encode();
+        encode(false);
         return List.copyOf(unsaved);
     }
 
     synchronized void saved(Content content) {
         unsaved.remove(content);
+    }
+
+    /** The store lacks what came before this change. The whole minute takes its place. */
+    synchronized void rejected(Content change) {
+        if (unsaved.remove(change) && change.segment().start() == minute) {
+            encodedRequests = 0;
+        }
     }
 
     /** A table that also gets the requests from now on, with their endpoints. */

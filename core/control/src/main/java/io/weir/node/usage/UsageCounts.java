@@ -39,6 +39,9 @@ final class UsageCounts {
     /** In seconds since 1970; 0 in counts of release 0.2.0. */
     long last;
 
+    /** Whether its table has listed it for the next change. */
+    boolean changed;
+
     /** Ascending; the index in the high bits, the count in the low ones. */
     private long[] bins = new long[1];
 

@@ -65,6 +65,10 @@ final class UsageGroups {
         this.selection = selection;
     }
 
+    boolean usesConsumers() {
+        return selection.usesConsumers();
+    }
+
     Step longestStep() {
         return selection.uses(Dimension.ENDPOINT) ? Step.MINUTE : Step.DAY;
     }

@@ -5,22 +5,18 @@ import io.weir.node.cluster.CursorPull.Page;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.state.NodeCalls.Topic;
 import io.weir.node.support.Worker;
+import io.weir.node.support.Zlib;
 import io.weir.node.usage.UsageStore.Content;
 import io.weir.node.usage.UsageStore.Cursor;
 import io.weir.node.usage.UsageStore.Listing;
 import io.weir.node.usage.UsageStore.Segment;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.zip.Deflater;
-import java.util.zip.DeflaterInputStream;
-import java.util.zip.InflaterInputStream;
+import org.jspecify.annotations.Nullable;
 
 /** Saves this node's counts, and copies from another node the segments that are newer there. Thread-safe, never blocks. */
 final class UsageReplicator implements CursorPull.Store<Cursor> {
@@ -32,14 +28,21 @@ final class UsageReplicator implements CursorPull.Store<Cursor> {
     private static final int BATCH_BYTES = 1 << 20;
     private static final int BATCH_SEGMENTS = 100;
 
+    /** More is merged, because changes may repeat rows, and the size of a reply is limited. */
+    private static final int MAX_CHANGE_BYTES = 4 << 20;
+
     private final UsageCollector collector;
     private final UsageStore store;
     private final NodeCalls calls;
     private final Worker disk;
     private final Runnable onStored;
 
-    /** @param deflated for another region: the segment of the current minute is sent whole at each change */
-    record Wanted(List<Segment> segments, boolean deflated) {}
+    /**
+     * @param deflated for another region
+     * @param held what the caller {@link UsageStore#held has} of each segment. A node of 0.5.0 sends none and ignores it, so it gets and
+     *     sends whole segments
+     */
+    record Wanted(List<Segment> segments, boolean deflated, @Nullable List<Long> held) {}
 
     /** @param handled how many of the wanted segments this covers, including those that are gone */
     record Fetched(List<Content> contents, int handled, boolean deflated) {}
@@ -58,9 +61,8 @@ final class UsageReplicator implements CursorPull.Store<Cursor> {
     @Override
     public CompletableFuture<Boolean> save() {
         CompletableFuture<Boolean> saved = disk.call(() -> {
-            for (Content content : collector.unsaved()) {
-                put(content);
-                collector.saved(content);
+            if (!saveUnsaved()) {
+                saveUnsaved();
             }
             return true;
         });
@@ -71,37 +73,50 @@ final class UsageReplicator implements CursorPull.Store<Cursor> {
         return saved;
     }
 
-    private void put(Content content) throws IOException {
+    /** Returns false if a change was rejected, after damage to an earlier one. */
+    private boolean saveUnsaved() throws IOException {
+        boolean all = true;
+        for (Content content : collector.unsaved()) {
+            if (put(content)) {
+                collector.saved(content);
+            } else {
+                collector.rejected(content);
+                all = false;
+            }
+        }
+        return all;
+    }
+
+    private boolean put(Content content) throws IOException {
         onStored.run();
-        store.put(content);
+        return store.put(content);
     }
 
     private Fetched fetched(Wanted wanted) throws IOException {
         List<Content> contents = new ArrayList<>();
         int handled = 0;
         for (long bytes = 0; handled < wanted.segments.size() && bytes < BATCH_BYTES; handled++) {
-            Optional<Content> content = store.get(wanted.segments.get(handled));
-            if (content.isPresent()) {
-                contents.add(wanted.deflated ? deflate(content.get()) : content.get());
+            for (Content plain : lacking(wanted, handled)) {
+                contents.add(
+                        wanted.deflated
+                                ? new Content(
+                                        plain.segment(), plain.after(), Zlib.WITHOUT_DICTIONARY.deflate(plain.bytes()))
+                                : plain);
+                bytes += plain.bytes().length;
             }
-            bytes += content.map(found -> found.bytes().length).orElse(0);
         }
         return new Fetched(contents, handled, wanted.deflated);
     }
 
-    private static Content deflate(Content plain) throws IOException {
-        Deflater fast = new Deflater(Deflater.BEST_SPEED);
-        try (InputStream in = new DeflaterInputStream(new ByteArrayInputStream(plain.bytes()), fast)) {
-            return new Content(plain.segment(), in.readAllBytes());
-        } finally {
-            fast.end();
+    private List<Content> lacking(Wanted wanted, int index) throws IOException {
+        Segment segment = wanted.segments.get(index);
+        if (wanted.held != null) {
+            List<Content> chain = store.since(segment, wanted.held.get(index));
+            if (chain.size() <= 1 || Content.size(chain) <= MAX_CHANGE_BYTES) {
+                return chain;
+            }
         }
-    }
-
-    private static Content inflate(Content deflated) throws IOException {
-        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(deflated.bytes()))) {
-            return new Content(deflated.segment(), in.readAllBytes());
-        }
+        return store.get(segment).stream().toList();
     }
 
     @Override
@@ -119,27 +134,30 @@ final class UsageReplicator implements CursorPull.Store<Cursor> {
         return disk.call(() -> offered.stream().filter(store::needs).toList())
                 .thenCompose(needed -> needed.isEmpty()
                         ? CompletableFuture.completedFuture(true)
-                        : calls.call(
-                                        node,
-                                        FETCH,
-                                        new Wanted(
-                                                needed.stream()
-                                                        .limit(BATCH_SEGMENTS)
-                                                        .toList(),
-                                                calls.isFar(node)),
-                                        CALL_TIMEOUT)
+                        : disk.call(() -> wanted(node, needed))
+                                .thenCompose(wanted -> calls.call(node, FETCH, wanted, CALL_TIMEOUT))
                                 .thenCompose(this::keep)
                                 .thenCompose(handled -> fetch(node, needed.subList(handled, needed.size()))));
+    }
+
+    private Wanted wanted(String node, List<Segment> needed) {
+        List<Segment> batch = needed.stream().limit(BATCH_SEGMENTS).toList();
+        return new Wanted(
+                batch, calls.isFar(node), batch.stream().map(store::held).toList());
     }
 
     private CompletionStage<Integer> keep(Fetched fetched) {
         return disk.call(() -> {
             for (Content sent : fetched.contents) {
-                Content content = fetched.deflated ? inflate(sent) : sent;
+                Content content = fetched.deflated
+                        ? new Content(sent.segment(), sent.after(), Zlib.WITHOUT_DICTIONARY.inflate(sent.bytes()))
+                        : sent;
                 if (!UsageTable.isIntact(content.bytes())) {
                     throw new IOException("usage was damaged on its way from another node");
                 }
-                put(content);
+                if (!put(content)) {
+                    throw new IOException("a file of usage was damaged while its changes were fetched");
+                }
             }
             return fetched.handled;
         });

@@ -3,14 +3,9 @@ package io.weir.node.usage;
 import io.weir.config.model.EnumNames;
 import io.weir.node.support.DamagedException;
 import io.weir.node.support.FileCheck;
-import io.weir.node.support.Folders;
-import io.weir.node.support.PrivateFiles;
 import io.weir.node.support.Quarantine;
-import io.weir.node.support.SealedFile;
 import io.weir.node.usage.ClusterUsage.Step;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -18,7 +13,6 @@ import java.time.InstantSource;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,8 +23,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -39,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's copy of the counts of all nodes: one file for each period and origin. Counts only grow, so of two copies the one with more
+ * This node's copy of the counts of all nodes: one segment for each period and origin. Counts only grow, so of two copies the one with more
  * requests is the newer, and copying is idempotent. Every node sums up hours and days itself, also for origins that are gone.
  * A segment whose file is damaged stays known as lost until it is copied again, so that reports can say what they lack. Thread-safe;
  * blocks on the disk.
@@ -47,15 +39,11 @@ import org.slf4j.LoggerFactory;
 final class UsageStore {
     private static final Logger LOG = LoggerFactory.getLogger(UsageStore.class);
 
-    /** The suffix has the version of the format. */
-    private static final Pattern NAME =
-            Pattern.compile("(MINUTE|HOUR|DAY)-(\\d{1,18})-([0-9a-f]{1,16})-(\\d{1,18})\\.usage1");
-
     private static final Map<Step, Long> KEPT_DAYS = Map.of(Step.MINUTE, 1L, Step.HOUR, 90L, Step.DAY, 731L);
-    private static final String FETCHED_AGAIN = "; the counts are fetched again if another node has them";
-    private static final int BLOCK_BYTES = 4096;
     private static final int MAX_LISTED = 2_000;
-    private static final int MAX_UNWRITTEN_BYTES = 16 << 20;
+
+    /** After its end, so that the other nodes fetch the last change of a minute and not all of it. */
+    private static final long MERGE_AFTER_SECONDS = 15;
 
     private final Path folder;
     private final long maxBytes;
@@ -63,13 +51,10 @@ final class UsageStore {
     private final Map<Step, NavigableMap<Long, Map<Long, Stored>>> periods = new EnumMap<>(Step.class);
     private final NavigableMap<Long, Segment> changes = new TreeMap<>();
 
-    /** By {@link #periodOf}: segments with more requests than this node has a file for. */
+    /** By {@link Segment#period}: segments with more requests than this node has a file for. */
     private final Map<Segment, Segment> lost = new LinkedHashMap<>();
 
-    private final Quarantine quarantine;
-
-    /** Segments that the disk did not take, by {@link #periodOf}. They are read and copied like the others. */
-    private final Map<Segment, Unwritten> unwritten = new LinkedHashMap<>();
+    private final UsageFiles files;
 
     private final Map<Step, Long> trimmedUntil = new ConcurrentHashMap<>();
     private final long epoch = new SecureRandom().nextLong();
@@ -83,10 +68,28 @@ final class UsageStore {
     private UsageInventory inventory = UsageInventory.NONE;
 
     /** @param start in seconds since 1970 */
-    record Segment(Step step, long start, long origin, long requests) {}
+    record Segment(Step step, long start, long origin, long requests) {
+        /** Equal for all copies. */
+        Segment period() {
+            return periodOf(this, step);
+        }
+    }
 
+    /** @param after 0 for a whole table. Otherwise it is a {@link UsageTable#takeChange change} of the table with that many requests */
     @SuppressWarnings("ArrayRecordComponent") // compared by identity
-    record Content(Segment segment, byte[] bytes) {}
+    record Content(Segment segment, long after, byte[] bytes) {
+        Content(Segment segment, byte[] bytes) {
+            this(segment, 0, bytes);
+        }
+
+        boolean hasAllRows() {
+            return after == 0;
+        }
+
+        static long size(List<Content> contents) {
+            return contents.stream().mapToLong(content -> content.bytes.length).sum();
+        }
+    }
 
     /** A position in the changes of one store since it was opened. */
     record Cursor(long epoch, long sequence) {}
@@ -101,21 +104,14 @@ final class UsageStore {
 
     private record Stored(Segment segment, long bytes, long sequence) {}
 
-    /** @param onDisk the older copy, whose file stays until this one is written */
-    private record Unwritten(Content content, @Nullable Segment onDisk) {}
-
     UsageStore(Path folder, long maxBytes, InstantSource clock) throws IOException {
         this.folder = folder;
         this.maxBytes = maxBytes;
         this.clock = clock;
-        quarantine = Quarantine.beside(folder);
-        PrivateFiles.open(folder);
-        try (Stream<Path> files = Files.list(folder)) {
-            for (Path file : files.toList()) {
-                open(file);
-            }
-        }
-        readInventory();
+        files = new UsageFiles(folder);
+        UsageFiles.Opened opened = files.open();
+        opened.stored().forEach(this::index);
+        readInventory(opened.lost());
         for (Step step : List.of(Step.MINUTE, Step.HOUR)) {
             Step longer = longer(step);
             Long without = of(longer)
@@ -131,7 +127,8 @@ final class UsageStore {
         }
     }
 
-    private void readInventory() throws IOException {
+    private void readInventory(List<Segment> orphans) throws IOException {
+        Quarantine quarantine = Quarantine.beside(folder);
         try {
             inventory = UsageInventory.read(folder);
         } catch (DamagedException e) {
@@ -139,16 +136,16 @@ final class UsageStore {
                     UsageInventory.file(folder),
                     e.getMessage() + ", so reports no longer show earlier losses of usage");
         }
-        noteLost(inventory.lost());
         List<Segment> gone = inventory.stored().stream().filter(this::needs).toList();
         if (!gone.isEmpty()) {
-            quarantine.setAside(file(gone.get(0)), missing(folder, gone) + FETCHED_AGAIN);
-            noteLost(gone);
+            quarantine.setAside(UsageFiles.file(folder, gone.get(0)), missing(folder, gone) + UsageFiles.FETCHED_AGAIN);
         }
+        noteLost(
+                Stream.of(inventory.lost(), gone, orphans).flatMap(List::stream).toList());
     }
 
     private static String missing(Path folder, List<Segment> gone) {
-        return file(folder, gone.get(0))
+        return UsageFiles.file(folder, gone.get(0))
                 + (gone.size() == 1 ? " is missing" : " and " + (gone.size() - 1) + " more files of usage are missing");
     }
 
@@ -156,9 +153,9 @@ final class UsageStore {
     synchronized void noteLost(List<Segment> segments) {
         long before = sequence;
         for (Segment segment : segments) {
-            Segment known = lost.get(periodOf(segment));
+            Segment known = lost.get(segment.period());
             if (needs(segment) && (known == null || known.requests < segment.requests)) {
-                lost.put(periodOf(segment), segment);
+                lost.put(segment.period(), segment);
                 lostSequence = ++sequence;
             }
         }
@@ -172,8 +169,7 @@ final class UsageStore {
         lost.values().removeIf(segment -> segment.start < keptSince(segment.step));
         UsageInventory next = new UsageInventory(
                 changes.values().stream()
-                        .filter(segment ->
-                                segment.start >= keptSince(segment.step) && !unwritten.containsKey(periodOf(segment)))
+                        .filter(segment -> segment.start >= keptSince(segment.step) && files.isWritten(segment))
                         .toList(),
                 List.copyOf(lost.values()));
         if (!next.equals(inventory)) {
@@ -182,36 +178,17 @@ final class UsageStore {
         }
     }
 
-    /** Also call it before the node stops. */
-    void tryWriteInventory() {
+    /** Leaves only files that release 0.5.0 reads too. */
+    void close() throws IOException {
+        tryWriteInventory();
+        merge(Long.MAX_VALUE);
+    }
+
+    private void tryWriteInventory() {
         try {
             writeInventory();
         } catch (IOException e) {
             LOG.warn("{} cannot be written: {}", UsageInventory.file(folder), e.toString());
-        }
-    }
-
-    private static Optional<Segment> segmentOf(Path file) {
-        Matcher name = NAME.matcher(file.getFileName().toString());
-        return name.matches()
-                ? Optional.of(new Segment(
-                        Step.valueOf(name.group(1)),
-                        Long.parseLong(name.group(2)),
-                        Long.parseUnsignedLong(name.group(3), 16),
-                        Long.parseLong(name.group(4))))
-                : Optional.empty();
-    }
-
-    private void open(Path file) throws IOException {
-        Segment segment = segmentOf(file).orElse(null);
-        if (segment != null) {
-            if (isNewer(segment)) {
-                enter(segment, Files.size(file));
-            } else {
-                Files.delete(file);
-            }
-        } else if (file.toString().endsWith(".new")) {
-            Files.deleteIfExists(file);
         }
     }
 
@@ -235,67 +212,39 @@ final class UsageStore {
         return of(segment.step).getOrDefault(segment.start, Map.of()).get(segment.origin);
     }
 
-    private Path file(Segment segment) {
-        return file(folder, segment);
-    }
-
-    private static Path file(Path folder, Segment segment) {
-        return folder.resolve(segment.step + "-" + segment.start + "-" + Long.toHexString(segment.origin) + "-"
-                + segment.requests + ".usage1");
-    }
-
-    private boolean isNewer(Segment segment) {
+    /** The requests of this node's copy, or -1 if it has none. */
+    synchronized long held(Segment segment) {
         Stored known = find(segment);
-        return known == null || known.segment.requests < segment.requests;
+        return known == null ? -1 : known.segment.requests;
     }
 
     synchronized boolean needs(Segment segment) {
-        return segment.start >= keptSince(segment.step) && isNewer(segment);
+        return segment.start >= keptSince(segment.step) && held(segment) < segment.requests;
     }
 
-    /** On return the segment, or a newer one, is on the disk. If the disk fails, it waits in memory for {@link #flush}. */
-    synchronized void put(Content content) throws IOException {
-        if (!isNewer(content.segment)) {
-            return;
+    /**
+     * On return the segment, or a newer one, is on the disk. If the disk fails, it waits in memory for {@link #flush}.
+     *
+     * @return false for a change that cannot be stored, because this node lacks what came before it
+     */
+    synchronized boolean put(Content content) throws IOException {
+        long held = held(content.segment);
+        if (held >= content.segment.requests) {
+            return true;
         }
-        try {
-            write(content);
-        } catch (IOException e) {
-            if (unwritten.values().stream()
-                            .mapToLong(held -> held.content.bytes.length)
-                            .sum()
-                    > MAX_UNWRITTEN_BYTES) {
-                throw e;
-            }
-            Stored old = find(content.segment);
-            unwritten.put(periodOf(content.segment), new Unwritten(content, old == null ? null : onDisk(old)));
-            index(content.segment, content.bytes.length);
+        if (!content.hasAllRows() && held < content.after) {
+            return false;
         }
+        Stored old = find(content.segment);
+        files.add(content, old == null ? null : old.segment);
+        long before = old == null || content.hasAllRows() ? 0 : old.bytes;
+        index(content.segment, before + UsageFiles.onDisk(content.bytes.length));
+        return true;
     }
 
     /** Writes the segments that wait in memory. */
     synchronized void flush() throws IOException {
-        for (Unwritten held : List.copyOf(unwritten.values())) {
-            write(held.content);
-        }
-    }
-
-    private void write(Content content) throws IOException {
-        PrivateFiles.replace(file(content.segment), ByteBuffer.wrap(content.bytes));
-        enter(content.segment, content.bytes.length);
-    }
-
-    private @Nullable Segment onDisk(Stored stored) {
-        Unwritten held = unwritten.get(periodOf(stored.segment));
-        return held == null ? stored.segment : held.onDisk;
-    }
-
-    private void enter(Segment segment, long bytes) throws IOException {
-        Stored old = find(segment);
-        if (old != null) {
-            delete(old);
-        }
-        index(segment, bytes);
+        files.flush();
     }
 
     private void index(Segment segment, long bytes) {
@@ -303,23 +252,18 @@ final class UsageStore {
         if (old != null) {
             changes.remove(old.sequence);
         }
-        lost.computeIfPresent(periodOf(segment), (period, known) -> known.requests > segment.requests ? known : null);
+        lost.computeIfPresent(segment.period(), (period, known) -> known.requests > segment.requests ? known : null);
         changes.put(++sequence, segment);
-        of(segment.step)
-                .computeIfAbsent(segment.start, any -> new TreeMap<>())
-                .put(segment.origin, new Stored(segment, (bytes / BLOCK_BYTES + 1) * BLOCK_BYTES, sequence));
+        enter(new Stored(segment, bytes, sequence));
     }
 
-    private void delete(Stored stored) throws IOException {
-        Segment written = onDisk(stored);
-        if (written != null) {
-            Files.deleteIfExists(file(written));
-        }
-        forget(stored);
+    private void enter(Stored stored) {
+        of(stored.segment.step)
+                .computeIfAbsent(stored.segment.start, any -> new TreeMap<>())
+                .put(stored.segment.origin, stored);
     }
 
     private void forget(Stored stored) {
-        unwritten.remove(periodOf(stored.segment));
         changes.remove(stored.sequence);
         of(stored.segment.step).computeIfPresent(stored.segment.start, (start, origins) -> {
             origins.remove(stored.segment.origin);
@@ -327,50 +271,55 @@ final class UsageStore {
         });
     }
 
-    /** The newest copy of the segment. A damaged one is set aside, and counts as lost. */
+    /** The newest copy of the segment, as a whole. What is damaged is set aside, and counts as lost. */
     Optional<Content> get(Segment segment) throws IOException {
-        return get(segment, reason -> {});
+        return get(segment, true);
     }
 
-    private synchronized Optional<Content> get(Segment segment, Consumer<String> onDamaged) throws IOException {
+    /** @param consumers false if the rows by consumer will not be read */
+    private Optional<Content> get(Segment segment, boolean consumers) throws IOException {
+        List<Content> chain = since(segment, -1);
+        if (chain.size() <= 1) {
+            return chain.stream().findFirst();
+        }
+        byte[] merged = UsageTable.merge(chain.stream().map(Content::bytes).toList(), consumers);
+        return Optional.of(new Content(chain.get(chain.size() - 1).segment, merged));
+    }
+
+    /** What another node must {@link #put}, in this order, if it has {@link #held} that many requests of the segment. */
+    List<Content> since(Segment segment, long held) throws IOException {
+        return since(segment, held, reason -> {});
+    }
+
+    private synchronized List<Content> since(Segment segment, long held, Consumer<String> onDamaged)
+            throws IOException {
         Stored stored = find(segment);
         if (stored == null) {
-            return Optional.empty();
+            return List.of();
         }
-        Unwritten held = unwritten.get(periodOf(segment));
-        if (held != null) {
-            return Optional.of(held.content);
-        }
-        Path file = file(stored.segment);
-        try {
-            return Optional.of(new Content(stored.segment, readIntact(file)));
-        } catch (DamagedException e) {
-            onDamaged.accept(String.valueOf(e.getMessage()));
-            quarantine.setAside(file, e.getMessage() + FETCHED_AGAIN);
+        UsageFiles.Read read = files.read(stored.segment, held);
+        read.damage().ifPresent(damage -> {
+            onDamaged.accept(damage.reason());
             forget(stored);
+            damage.left().ifPresent(left -> index(left, stored.bytes));
             noteLost(List.of(stored.segment));
             damaged++;
             onDamage.run();
-            return Optional.empty();
-        }
-    }
-
-    private static byte[] readIntact(Path file) throws IOException {
-        if (Files.notExists(file)) {
-            throw new DamagedException(file + " is missing");
-        }
-        byte[] bytes = SealedFile.bytesOf(file);
-        if (!UsageTable.isIntact(bytes)) {
-            throw new DamagedException(file + " is damaged");
-        }
-        return bytes;
+        });
+        return read.contents();
     }
 
     void verifySegments(FileCheck check) throws IOException {
         for (Segment segment : stored()) {
-            check.count(file(segment));
-            get(segment, check::found);
+            for (Path file : filesOf(segment)) {
+                check.count(file);
+            }
+            since(segment, -1, check::found);
         }
+    }
+
+    private synchronized List<Path> filesOf(Segment segment) {
+        return files.files(segment);
     }
 
     /** Reads all files. */
@@ -390,17 +339,11 @@ final class UsageStore {
 
     /** Reads the files of a stopped node. */
     static void verify(Path folder, FileCheck check) throws IOException {
-        Map<Segment, Long> requests = new HashMap<>();
-        for (Path file : Folders.list(folder)) {
-            Optional<Segment> segment = segmentOf(file);
-            if (segment.isPresent()) {
-                requests.merge(periodOf(segment.get()), segment.get().requests, Math::max);
-                check.read(file, () -> readIntact(file));
-            }
-        }
+        Map<Segment, Long> requests =
+                UsageFiles.verify(folder, check).stream().collect(Collectors.toMap(Segment::period, Segment::requests));
         check.read(UsageInventory.file(folder), () -> {
             List<Segment> gone = UsageInventory.read(folder).stored().stream()
-                    .filter(segment -> requests.getOrDefault(periodOf(segment), -1L) < segment.requests)
+                    .filter(segment -> requests.getOrDefault(segment.period(), -1L) < segment.requests)
                     .toList();
             if (!gone.isEmpty()) {
                 throw new DamagedException(missing(folder, gone));
@@ -462,14 +405,14 @@ final class UsageStore {
                                 .filter(segment ->
                                         segment.step == longest && segment.start >= from && segment.start < end))
                 .forEachOrdered(segment -> parts.merge(
-                        periodOf(segment),
+                        segment.period(),
                         List.of(segment),
                         (finer, whole) -> requests(finer) > requests(whole) ? finer : whole));
         return parts.values().stream().flatMap(List::stream).toList();
     }
 
     /** Reads the {@link #covering} segments. Returns the number of requests of the period that they lack because of damage. */
-    long read(long from, long to, Step longest, Reader reader) throws IOException {
+    long read(long from, long to, Step longest, boolean consumers, Reader reader) throws IOException {
         List<Segment> segments;
         long lacking;
         synchronized (this) {
@@ -477,12 +420,14 @@ final class UsageStore {
             lacking = lost.isEmpty() ? 0 : requests(covering(from, to, longest, lost.values())) - requests(segments);
         }
         for (Segment segment : segments) {
-            Optional<Content> content = get(segment);
+            Optional<Content> content = get(segment, consumers);
             if (content.isPresent()) {
                 reader.add(content.get());
-            } else {
-                lacking += segment.requests;
             }
+            lacking += Math.max(
+                    0,
+                    segment.requests
+                            - content.map(read -> read.segment.requests).orElse(0L));
         }
         return lacking;
     }
@@ -492,7 +437,7 @@ final class UsageStore {
         return lost.isEmpty()
                 ? List.of()
                 : covering(0, Long.MAX_VALUE, Step.DAY, lost.values()).stream()
-                        .filter(segment -> segment.equals(lost.get(periodOf(segment)))
+                        .filter(segment -> segment.equals(lost.get(segment.period()))
                                 && requests(parts(segment)) < segment.requests)
                         .toList();
     }
@@ -514,10 +459,6 @@ final class UsageStore {
         }
     }
 
-    private static Segment periodOf(Segment segment) {
-        return periodOf(segment, segment.step);
-    }
-
     private static Segment periodOf(Segment segment, Step step) {
         return new Segment(step, step.floor(segment.start), segment.origin, 0);
     }
@@ -532,8 +473,11 @@ final class UsageStore {
         return segments.stream().mapToLong(Segment::requests).sum();
     }
 
-    /** Sums up the hours and days that are over, then deletes what is too old or exceeds the disk limit. One thread at a time. */
-    void compact() throws IOException {
+    /**
+     * Sums up the hours and days that are over, deletes what is too old or exceeds the disk limit, and merges the changes of minutes that
+     * are over. Returns whether other minutes have changes. One thread at a time.
+     */
+    boolean compact() throws IOException {
         long settled = now() - Step.MINUTE.seconds;
         for (Step step : List.of(Step.HOUR, Step.DAY)) {
             for (var period :
@@ -549,6 +493,30 @@ final class UsageStore {
             limit(step, longer(step).floor(settled));
         }
         trim();
+        merge(now() - Step.MINUTE.seconds - MERGE_AFTER_SECONDS);
+        return !unmerged().isEmpty();
+    }
+
+    private synchronized List<Segment> unmerged() {
+        return files.unmerged();
+    }
+
+    private void merge(long latestStart) throws IOException {
+        for (Segment period : unmerged()) {
+            Optional<Content> whole = period.start <= latestStart ? get(period) : Optional.empty();
+            if (whole.isPresent()) {
+                replace(whole.get());
+            }
+        }
+    }
+
+    /** It keeps its place in the listing, since no other node needs it again. */
+    private synchronized void replace(Content whole) throws IOException {
+        Stored stored = find(whole.segment);
+        if (stored != null && stored.segment.equals(whole.segment)) {
+            files.replace(whole);
+            enter(new Stored(stored.segment, UsageFiles.onDisk(whole.bytes.length), stored.sequence));
+        }
     }
 
     private void sumUp(Segment period, List<Segment> parts) throws IOException {
@@ -617,7 +585,8 @@ final class UsageStore {
                 .toList();
         tryWriteInventory();
         for (Stored stored : expired) {
-            delete(stored);
+            files.delete(stored.segment);
+            forget(stored);
         }
     }
 }

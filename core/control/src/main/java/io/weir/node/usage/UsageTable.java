@@ -15,9 +15,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -46,6 +48,9 @@ final class UsageTable {
     private static final int VERSION_WITH_LOCATIONS = 4;
 
     private static final int MAX_ASN_ROWS = 5_000;
+
+    /** A smaller table takes about one block of the disk, as a change would. */
+    private static final int MIN_ROWS_FOR_CHANGES = 64;
 
     /** Empty until a request has a country or an ASN. From then on it has all requests, without consumers and endpoints. */
     private final Rows byLocation = new Rows();
@@ -100,6 +105,11 @@ final class UsageTable {
 
         private Key at(String itsCountry, String itsAsn) {
             return new Key(api, route, upstream, "", "", method, status, "", outcome, itsCountry, itsAsn);
+        }
+
+        private Key withLocation(String itsCountry, String itsAsn) {
+            return new Key(
+                    api, route, upstream, endpoint, consumer, method, status, apiKey, outcome, itsCountry, itsAsn);
         }
 
         private boolean hasLocation() {
@@ -237,8 +247,52 @@ final class UsageTable {
 
     /** The length of the summary, the summary, the rows by consumer, and a checksum. */
     byte[] encode() {
-        byte[] first = summary.encode(region, byLocation);
-        byte[] second = byConsumer.encode(region, new Rows());
+        return encode(summary.rows.entrySet(), byLocation.rows.entrySet(), byConsumer.rows.entrySet());
+    }
+
+    /**
+     * Encodes the rows that have changed since the last call, with all their counts. Empty if the caller must use {@link #encode}
+     * instead: at the first call, after rare rows were merged, and if a change would save little.
+     */
+    Optional<byte[]> takeChange() {
+        List<Rows> all = List.of(summary, byLocation, byConsumer);
+        int rows = all.stream().mapToInt(part -> part.rows.size()).sum();
+        int changed = all.stream().mapToInt(part -> part.changed.size()).sum();
+        Optional<byte[]> change =
+                all.stream().allMatch(part -> part.listsChanges) && rows >= MIN_ROWS_FOR_CHANGES && changed <= rows / 2
+                        ? Optional.of(encode(summary.changed, byLocation.changed, byConsumer.changed))
+                        : Optional.empty();
+        all.forEach(part -> part.forgetChanges(true));
+        return change;
+    }
+
+    /**
+     * The table that a whole one has become through its changes, in their order.
+     *
+     * @param consumers false leaves out the rows by consumer, which are most of the work
+     */
+    static byte[] merge(List<byte[]> chain, boolean consumers) throws IOException {
+        UsageTable merged = new UsageTable();
+        for (byte[] encoded : chain) {
+            Input in = section(encoded, false);
+            List<String> seen = new ArrayList<>();
+            Decoded summary = readRows(in, seen);
+            merged.region = summary.region;
+            summary.forEach(merged.summary.rows::put);
+            readLocated(in, seen).ifPresent(located -> located.forEach(merged.byLocation.rows::put));
+            if (consumers) {
+                read(encoded, true).forEach(merged.byConsumer.rows::put);
+            }
+        }
+        return merged.encode();
+    }
+
+    private byte[] encode(
+            Collection<Map.Entry<Key, UsageCounts>> summed,
+            Collection<Map.Entry<Key, UsageCounts>> located,
+            Collection<Map.Entry<Key, UsageCounts>> ofConsumers) {
+        byte[] first = Rows.encode(summed, region, located);
+        byte[] second = Rows.encode(ofConsumers, region, List.of());
         ByteBuffer all = ByteBuffer.allocate(first.length + second.length + 2 * Integer.BYTES)
                 .putInt(first.length)
                 .put(first)
@@ -267,15 +321,23 @@ final class UsageTable {
         Input in = section(encoded, false);
         List<String> seen = new ArrayList<>();
         Decoded summary = readRows(in, seen);
+        Optional<Decoded> located = readLocated(in, seen);
+        located.ifPresent(found -> found.rows.replaceAll(
+                row -> Map.entry(row.getKey().at(row.getKey().country, row.getKey().asn), row.getValue())));
+        return located.orElse(summary);
+    }
+
+    /** The rows that follow the summary, with their keys as they were in the table. */
+    private static Optional<Decoded> readLocated(Input in, List<String> seen) throws IOException {
         if (!in.hasRemaining() || decodeUnsignedVarLong(in) != VERSION_WITH_LOCATIONS) {
-            return summary;
+            return Optional.empty();
         }
         Decoded located = readRows(in, seen);
         for (int i = 0; i < located.rows.size(); i++) {
             Map.Entry<Key, UsageCounts> row = located.rows.get(i);
-            located.rows.set(i, Map.entry(row.getKey().at(text(in, seen), text(in, seen)), row.getValue()));
+            located.rows.set(i, Map.entry(row.getKey().withLocation(text(in, seen), text(in, seen)), row.getValue()));
         }
-        return located;
+        return Optional.of(located);
     }
 
     private static Input section(byte[] encoded, boolean consumers) throws IOException {
@@ -352,11 +414,29 @@ final class UsageTable {
         /** A bit for each row that has lost its consumer, by its hash. */
         final BitSet lost = new BitSet();
 
+        final List<Map.Entry<Key, UsageCounts>> changed = new ArrayList<>();
+
+        /** Whether {@link #changed} is the whole difference to the last change. It cannot express that a row is gone. */
+        boolean listsChanges;
+
+        /** The caller adds to the row. */
         UsageCounts of(Key key) {
             UsageCounts known = rows.get(key);
-            if (known != null) {
-                return known;
+            UsageCounts counts = known != null ? known : newRow(key);
+            if (listsChanges && !counts.changed) {
+                counts.changed = true;
+                changed.add(Map.entry(key, counts));
             }
+            return counts;
+        }
+
+        void forgetChanges(boolean listsNext) {
+            changed.forEach(row -> row.getValue().changed = false);
+            changed.clear();
+            listsChanges = listsNext;
+        }
+
+        private UsageCounts newRow(Key key) {
             if (rows.size() >= (crowded ? 3 * CROWDED_ROWS : mergeAt)) {
                 mergeRarest(Key::hasAsn, MAX_ASN_ROWS, rare -> rare.at(rare.country, OTHER));
                 mergeRarest(Key::hasEndpoint, MAX_ENDPOINT_ROWS, rare -> rare.withEndpoint(OTHER));
@@ -388,6 +468,7 @@ final class UsageTable {
             if (candidates.size() <= keep) {
                 return;
             }
+            forgetChanges(false);
             long[] ranks = candidates.stream()
                     .mapToLong(row -> row.getValue().requests)
                     .sorted()
@@ -413,18 +494,21 @@ final class UsageTable {
             return into;
         }
 
-        byte[] encode(String region, Rows locations) {
+        static byte[] encode(
+                Collection<Map.Entry<Key, UsageCounts>> rows,
+                String region,
+                Collection<Map.Entry<Key, UsageCounts>> locations) {
             GrowingByteArrayOutput out = GrowingByteArrayOutput.withDefaultInitialCapacity();
             Map<String, Integer> seen = new HashMap<>();
             try {
-                boolean located = !locations.rows.isEmpty();
-                write(out, seen, region, located);
+                boolean located = !locations.isEmpty();
+                write(rows, out, seen, region, located);
                 if (located) {
                     encodeUnsignedVarLong(out, VERSION_WITH_LOCATIONS);
-                    locations.write(out, seen, region, true);
-                    for (Key key : locations.rows.keySet()) {
-                        writeText(out, key.country, seen);
-                        writeText(out, key.asn, seen);
+                    write(locations, out, seen, region, true);
+                    for (Map.Entry<Key, UsageCounts> row : locations) {
+                        writeText(out, row.getKey().country, seen);
+                        writeText(out, row.getKey().asn, seen);
                     }
                 }
             } catch (IOException e) {
@@ -433,10 +517,15 @@ final class UsageTable {
             return out.trimmedCopy();
         }
 
-        private void write(Output out, Map<String, Integer> seen, String region, boolean moreFollows)
+        private static void write(
+                Collection<Map.Entry<Key, UsageCounts>> rows,
+                Output out,
+                Map<String, Integer> seen,
+                String region,
+                boolean moreFollows)
                 throws IOException {
             encodeUnsignedVarLong(out, rows.size());
-            for (Map.Entry<Key, UsageCounts> row : rows.entrySet()) {
+            for (Map.Entry<Key, UsageCounts> row : rows) {
                 Key key = row.getKey();
                 for (String text :
                         List.of(key.api, key.route, key.upstream, key.endpoint, key.consumer, key.method, key.status)) {
@@ -445,7 +534,7 @@ final class UsageTable {
                 row.getValue().write(out);
             }
             encodeUnsignedVarLong(out, VERSION);
-            for (Map.Entry<Key, UsageCounts> row : rows.entrySet()) {
+            for (Map.Entry<Key, UsageCounts> row : rows) {
                 writeText(out, row.getKey().apiKey, seen);
                 writeText(out, row.getKey().outcome, seen);
                 encodeUnsignedVarLong(out, row.getValue().cost);

@@ -366,6 +366,7 @@ class ClusterUsageTest {
                                 0,
                                 now.getEpochSecond(),
                                 Step.DAY,
+                                true,
                                 content -> read.add(content.segment().requests()));
                 assertThat(read.stream().mapToLong(requests -> requests).sum() + lost)
                         .isEqualTo(5);

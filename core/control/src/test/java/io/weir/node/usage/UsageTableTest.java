@@ -3,14 +3,18 @@ package io.weir.node.usage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.datadoghq.sketch.ddsketch.encoding.GrowingByteArrayOutput;
 import io.weir.node.usage.ClusterUsage.Dimension;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -93,6 +97,63 @@ final class UsageTableTest {
         assertThat(UsageTable.readLocations(stored).rows()).hasSizeLessThan(2 * UsageTable.MAX_COMBINATIONS);
         assertThat(UsageTable.read(stored, false).rows()).hasSize(1);
         assertThat(UsageTable.read(stored, true).rows()).hasSize(1);
+    }
+
+    /** With many networks and consumers, rare rows are merged in between. */
+    @ParameterizedTest
+    @CsvSource({"1, 300, 200", "2, 5000, 1000", "3, 1000000, 3000"})
+    void mergedChangesEqualTheWholeTable(int seed, int keys, int maxRequests) throws IOException {
+        Random random = new Random(seed);
+        UsageTable table = new UsageTable("eu").nextMinute();
+        List<byte[]> chain = new ArrayList<>();
+        int changes = 0;
+        for (int round = 0; round < 60; round++) {
+            for (int left = 1 + random.nextInt(maxRequests); left > 0; left--) {
+                boolean located = round > 5 && random.nextBoolean();
+                UsageTable.Key key = new UsageTable.Key(
+                        "",
+                        "r" + random.nextInt(3),
+                        "u",
+                        "e" + random.nextInt(2),
+                        "c" + random.nextInt(keys),
+                        "GET",
+                        "2xx",
+                        "k",
+                        "forwarded",
+                        located ? "C" + random.nextInt(keys) : "",
+                        located ? "1" : "");
+                table.add(key, false, 1, random.nextInt(99), random.nextInt(9_999), 2, round);
+            }
+            Optional<byte[]> change = table.takeChange();
+            changes += change.isPresent() ? 1 : 0;
+            chain.add(change.orElseGet(table::encode));
+            if (change.isEmpty()) {
+                chain.subList(0, chain.size() - 1).clear();
+            } else if (round % 20 == 19) {
+                assertThat(allRows(UsageTable.merge(chain, true))).isEqualTo(allRows(table.encode()));
+            }
+        }
+        assertThat(changes).isGreaterThan(30);
+    }
+
+    /** The counts of each row by its part of the table, region and key. */
+    static Map<List<Object>, String> allRows(byte[] table) throws IOException {
+        Map<List<Object>, String> rows = new HashMap<>();
+        List<UsageTable.Decoded> parts =
+                List.of(UsageTable.read(table, false), UsageTable.read(table, true), UsageTable.readLocations(table));
+        for (int i = 0; i < parts.size(); i++) {
+            for (Map.Entry<UsageTable.Key, UsageCounts> row : parts.get(i).rows()) {
+                GrowingByteArrayOutput counts = GrowingByteArrayOutput.withDefaultInitialCapacity();
+                row.getValue().write(counts);
+                String text = HexFormat.of().formatHex(counts.trimmedCopy()) + " " + row.getValue().cost + " "
+                        + row.getValue().last;
+                rows.merge(
+                        List.of(i, parts.get(i).region(), row.getKey()),
+                        text,
+                        (a, b) -> a.compareTo(b) < 0 ? a + b : b + a);
+            }
+        }
+        return rows;
     }
 
     private static List<String> rows(UsageGroups groups) {
