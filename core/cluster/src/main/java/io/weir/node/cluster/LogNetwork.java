@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.node.log.Frame;
 import io.weir.node.log.Network;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
@@ -57,7 +58,9 @@ final class LogNetwork implements Network {
             receiver.accept(frame);
             return;
         }
-        byte[] bytes = Frame.encode(frame);
+        byte[] bytes = FrameCompression.gains(frame) && takesCompressed(address)
+                ? FrameCompression.compress(frame)
+                : Frame.encode(frame);
         long id = ThreadLocalRandom.current().nextLong();
         String path = address + "/system/" + WIRE;
         for (int offset = 0; offset < bytes.length; offset += PART_BYTES) {
@@ -77,6 +80,16 @@ final class LogNetwork implements Network {
         }
     }
 
+    /** Only a reachable member of another region does. A node that restarts may return with the previous release. */
+    private boolean takesCompressed(String address) {
+        Members members = Members.of(system);
+        return members.hasRegions()
+                && members.allAtLeast(Release.V0_6_0)
+                && members.reachable().stream()
+                        .anyMatch(member -> !members.isNear(member)
+                                && member.address().toString().equals(address));
+    }
+
     private void onPart(byte[] part) {
         try {
             ByteBuffer header = ByteBuffer.wrap(part);
@@ -93,9 +106,9 @@ final class LogNetwork implements Network {
             if (frame.size() < length) {
                 unfinished.put(id, frame);
             } else {
-                receiver.accept(Frame.decode(frame.toByteArray()));
+                receiver.accept(FrameCompression.decode(frame.toByteArray()));
             }
-        } catch (RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             LOG.debug("a message of the log cannot be read", e);
         }
     }
