@@ -15,6 +15,7 @@ import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.Reachability;
 import org.apache.pekko.cluster.UniqueAddress;
+import org.apache.pekko.cluster.sbr.DowningStrategy;
 import org.apache.pekko.util.Version;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -218,6 +219,19 @@ final class IsolatedSideStaysTest {
                 Peer.Role.APART,
                 0,
                 0);
+    }
+
+    /** Alone in its cluster, it would own all rate limits, and admit them a second time. */
+    @Test
+    void aNodeThatLearnsOfItsRemovalRemovesNobody() {
+        hasVoters = Optional.of(false);
+        strategy.add(member(1, MemberStatus.up()));
+        strategy.addUnreachable(member(2, MemberStatus.up()));
+        strategy.addUnreachable(member(3, MemberStatus.up()));
+
+        assertThat(strategy.nodesToDown(DowningStrategy.DownSelfQuarantinedByRemote$.MODULE$)
+                        .isEmpty())
+                .isTrue();
     }
 
     @Test

@@ -153,8 +153,10 @@ public final class IsolatedSideStays extends DowningStrategy {
 
     @Override
     public Set<UniqueAddress> nodesToDown(Decision decision) {
-        boolean own =
-                decision == DowningStrategy.DownReachable$.MODULE$ || decision == DowningStrategy.DownAll$.MODULE$;
+        // After a quarantine, Pekko's own resolver downs this node.
+        boolean own = decision == DowningStrategy.DownReachable$.MODULE$
+                || decision == DowningStrategy.DownAll$.MODULE$
+                || decision == DowningStrategy.DownSelfQuarantinedByRemote$.MODULE$;
         if (own) {
             return scala.collection.immutable.Set$.MODULE$.empty();
         }

@@ -132,6 +132,7 @@ public final class PekkoInternals {
                 method(Decision.class, boolean.class, "isIndirectlyConnected"),
                 object(DowningStrategy.DownAll$.class),
                 object(DowningStrategy.DownReachable$.class),
+                object(DowningStrategy.DownSelfQuarantinedByRemote$.class),
                 object(DowningStrategy.DownUnreachable$.class),
                 object(DowningStrategy.DownIndirectlyConnected$.class));
     }
