@@ -42,7 +42,7 @@ final class ClockRules {
                     NODE + "telemetry..")
             .or(named("FailedLoginLimiter", "SharedToken", "CallLimit", "AdminAuthenticator", "AdminLoginLimiter"))
             // They use a StalenessGuard.
-            .or(named("AdminRequestHandler", "HealthResource", "ControlWiring", "NodeProcess", "PauseTimer"));
+            .or(named("AdminRequestHandler", "HealthResource", "ControlWiring", "HeldRequests", "PauseTimer"));
 
     @ArchTest
     static final ArchRule theDateComesFromTheNode = forbid(
@@ -62,7 +62,7 @@ final class ClockRules {
             REQUEST_PATH
                     // Heartbeats are sent in real time, so silence and votes are measured in it.
                     .or(named("EdgeLink", "EdgeRoster", "EndedProcesses", "IsolatedSideStays", "PortWatch"))
-                    .or(named("RoundTrips", "CoreLog", "SeedBootstrap"))
+                    .or(named("RoundTrips", "CoreLog", "RunningVoter", "SeedBootstrap"))
                     // They are timers, or space out repeated work.
                     .or(named("Mailbox", "OnDemandTask", "LogThrottle", "Wakeup", "Reconciler", "ClusterTls"))
                     // They measure the process.
@@ -75,7 +75,7 @@ final class ClockRules {
             "java\\.util\\.concurrent\\.CompletableFuture\\.(orTimeout|completeOnTimeout)"
                     + "|org\\.apache\\.pekko\\..*\\.(AskPattern|Patterns)\\.ask",
             // They pause before another attempt, and nothing fails.
-            named("ChangeTurns", "BoundedRecords", "RejoinLoop", "PortWatch")
+            named("ChangeTurns", "BoundedRecords", "NodeProcess", "PortWatch")
                     // They wait for a disk or another process, whose work this JVM does not see.
                     .or(named("DiskTier", "CacheStores", "EnginePool"))
                     // The first passes the clock's timeouts to Pekko, and the second asks only local actors.

@@ -47,7 +47,7 @@ final class ClusterSettingsReader {
             .otherwise("none; required in the profile `static`")
             .about(
                     "Some members, in the same order on every node. The node itself may be among them. A majority of them"
-                            + " [forms the cluster](reference/cluster-failures.md#starting-after-a-crash-of-all-nodes).");
+                            + " [forms the cluster](reference/cluster-failures.md#all-nodes-crash).");
     private static final Setting<Integer> CORES = SETTINGS.value("cores", ValueType.integer(1, 9))
             .byDefault("3")
             .about(

@@ -2,6 +2,7 @@ package io.weir.node.app;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.certificates.NodeCertificates;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.configuration.Stager;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.accept.ListenerSet;
@@ -174,7 +175,8 @@ final class GatewayStager implements Stager {
         Staged staged = new Staged() {
             @Override
             public synchronized void activate() {
-                if (!pending.contains(this)) {
+                // The features of an actor system that ends must not take over the requests.
+                if (!pending.contains(this) || NodeScope.of(node.system()).isObsolete(node.system())) {
                     return;
                 }
                 loaded.activate();

@@ -1,5 +1,8 @@
 package io.weir.node.app;
 
+import java.util.concurrent.TimeUnit;
+import io.weir.node.cluster.decide.NodeLife;
+import io.weir.node.membership.LifeDriver;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.parse.Configuration;
@@ -37,31 +40,35 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a node from the start of its process to its end. It has the data directory, the telemetry and the data plane, and starts one
- * {@link WeirNode} for each time that the node joins the cluster. Between two of them, the data plane holds new requests.
+ * {@link WeirNode} for each time that the node joins the cluster. Until the next one has caught up, the data plane serves with the last one's state, or holds new requests.
  */
 final class NodeProcess {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
-    private static final Duration HOLD_INTERVAL = Duration.ofMillis(250);
+    /** The exit status of a node that does not join again. */
+static final int REMOVED_BY_OTHERS = 3;
+
     private static final int MAX_LOOP_STOP_SECONDS = 10;
 
     final NodeSettings settings;
     final NodeScope scope;
-    final WarmUp warmUp;
+    final LifeDriver life;
+final HeldRequests held;
+final WarmUp warmUp;
     private final long startedNanos;
     final EndpointStatuses statuses = new EndpointStatuses();
 
-    /** Of the snapshots of all incarnations. */
+    /** Of the snapshots of all actor systems. */
     final StalenessGuard freshness = new StalenessGuard();
 
     private final Optional<Configuration> document;
     private final boolean forced;
-    private final RejoinLoop incarnations;
-    private final OnDemandTask holding;
+    private final CompletableFuture<Void> stopRequest = new CompletableFuture<>();
+private volatile WeirNode current;
 
     private volatile @Nullable Telemetry telemetry;
     private final AtomicReference<@Nullable DataPlane> dataPlane = new AtomicReference<>();
     private volatile Snapshots served = new Snapshots();
-    private volatile List<StalenessGuard> held = List.of();
+    
     private @Nullable CompletableFuture<Void> drained;
 
     /** @param document proposed when the cluster has none */
@@ -73,17 +80,15 @@ final class NodeProcess {
     NodeProcess(NodeSettings settings, Optional<Configuration> document, boolean forced, NodeEnvironment environment) {
         scope = new NodeScope(environment);
         startedNanos = scope.clock().nanos();
-        holding = new OnDemandTask(
-                "rejoin-hold", HOLD_INTERVAL, scope.mailbox("weir-rejoin").scheduler(), this::timeOutHeld);
+        life = LifeDriver.of(scope, settings);
+held = new HeldRequests(scope, !settings.region().isEmpty());
+held.add(freshness);
+life.onHold(held::set);
         warmUp = new WarmUp(settings.warmUp(), scope.clock());
         this.settings = settings;
         this.document = document;
         this.forced = forced;
-        incarnations = new RejoinLoop(
-                new WeirNode(this, document, forced),
-                settings.isolated() != IsolationMode.STOP,
-                settings.region().isEmpty(),
-                scope.clock());
+        current = new WeirNode(this, document, forced);
     }
 
     /**
@@ -105,7 +110,7 @@ final class NodeProcess {
             Recovery.beforeStart(settings, forced, scope.clock());
             Preload.start(this::preloadDataPlane);
             NettyInternals.check();
-            return runIncarnations();
+            return runNodes();
         } catch (IOException | RuntimeException e) {
             Optional<IOException> full = DataDirectory.blameFullDisk(
                     settings.dataDir(), settings.dataDir().toFile().getUsableSpace(), e);
@@ -118,12 +123,16 @@ final class NodeProcess {
         }
     }
 
-    private int runIncarnations() throws IOException {
+    private int runNodes() throws IOException {
         try (Telemetry started = Telemetry.start(settings, BuildVersion.text(), scope.clock(), scope.timers());
                 scope) {
             telemetry = started;
             try {
-                return incarnations.run(() -> new WeirNode(this, document, false));
+                while (life.state() != NodeLife.State.STOPPING && !stopRequest.isDone()) {
+current.run();
+prepareNext();
+}
+return exitStatus();
             } finally {
                 warmUp.stop();
                 stopDataPlane();
@@ -131,15 +140,43 @@ final class NodeProcess {
         }
     }
 
-    /** Finishes the running requests, leaves the cluster and makes {@link #run} return. Any thread. */
-    void stop() {
-        incarnations.stop();
-    }
+    /** A stop request is either seen by the loop, or goes to the next node. */
+private void prepareNext() {
+current = new WeirNode(this, document, false);
+if (life.state() == NodeLife.State.JOINING_AGAIN) {
+LOG.warn("{} was removed from the cluster while the others could not reach it, and joins again. Until it has caught up, {}", settings.name(), life.goesOn() ? "it serves with its last state" : "requests wait");
+}
+Duration pause = life.pause();
+if (life.state() != NodeLife.State.STOPPING && !pause.isZero()) {
+LOG.warn("removed several times within two minutes: this node joins again in {} s", pause.toSeconds());
+stopRequest.copy().completeOnTimeout(null, pause.toMillis(), TimeUnit.MILLISECONDS).join();
+}
+}
 
-    /** Makes {@link #run} return without finishing requests or leaving, for a node that shares its process. Any thread. */
-    void abort() {
-        incarnations.abort();
-    }
+private int exitStatus() {
+if (stopRequest.isDone()) {
+LOG.info("ended");
+return 0;
+}
+LOG.error("{} could not reach a majority of the cluster, or was removed from it, and ends (weir.isolated: stop); start it again", settings.name());
+return REMOVED_BY_OTHERS;
+}
+
+/** Finishes the running requests, leaves the cluster and makes {@link #run} return. Any thread. */
+void stop() {
+requestStop().leave();
+}
+
+/** Makes {@link #run} return without finishing requests or leaving, for a node that shares its process. Any thread. */
+void abort() {
+requestStop().abort();
+}
+
+private WeirNode requestStop() {
+stopRequest.complete(null);
+life.stop();
+return current;
+}
 
     /** Any thread. */
     void reopenLogs() {
@@ -164,18 +201,13 @@ final class NodeProcess {
         return Optional.ofNullable(dataPlane.get());
     }
 
-    /** The revision that requests get. While the node joins again, that of the previous incarnation. */
+    /** The revision that requests get. While the node joins again, that of the previous actor system. */
     Snapshot snapshot() {
         return served.current();
     }
 
-    /**
-     * Starts the data plane, or gives the running one to a new incarnation. Held requests go on when that activates a revision, which it
-     * does after it has caught up with the log.
-     *
-     * @param obsolete whether this incarnation has been removed too
-     */
-    DataPlane attach(Snapshots snapshots, CookieSigner cookies, TlsResources tls, BooleanSupplier obsolete) {
+    /** Starts the data plane, or gives the running one to a new actor system. Requests use that from its first revision on. */
+DataPlane attach(Snapshots snapshots, CookieSigner cookies, TlsResources tls) {
         DataPlane plane = dataPlane.get();
         if (plane == null) {
             int loops = Runtime.getRuntime().availableProcessors();
@@ -201,37 +233,18 @@ final class NodeProcess {
         snapshots.onActivate(snapshot -> {
             if (snapshot.revision() > 0) {
                 served = snapshots;
-                resume(obsolete);
+                
             }
         });
         return plane;
     }
 
-    /** The node has been removed, so its state is known to be stale. Any thread. */
-    synchronized void hold(StalenessGuard credentials) {
-        held = List.of(credentials, freshness);
-        held.forEach(guard -> guard.hold(System.nanoTime()));
-        holding.wake();
-    }
-
-    private synchronized void resume(BooleanSupplier obsolete) {
-        if (!obsolete.getAsBoolean()) {
-            held.forEach(StalenessGuard::resume);
-            held = List.of();
-        }
-    }
-
-    private boolean timeOutHeld() {
-        long maxNanos =
-                settings.region().isEmpty() ? StalenessGuard.MAX_HELD_NANOS : StalenessGuard.MAX_HELD_IN_REGION_NANOS;
-        held.forEach(guard -> guard.timeOutHeld(System.nanoTime(), maxNanos, scope.clock()));
-        return !held.isEmpty();
-    }
+    
 
     /** Closes the listeners, and completes when the running requests have ended. Further calls wait for the same. */
     synchronized CompletionStage<Void> drain() {
         if (drained == null) {
-            held.forEach(StalenessGuard::end);
+            held.end();
             drained = dataPlane()
                     .map(plane -> plane.drain(settings.shutdownGrace()).toCompletableFuture())
                     .orElseGet(() -> CompletableFuture.completedFuture(null));
@@ -241,9 +254,9 @@ final class NodeProcess {
 
     /** A node that stops while it joins again has not drained yet. */
     private void stopDataPlane() {
-        if (!held.isEmpty()) {
-            await(drain(), settings.shutdownGrace().toSeconds() + MAX_LOOP_STOP_SECONDS);
-        }
+        if (scope.hasRestarted()) {
+await(drain(), settings.shutdownGrace().toSeconds() + MAX_LOOP_STOP_SECONDS);
+}
         closeDataPlane();
     }
 

@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import io.weir.node.membership.LifeDriver;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.model.HostPort;
@@ -77,10 +78,10 @@ import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContextExecutor;
 
 /**
- * One incarnation of the node: an actor system and all features, from the join to the stop or the removal. It gives its configuration to
+ * One actor system of the node with all features, from the join to the stop or the removal. It gives its configuration to
  * the data plane of the {@link NodeProcess}.
  */
-final class WeirNode implements RejoinLoop.Node {
+final class WeirNode {
     private static final Logger LOG = LoggerFactory.getLogger(WeirNode.class);
     /** How often cluster contact is recorded, and so the precision of the measured downtime. */
     private static final Duration CONTACT_INTERVAL = Duration.ofMinutes(10);
@@ -90,11 +91,7 @@ final class WeirNode implements RejoinLoop.Node {
     private static final Duration FORGET_AFTER = Duration.ofSeconds(1);
     private static final Duration FORGET_AGAIN_AFTER = Duration.ofSeconds(10);
     private static final Duration NOTIFY_INTERVAL = Duration.ofMillis(250);
-    /** Returned by {@link #run} when the node may rejoin. */
-    static final int REMOVED_BY_OTHERS = 3;
-
-    /** Returned by {@link #run} when the node is to start again, as an edge node. */
-    static final int REPLACED = 4;
+    
 
     private static final int REVOCATIONS_BOUND_SECONDS = 20;
     private static final Duration ADMIN_LOOK_AGAIN = Duration.ofSeconds(5);
@@ -113,6 +110,8 @@ final class WeirNode implements RejoinLoop.Node {
 
     private final AtomicBoolean stopRequested = new AtomicBoolean();
     private final NodeLifecycle lifecycle = new NodeLifecycle();
+/** Completes with the first revision. */
+private final CompletableFuture<Void> activated = new CompletableFuture<>();
     private Optional<AdminTls> adminTls = Optional.empty();
     private Sealer sealing = Sealer.UNAVAILABLE;
     /** The listeners last logged. Written when a revision is activated. */
@@ -135,23 +134,25 @@ final class WeirNode implements RejoinLoop.Node {
     }
 
     /**
-     * Runs until the node stops.
+     * Runs until the actor system has ended.
      *
-     * @return 0 if stopped on request, otherwise a status for the cause
      * @throws IOException or RuntimeException if it cannot start; the process must then exit
      */
-    @Override
-    public int run() throws IOException {
+    void run() throws IOException {
         AdminListenerSettings listening = adminListening();
         process.telemetry().forgetSources();
         process.dataPlane().ifPresent(running -> lifecycle.watchLoops(running::stall));
+lifecycle.watchReturn(process.life::isReadyMeanwhile);
         DurableDataAge durable =
                 DataDirectory.durable(settings.dataDir(), process.scope.clock().instant());
         Membership own = Membership.start(settings, durable, Plugins.roles(), Optional.of(process.scope));
         membership = own;
-        own.rejoinIf(() -> !stopRequested.get() && (settings.isolated() != IsolationMode.STOP || own.wasReplaced()));
+        
         own.onRejoin(() -> enforceShutdownDeadline(own));
         own.beforeLeaving("end in time", () -> enforceShutdownDeadline(own));
+if (process.dataPlane().isPresent()) {
+own.beforeLeaving("drain while joining", () -> process.drain().thenApply(drained -> Done.getInstance()));
+}
         try {
             if (stopRequested.get()) { // before there was anything to leave
                 own.leave();
@@ -162,7 +163,7 @@ final class WeirNode implements RejoinLoop.Node {
         } catch (IOException | RuntimeException e) {
             boolean isEnding = own.isEnding();
             if (!isEnding) {
-                own.rejoinIf(() -> false);
+                process.life.stop();
             }
             own.system().terminate();
             own.awaitEnd();
@@ -172,17 +173,6 @@ final class WeirNode implements RejoinLoop.Node {
             LOG.debug("stopped or removed while it started", e);
         }
         own.awaitEnd();
-        if (own.wasReplaced() && !stopRequested.get()) {
-            // A voter that has resigned keeps its log until a leader tells it that it was removed.
-            if (CoreLog.get(own.system())
-                    .status()
-                    .filter(log -> log.self().stored() > 0)
-                    .isEmpty()) {
-                new FileDisk(settings.dataDir()).delete();
-            }
-            return REPLACED;
-        }
-        return exitStatus();
     }
 
     /** Runs before the node joins, to fail fast on an unusable file. */
@@ -235,7 +225,7 @@ final class WeirNode implements RejoinLoop.Node {
         }
         ClusterCalls calls = ClusterCalls.start(own.system());
         CoreRole.onTake(
-                own.system(), () -> JoinWatch.start(own.system(), calls, () -> Membership.startOver(own.system())));
+                own.system(), () -> JoinWatch.start(own.system(), calls, () -> LifeDriver.joinAgain(own.system())));
         boolean joinsFirst = Members.of(own.system()).isCore() && others.isPresent() && durable.mayBeOutdated();
         if (joinsFirst) {
             join(own, ended);
@@ -248,10 +238,8 @@ final class WeirNode implements RejoinLoop.Node {
         }
         process.preloadDataPlane(); // waits for the other thread: classes that initialize each other could deadlock
         ControlWiring control = new ControlWiring(process, own, calls, snapshots, sealing);
-        own.onRejoin(() -> {
-            process.hold(control.revocations.index().freshness());
-            control.rejectOperators();
-        });
+        process.held.add(control.revocations.index().freshness());
+own.onRejoin(control::rejectOperators);
 
         Upgrade.start(
                 own.system(),
@@ -276,6 +264,7 @@ final class WeirNode implements RejoinLoop.Node {
                     .get(ClusterTokens.class)
                     .announce(settings.name(), listening.token().digest());
             lifecycle.started();
+activated.thenRun(own::caughtUp);
             PrivateActors.checkPaths(own.system(), Members.of(own.system()).isCore());
             EdgeLink.setStarved(own.system(), false);
             if (settings.isolated() == IsolationMode.SERVE) { // the other modes must notice isolation at once
@@ -317,7 +306,7 @@ final class WeirNode implements RejoinLoop.Node {
             LOG.info("this node is short of CPU, and joins after other such nodes have started");
             EdgeLink.setStarved(own.system(), true);
         }
-        own.join(settings, forced, lifecycle::starting);
+        own.join(forced, lifecycle::starting);
         CompletableFuture.anyOf(own.whenUp().toCompletableFuture(), ended).join();
         if (!ended.isDone()) {
             ReleaseGuard.start(own.system());
@@ -357,7 +346,7 @@ final class WeirNode implements RejoinLoop.Node {
         Secrets secrets = keys.secrets();
         TlsResources tls =
                 new TlsResources(TlsEngine::best, certificates, keys.tickets(), secrets, process.scope.clock());
-        DataPlane dataPlane = process.attach(snapshots, CookieKeys.start(own.system()), tls, own::isRejoining);
+        DataPlane dataPlane = process.attach(snapshots, CookieKeys.start(own.system()), tls);
         lifecycle.watchLoops(dataPlane::stall);
         lifecycle.watchRepair(() -> ClusterStorage.underRepair(own.system()));
         telemetry.watchResources(dataPlane::resources);
@@ -434,11 +423,12 @@ final class WeirNode implements RejoinLoop.Node {
         });
         own.onEnd(() -> {
             stager.end();
-            control.close(); // if there was no drain: the next incarnation opens their files
+            control.close(); // if there was no drain: the next actor system opens their files
         });
         snapshots.onActivate(snapshot -> {
             if (snapshot.revision() > 0) {
                 CoreLog.get(own.system()).listening();
+activated.complete(null);
                 logListeners();
                 snapshot.document().upstreams().forEach(WeirNode::warnIfUnverified);
             }
@@ -487,7 +477,7 @@ final class WeirNode implements RejoinLoop.Node {
         AtomicReference<OnDemandTask> task = new AtomicReference<>();
         task.set(Periodic.onDemandBlocking(own.system(), "removed-names", FORGET_AFTER, () -> {
             if (snapshots.current().revision() == 0) {
-                return false; // the data plane may still have the names of the previous incarnation
+                return false; // the data plane may still have the names of the previous actor system
             }
             snapshots.forgetRemoved(
                     stored::has, () -> Objects.requireNonNull(task.get()).wakeAfter(FORGET_AGAIN_AFTER));
@@ -525,15 +515,14 @@ final class WeirNode implements RejoinLoop.Node {
     }
 
     /** Finishes in-flight requests, leaves the cluster and makes {@link #run} return. Any thread. */
-    @Override
-    public void leave() {
+    void leave() {
         boolean first = stopRequested.compareAndSet(false, true);
         Membership own = membership;
         if (own == null || !first) {
             return;
         }
         // A node that has never been ready need not give load balancers time.
-        boolean serving = lifecycle.isServing() && !process.warmUp.isHolding();
+        boolean serving = (lifecycle.isServing() || process.life.goesOn()) && !process.warmUp.isHolding();
         lifecycle.stopping();
         process.warmUp.stop();
         process.dataPlane().ifPresent(DataPlane::announceStop);
@@ -551,8 +540,8 @@ final class WeirNode implements RejoinLoop.Node {
         }
     }
 
-    @Override
-    public void abort() {
+    /** The same, without an orderly shutdown. */
+void abort() {
         stopRequested.set(true);
         Optional.ofNullable(membership).ifPresent(own -> own.system().terminate());
     }
@@ -568,7 +557,7 @@ final class WeirNode implements RejoinLoop.Node {
                         settings.name(),
                         seconds);
                 LOG.debug("threads that had not finished:{}\n{}", BusyThreads.dump(), own.actors());
-                halt(REMOVED_BY_OTHERS);
+                halt(NodeProcess.REMOVED_BY_OTHERS);
             }
         });
         own.whenEnded().thenRun(cancel);
@@ -601,21 +590,5 @@ final class WeirNode implements RejoinLoop.Node {
         process.scope.environment().halt().accept(status);
     }
 
-    private int exitStatus() {
-        if (stopRequested.get()) {
-            LOG.info("ended");
-            return 0;
-        }
-        if (settings.isolated() == IsolationMode.STOP) {
-            LOG.error(
-                    "{} could not reach a majority of the cluster, or was removed from it, and ends (weir.isolated: stop); start"
-                            + " it again",
-                    settings.name());
-        } else {
-            LOG.warn(
-                    "{} was removed from the cluster while the others could not reach it, and joins again",
-                    settings.name());
-        }
-        return REMOVED_BY_OTHERS;
-    }
+    
 }

@@ -75,8 +75,8 @@ public final class ClusterLog implements Extension {
     final LogClient client;
     final TableFiles copies;
 
-    /** How far the voters of earlier actor systems have come. */
-    volatile Position formerlyApplied = Position.NONE;
+    /** Drops what is sent between two actor systems. */
+    final Network network = new Link();
 
     private final NodeScope scope;
     private final Mailbox mailbox;
@@ -95,8 +95,15 @@ public final class ClusterLog implements Extension {
     private volatile int covered = NEVER;
 
     private volatile CompletableFuture<Void> writable = CompletableFuture.completedFuture(null);
+    /** This node's voter; null on an edge node. */
+    private volatile @Nullable Server server;
+    /** The core node of an edge node's region, also while that is no member. */
+    private volatile Optional<String> nearCore = Optional.empty();
+
     private boolean connected;
     private int attempt;
+
+    record Server(Consumer<Frame.ToServer> receiver, Supplier<Optional<Tables>> tables) {}
 
     /** What belongs to one actor system. */
     private final class Attachment {
@@ -104,8 +111,8 @@ public final class ClusterLog implements Extension {
         final LogNetwork network;
         final CompletableFuture<Void> first = new CompletableFuture<>();
         final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
-        volatile Consumer<Frame.ToServer> server = frame -> {};
-        volatile Supplier<Optional<Tables>> voters = Optional::empty;
+        volatile Consumer<String> onSearch = voter -> {};
+        volatile Runnable onCaughtUp = () -> {};
         volatile Runnable onDistrust = () -> {};
         volatile boolean admitted;
         volatile boolean startsAlone;
@@ -114,10 +121,14 @@ public final class ClusterLog implements Extension {
         Attachment(ActorSystem<?> system) {
             this.system = system;
             network = new LogNetwork(system, frame -> {
-                if (frame instanceof Frame.ToServer toServer) {
-                    server.accept(toServer);
-                } else if (frame instanceof Frame.ToClient toClient) {
+                Server voter = server;
+                if (frame instanceof Frame.ToClient toClient) {
                     client.receive(toClient);
+                } else if (voter != null && frame instanceof Frame.ToServer toServer) {
+                    voter.receiver().accept(toServer);
+                } else if (frame instanceof Frame.Hello hello
+                        && hello.from().history().exists()) {
+                    onSearch.accept(hello.from().address());
                 }
             });
         }
@@ -156,7 +167,7 @@ public final class ClusterLog implements Extension {
             throw new UncheckedIOException(e);
         }
         scope.onClose(copies::close);
-        client = new LogClient(new Host(), new MailboxLoop(), new Link(), copies, new SecureRandom());
+        client = new LogClient(new Host(), new MailboxLoop(), network, copies, new SecureRandom());
     }
 
     private ClusterLog attach(ActorSystem<?> system) {
@@ -175,21 +186,12 @@ public final class ClusterLog implements Extension {
         return this;
     }
 
-    /** The actor system has ended, and the tables of its voter are about to be closed. Commands under way stay. */
+    /** The actor system has ended. Commands under way stay. */
     void detach() {
         Attachment last = attachment();
         last.ended = true;
-        last.voters
-                .get()
-                .map(Tables::position)
-                .filter(applied -> !formerlyApplied.includes(applied))
-                .ifPresent(applied -> formerlyApplied = applied);
-        last.voters = Optional::empty;
         last.subscriptions.forEach(Subscription::end);
-        if (scope.isObsolete(last.system)) {
-            client.distrust();
-            wasAway();
-        }
+        wasAway();
     }
 
     private Attachment attachment() {
@@ -198,10 +200,6 @@ public final class ClusterLog implements Extension {
 
     private ActorSystem<?> system() {
         return attachment().system;
-    }
-
-    LogNetwork network() {
-        return attachment().network;
     }
 
     static int tableMemory(ActorSystem<?> system) {
@@ -273,7 +271,8 @@ public final class ClusterLog implements Extension {
 
     /** All tables, as far as this node has applied the log. Empty on an edge node. */
     public Optional<Tables> votersTables() {
-        return attachment().voters.get();
+        Server voter = server;
+        return voter == null ? Optional.empty() : voter.tables().get();
     }
 
     /** See {@link LogClient#get}. */
@@ -411,7 +410,7 @@ public final class ClusterLog implements Extension {
     }
 
     private <T> CompletionStage<T> withMajority(Supplier<CompletableFuture<T>> call) {
-        return Members.of(system()).isIsolated()
+        return scope.isIsolated()
                 ? CompletableFuture.failedFuture(new NotReplicatedException("the log", "this node is isolated"))
                 : call.get()
                         .exceptionallyCompose(failure ->
@@ -439,21 +438,24 @@ public final class ClusterLog implements Extension {
 
     /** Lets this node start with the state that its region has, if that is cut off: an edge node with that of its home. */
     public void startAlone() {
-        if (Members.of(system()).isCore()) {
-            client.distrust(); // it has the last snapshot
-            client.repeat(); // its pauses have grown while nobody replied
-        }
+        client.repeat(); // its pauses have grown while nobody replied
         attachment().startsAlone = true;
         checkConnection();
     }
 
-    /** Whether this core node is the home of its region's edge nodes, although it has no majority. */
-    public boolean sheltersEdges() {
+    /** Whether this core node is the home of its region's edge nodes, although it has no majority, or has not caught up since it had none. */
+    public boolean servesRegionAlone() {
         Members members = Members.of(system());
         return members.isCore()
                 && members.isUp()
-                && members.isCutOffRegion()
+                && members.hasRegions()
+                && (members.isIsolated() || covered == NEVER)
                 && attachment().first.isDone();
+    }
+
+    /** Sets what runs each time that this node has caught up in the present actor system. It must not block. */
+    void onCaughtUp(Runnable listener) {
+        attachment().onCaughtUp = listener;
     }
 
     /**
@@ -502,16 +504,11 @@ public final class ClusterLog implements Extension {
 
     /** Until this node is a core node, the listener gets the address of each voter that looks for the others here. */
     public void onSearch(Consumer<String> listener) {
-        attachment().server = frame -> {
-            if (frame instanceof Frame.Hello hello && hello.from().history().exists()) {
-                listener.accept(hello.from().address());
-            }
-        };
+        attachment().onSearch = listener;
     }
 
-    void setServer(Consumer<Frame.ToServer> own, Supplier<Optional<Tables>> tables) {
-        attachment().server = own;
-        attachment().voters = tables;
+    void setServer(@Nullable Server voter) {
+        server = voter;
     }
 
     /** This core node has become a voter. */
@@ -529,6 +526,11 @@ public final class ClusterLog implements Extension {
     private void connect() {
         Attachment present = attachment();
         Members members = Members.of(present.system);
+        if (members.hasRegions()) {
+            members.near().cores().stream()
+                    .findFirst()
+                    .ifPresent(core -> nearCore = Optional.of(core.address().toString()));
+        }
         boolean votes = members.isCore() && present.admitted && members.isServing() && !members.isIsolated();
         boolean now = !present.ended
                 && !members.isCutOffRegion()
@@ -553,6 +555,7 @@ public final class ClusterLog implements Extension {
         // It may have heard of later changes before the link failed. They will not arrive.
         if (client.hasCopy()) {
             present.first.complete(null);
+            present.onCaughtUp.run();
         } else {
             client.sync();
             mailbox.scheduler().schedule(() -> fillAlone(present, ofAttempt), FILL_INTERVAL);
@@ -567,18 +570,19 @@ public final class ClusterLog implements Extension {
                     } else if (attempt == ofAttempt) {
                         covered = ofAbsences;
                         present.first.complete(null);
+                        present.onCaughtUp.run();
                     }
                 }));
     }
 
-    /** A node that is being promoted uses its home until it votes. */
+    /** A node that is being promoted uses its home until it votes. The voter of a region has counts for its edge nodes while it is no home. */
     private final class Host implements LogClient.Host {
         @Override
         public Optional<String> server() {
             Optional<String> home = Home.get(system()).address().map(Address::toString);
             return Members.of(system()).isCore() && (attachment().admitted || home.isEmpty())
-                    ? Optional.of(network().self())
-                    : home;
+                    ? Optional.of(network.self())
+                    : home.or(() -> nearCore);
         }
 
         @Override
@@ -606,7 +610,7 @@ public final class ClusterLog implements Extension {
 
         @Override
         public Optional<Tables> tables() {
-            return attachment().voters.get();
+            return votersTables();
         }
 
         @Override
@@ -622,7 +626,7 @@ public final class ClusterLog implements Extension {
     private final class Link implements Network {
         @Override
         public String self() {
-            return network().self();
+            return attachment().network.self();
         }
 
         @Override

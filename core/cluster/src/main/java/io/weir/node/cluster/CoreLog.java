@@ -23,8 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -36,10 +34,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the {@link LogServer} of a core node on a thread of its own, and tells {@link Members} who the voters are. Thread-safe. */
+/**
+ * Runs the {@link LogServer} of a core node on a thread of its own, and tells {@link Members} who the voters are. It belongs to the {@link
+ * NodeScope}: the voter and its tables stay while the node joins again, and each actor system only carries its messages. Thread-safe.
+ */
 public final class CoreLog implements Extension {
     private static final Logger LOG = LoggerFactory.getLogger(CoreLog.class);
     private static final long LOOK_UP_MILLIS = 1_000;
@@ -51,26 +53,50 @@ public final class CoreLog implements Extension {
     private static final ExtensionId<CoreLog> ID = new ExtensionId<>() {
         @Override
         public CoreLog createExtension(ActorSystem<?> system) {
-            return new CoreLog(system);
+            NodeScope scope = NodeScope.of(system);
+            ClusterLog log = ClusterLog.get(system);
+            Attachment attachment = new Attachment(system);
+            CoreLog core = scope.keep(CoreLog.class, () -> new CoreLog(scope, log, attachment));
+            core.attachment = attachment;
+            return core;
         }
     };
 
-    private final ActorSystem<?> system;
-    private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, Daemons.named("weir-log"), new ThreadPoolExecutor.DiscardPolicy());
-    private final Loop loop = new ThreadLoop();
-    private final CompletableFuture<LogServer> server = new CompletableFuture<>();
-    private final List<Consumer<LogStatus>> listeners = new CopyOnWriteArrayList<>();
-    private volatile Optional<LogStatus> status = Optional.empty();
-    private volatile Optional<TableFiles> tables = Optional.empty();
-    private volatile Optional<VoterRegions> regions = Optional.empty();
-    private volatile boolean alone;
-    private volatile boolean knowsCluster;
-    private volatile boolean listens;
-    private volatile Peer.Candidacy candidacy = Peer.Candidacy.ANY_SEAT;
+    private final NodeScope scope;
+    private final ClusterLog log;
 
-    private CoreLog(ActorSystem<?> system) {
-        this.system = system;
+    private volatile Attachment attachment;
+    /** Null on an edge node. */
+    private volatile @Nullable RunningVoter voter;
+    /** A voter that has lost its seat, while this node still reads its tables. */
+    private @Nullable RunningVoter retired;
+
+    private volatile Optional<LogStatus> status = Optional.empty();
+    private volatile boolean knowsCluster;
+
+    /** What belongs to one actor system. */
+    private static final class Attachment {
+        final ActorSystem<?> system;
+        final List<Consumer<LogStatus>> listeners = new CopyOnWriteArrayList<>();
+        volatile Supplier<CompletionStage<List<Address>>> seeds = CompletableFuture::new;
+        volatile Optional<VoterRegions> regions = Optional.empty();
+        volatile Peer.Candidacy candidacy = Peer.Candidacy.ANY_SEAT;
+        volatile boolean started;
+        volatile boolean alone;
+        volatile boolean listens;
+        volatile boolean stopping;
+        volatile boolean ended;
+
+        Attachment(ActorSystem<?> system) {
+            this.system = system;
+        }
+    }
+
+    private CoreLog(NodeScope scope, ClusterLog log, Attachment first) {
+        this.scope = scope;
+        this.log = log;
+        attachment = first;
+        scope.onClose(this::close);
     }
 
     public static CoreLog get(ActorSystem<?> system) {
@@ -78,107 +104,193 @@ public final class CoreLog implements Extension {
     }
 
     /**
-     * Call once, before the node joins.
+     * Starts the voter, or gives the running one this actor system. Call before the node joins. May block.
      *
      * @param cluster see {@link LogServer.Host#rememberedCluster}
      * @param seeds where other core nodes may be; must not block
-     * @return completes when the disk has been read; with an {@link IOException} that names the remedy if it cannot
+     * @return completes when there is a {@link #status}; with an {@link IOException} that names the remedy if the disk cannot be read
      */
     public CompletableFuture<?> start(
             String name, Path dataDir, String cluster, Supplier<CompletionStage<List<Address>>> seeds) {
-        ClusterLog log = ClusterLog.get(system);
-        FileDisk disk = new FileDisk(dataDir, ClusterLog.tableMemory(system));
-        tables = Optional.of(disk.tables());
-        if (Members.of(system).hasOwnRegion()) {
-            regions = Optional.of(new VoterRegions(system));
-            log.whenCaughtUp().thenRun(() -> tell(LogServer::changed));
+        Attachment present = attachment;
+        if (!present.started) {
+            present.started = true;
+            attach(present, seeds);
         }
-        loop.execute(() -> {
-            try {
-                LogServer opened = new LogServer(
-                        new Host(name, cluster, seeds, log),
-                        loop,
-                        log.network(),
-                        disk,
-                        new SecureRandom(),
-                        retention());
-                log.setServer(frame -> receive(opened, frame), opened::tables);
-                opened.start();
-                server.complete(opened);
-            } catch (IOException | RuntimeException e) {
-                server.completeExceptionally(e);
-            }
-        });
-        Members.onChange(system, () -> tell(LogServer::changed));
+        RunningVoter running = voter;
+        RunningVoter own = running != null ? running : open(new Host(name, cluster), dataDir);
+        if (present.stopping) {
+            own.tell(LogServer::stopping);
+        }
+        if (scope.hasOneSystem()) {
+            present.system.getWhenTerminated().thenRun(own::stop);
+        }
+        return own.server.thenAcceptAsync(LogServer::changed, own::execute);
+    }
+
+    private void attach(Attachment present, Supplier<CompletionStage<List<Address>>> seeds) {
+        ActorSystem<?> system = present.system;
+        present.seeds = seeds;
+        if (Members.of(system).hasOwnRegion()) {
+            present.regions = Optional.of(new VoterRegions(system));
+            log.whenCaughtUp().thenRun(this::refresh);
+        }
+        Members.onChange(system, this::refresh);
         CoordinatedShutdown.get(system.classicSystem())
                 .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-log-leave", this::leave);
-        system.getWhenTerminated().thenRun(thread::shutdown);
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        return server.copy();
+    }
+
+    private RunningVoter open(Host host, Path dataDir) {
+        if (deleteRetired()) {
+            log.distrust();
+        }
+        Config settings = attachment.system.settings().config().getConfig("pekko.cluster.distributed-data.weir");
+        Retention retention =
+                new Retention(settings.getInt("snapshot-every"), Math.toIntExact(settings.getBytes("log-tail")));
+        RunningVoter own =
+                new RunningVoter(new FileDisk(dataDir, ClusterLog.tableMemory(attachment.system)), scope.clock());
+        voter = own;
+        own.execute(() -> {
+            try {
+                LogServer opened = new LogServer(host, own, log.network, own.disk, new SecureRandom(), retention);
+                log.setServer(new ClusterLog.Server(frame -> receive(own, opened, frame), opened::tables));
+                opened.start();
+                own.server.complete(opened);
+            } catch (IOException | RuntimeException e) {
+                own.server.completeExceptionally(e);
+            }
+        });
+        return own;
     }
 
     /** Requests on edge nodes wait for nearby reads, so those do not queue behind the writes of the log. */
-    private void receive(LogServer own, Frame.ToServer frame) {
+    private void receive(Loop loop, LogServer server, Frame.ToServer frame) {
         if (LogServer.isNearby(frame)) {
-            system.dispatchers().lookup(DispatcherSelector.blocking()).execute(() -> {
-                if (!own.serveNearby(frame)) {
-                    loop.execute(() -> own.receive(frame));
-                }
-            });
+            attachment
+                    .system
+                    .dispatchers()
+                    .lookup(DispatcherSelector.blocking())
+                    .execute(() -> {
+                        if (!server.serveNearby(frame)) {
+                            loop.execute(() -> server.receive(frame));
+                        }
+                    });
         } else {
-            loop.execute(() -> own.receive(frame));
+            loop.execute(() -> server.receive(frame));
         }
-    }
-
-    private Retention retention() {
-        Config settings = system.settings().config().getConfig("pekko.cluster.distributed-data.weir");
-        return new Retention(settings.getInt("snapshot-every"), Math.toIntExact(settings.getBytes("log-tail")));
     }
 
     private CompletionStage<Done> leave() {
-        return NodeScope.of(system)
-                .whileStopping(server.thenComposeAsync(LogServer::leave, loop::execute)
+        RunningVoter own = voter;
+        return own == null
+                ? CompletableFuture.completedFuture(Done.getInstance())
+                : scope.whileStopping(own.server
+                        .thenComposeAsync(LogServer::leave, own::execute)
                         .handle((left, failure) -> Done.getInstance()));
     }
 
-    /** Returns when the disk is no longer used. Call after the actor system has ended. Reads of tables fail from then on. */
-    public void awaitEnd() {
-        thread.shutdown();
-        try {
-            thread.awaitTermination(1, TimeUnit.MINUTES);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    /**
+     * Ends the voter, if there is one, of a node that goes on as an edge node. Requests use its tables until the node has fetched its own. Then its files
+     * are deleted. Blocks.
+     */
+    public void retire() {
+        RunningVoter own = voter;
+        if (own == null) {
+            return;
         }
-        ClusterLog.get(system).detach();
-        tables.ifPresent(TableFiles::close);
-        NodeScope.of(system).onSystemEnded();
+        own.awaitStop();
+        forget();
+        Members.setVoters(attachment.system, List.of());
+        synchronized (this) {
+            retired = own;
+        }
+        log.client.fetchTables().thenRunAsync(this::deleteRetired, task -> Daemons.start("weir-log-delete", task));
+    }
+
+    private void forget() {
+        voter = null;
+        status = Optional.empty();
+        log.setServer(null);
+    }
+
+    /** Returns whether there was one. */
+    private synchronized boolean deleteRetired() {
+        RunningVoter former = retired;
+        retired = null;
+        if (former != null) {
+            former.close();
+            try {
+                former.disk.delete();
+            } catch (IOException e) {
+                LOG.warn("{} is no longer needed, and cannot be deleted: {}", former.disk, e.getMessage());
+            }
+        }
+        return former != null;
+    }
+
+    /** Call after the actor system has ended. The voter ends too, unless the node joins again and has not left in order. Blocks. */
+    public void awaitEnd() {
+        Attachment last = attachment;
+        last.ended = true;
+        last.listeners.clear();
+        log.detach();
+        if (!scope.isObsolete(last.system)) {
+            close();
+        } else if (last.stopping) {
+            close();
+            log.client.distrust();
+        }
+        scope.onSystemEnded();
+    }
+
+    /** Reads of the tables fail from then on. */
+    private void close() {
+        RunningVoter own = voter;
+        if (own != null) {
+            own.close();
+            forget();
+        }
+        synchronized (this) {
+            Optional.ofNullable(retired).ifPresent(RunningVoter::close);
+            retired = null;
+        }
     }
 
     private void tell(Consumer<LogServer> task) {
-        server.thenAccept(own -> loop.execute(() -> task.accept(own)));
+        RunningVoter own = voter;
+        if (own != null) {
+            own.tell(task);
+        }
+    }
+
+    /** Empty until the disk has been read. */
+    private Optional<RunningVoter> opened() {
+        return Optional.ofNullable(voter).filter(own -> own.server.isDone());
     }
 
     /** The state of this voter, with all that was acknowledged before this call. The caller closes it. Fails on an edge node. */
     public CompletionStage<FixedState> fix() {
-        if (!server.isDone()) {
+        RunningVoter own = opened().orElse(null);
+        if (own == null) {
             return CompletableFuture.failedFuture(new NotReplicatedException("the log", "this node is no voter"));
         }
         // Changes of unfollowed sets have no position, so only an index tells that this voter has them.
-        return ClusterLog.get(system).get(Change.UNFOLLOWED + "none", List.of()).thenCompose(latest -> {
+        return log.get(Change.UNFOLLOWED + "none", List.of()).thenCompose(latest -> {
             CompletableFuture<FixedState> fixed = new CompletableFuture<>();
-            tell(own -> fixAt(own, latest.index(), loop.millis() + ClusterLog.TIMEOUT.toMillis(), fixed));
+            own.tell(server -> fixAt(own, server, latest.index(), own.millis() + ClusterLog.TIMEOUT.toMillis(), fixed));
             return fixed;
         });
     }
 
-    private void fixAt(LogServer own, long index, long endMillis, CompletableFuture<FixedState> result) {
+    private static void fixAt(
+            Loop loop, LogServer own, long index, long endMillis, CompletableFuture<FixedState> result) {
         try {
             Optional<FixedState> state =
                     own.tables().filter(applied -> applied.index() >= index).flatMap(any -> own.fix());
             if (state.isPresent()) {
                 result.complete(state.get());
             } else if (!loop.isMissed(loop.millis() - endMillis)) {
-                loop.schedule(() -> fixAt(own, index, endMillis, result), FIX_AGAIN_MILLIS);
+                loop.schedule(() -> fixAt(loop, own, index, endMillis, result), FIX_AGAIN_MILLIS);
             } else {
                 result.completeExceptionally(new NotReplicatedException(
                         "the log", "this node is behind, or its state differs from that of others"));
@@ -190,22 +302,21 @@ public final class CoreLog implements Extension {
 
     /** Those of the voter. Empty on an edge node. */
     public Optional<TableFiles> tableFiles() {
-        return tables;
+        return Optional.ofNullable(voter).map(own -> own.disk.tables());
     }
 
     /** See {@link LogServer#verify}. Finds nothing on an edge node. */
     public CompletionStage<Optional<String>> verify() {
-        return !server.isDone()
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : server.thenApplyAsync(
-                        own -> {
+        return opened().map(own -> own.server.thenApplyAsync(
+                        server -> {
                             try {
-                                return own.verify();
+                                return server.verify();
                             } catch (IOException e) {
                                 throw new UncheckedIOException(e);
                             }
                         },
-                        loop::execute);
+                        own::execute))
+                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
     }
 
     /** Empty until the disk has been read, and on an edge node. */
@@ -213,9 +324,9 @@ public final class CoreLog implements Extension {
         return status;
     }
 
-    /** Runs the listener soon, and whenever the status may have changed; one call at a time. It must not block. */
+    /** Runs the listener soon, and whenever the status may have changed, until the actor system ends; one call at a time. It must not block. */
     public void onChange(Consumer<LogStatus> listener) {
-        listeners.add(listener);
+        attachment.listeners.add(listener);
         refresh();
     }
 
@@ -240,76 +351,84 @@ public final class CoreLog implements Extension {
 
     /** See {@link LogServer#formAlone}. */
     public void formAlone() {
-        tell(own -> own.formAlone(NodeScope.clock(system).millis()));
+        tell(own -> own.formAlone(scope.clock().millis()));
     }
 
     /** See {@link LogServer#serveStored}. This node is no member for the other voters from then on. Completes with whether it has succeeded. */
     public CompletionStage<Boolean> startAlone() {
-        return server.thenApplyAsync(
-                own -> {
-                    alone = own.serveStored(ClusterLog.get(system).formerlyApplied);
-                    if (alone) {
-                        ClusterLog.get(system).startAlone();
-                    }
-                    return alone;
-                },
-                loop::execute);
+        Attachment present = attachment;
+        CompletableFuture<Boolean> started = new CompletableFuture<>();
+        tell(own -> {
+            present.alone = own.serveStored();
+            if (present.alone) {
+                if (own.isProvisional() && !log.isProvisional()) {
+                    log.client.distrust(); // it has the last snapshot
+                }
+                log.startAlone();
+            }
+            started.complete(present.alone);
+        });
+        return started;
     }
 
     /** Of a member or a voter, also an absent one. Empty if it has none, and unless all members or all voters have one. Core nodes only. */
     public String regionOf(String name) {
-        return regions.filter(known -> Members.of(system).hasRegions()
+        Attachment present = attachment;
+        return present.regions
+                .filter(known -> Members.of(present.system).hasRegions()
                         || status.filter(known::coversVoters).isPresent())
                 .map(known -> known.of(name))
                 .orElse("");
     }
 
     /** Sets whether and in whose place this node asks to become a voter. By default it does. A resignation is final. */
-    public synchronized void setCandidacy(Peer.Candidacy next) {
-        if (!candidacy.equals(Peer.Candidacy.RESIGNS)) {
-            candidacy = next;
-            tell(LogServer::changed);
+    public void setCandidacy(Peer.Candidacy next) {
+        Attachment present = attachment;
+        synchronized (present) {
+            if (!present.candidacy.equals(Peer.Candidacy.RESIGNS)) {
+                present.candidacy = next;
+                refresh();
+            }
         }
     }
 
     public Peer.Candidacy candidacy() {
-        return candidacy;
+        return attachment.candidacy;
     }
 
     /** See {@link LogServer#meet}. Does nothing on an edge node. */
     public void meet(List<String> addresses) {
-        if (server.isDone()) {
-            tell(own -> own.meet(addresses));
-        }
+        opened().ifPresent(own -> own.tell(server -> server.meet(addresses)));
     }
 
     /** Tells the other core nodes that this one takes traffic. */
     public void listening() {
-        if (!listens) {
-            listens = true;
-            tell(LogServer::changed);
+        if (!attachment.listens) {
+            attachment.listens = true;
+            refresh();
         }
     }
 
     /** Announces an orderly stop. The shutdown then waits until the other voters can do without this node. */
     public void stopping() {
+        attachment.stopping = true;
         tell(LogServer::stopping);
     }
 
     private final class Host implements LogServer.Host {
         private final String name;
         private final String cluster;
-        private final Supplier<CompletionStage<List<Address>>> seeds;
-        private final ClusterLog log;
         private volatile List<String> contacts = List.of();
         private long lookedUpMillis = Long.MIN_VALUE / 2;
         private List<Object> leadership = List.of();
 
-        Host(String name, String cluster, Supplier<CompletionStage<List<Address>>> seeds, ClusterLog log) {
+        Host(String name, String cluster) {
             this.name = name;
             this.cluster = cluster;
-            this.seeds = seeds;
-            this.log = log;
+        }
+
+        private Members view() {
+            return Members.of(attachment.system);
         }
 
         @Override
@@ -324,7 +443,7 @@ public final class CoreLog implements Extension {
 
         @Override
         public boolean isClusterUpdated() {
-            return Members.of(system).allAtLeast(Release.V0_5_0);
+            return view().allAtLeast(Release.V0_5_0);
         }
 
         @Override
@@ -334,15 +453,15 @@ public final class CoreLog implements Extension {
 
         @Override
         public long roundTripMillis() {
-            RoundTrips trips = RoundTrips.get(system);
-            return regions.isPresent() && trips.byRegion().isEmpty()
+            RoundTrips trips = RoundTrips.get(attachment.system);
+            return view().hasOwnRegion() && trips.byRegion().isEmpty()
                     ? UNMEASURED_TRIP_MILLIS
                     : trips.longest().toMillis();
         }
 
         @Override
-        public boolean sheltersEdges() {
-            return log.sheltersEdges();
+        public boolean servesRegionAlone() {
+            return log.servesRegionAlone();
         }
 
         @Override
@@ -352,21 +471,25 @@ public final class CoreLog implements Extension {
 
         @Override
         public Peer.Presence presence() {
-            Members members = Members.of(system);
-            boolean isMember = members.isCore() && members.isServing() && !alone;
+            Attachment present = attachment;
+            Members members = Members.of(present.system);
+            boolean isMember = members.isCore() && members.isServing() && !present.alone && !present.ended;
             return new Peer.Presence(
                     members.self().uniqueAddress().longUid(),
                     isMember,
                     isMember && !members.isIsolated(),
-                    listens,
-                    candidacy);
+                    present.listens,
+                    present.candidacy);
         }
 
         @Override
         public List<String> contacts() {
-            if (loop.millis() - lookedUpMillis >= LOOK_UP_MILLIS) {
-                lookedUpMillis = loop.millis();
-                seeds.get()
+            long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+            if (nowMillis - lookedUpMillis >= LOOK_UP_MILLIS && !attachment.ended) {
+                lookedUpMillis = nowMillis;
+                attachment
+                        .seeds
+                        .get()
                         .thenAccept(found ->
                                 contacts = found.stream().map(Address::toString).toList());
             }
@@ -375,23 +498,28 @@ public final class CoreLog implements Extension {
 
         @Override
         public boolean hasEdgeContact() {
-            return Members.of(system).edges().stream()
+            return view().edges().stream()
                     .anyMatch(edge -> contacts.contains(edge.address().toString()));
         }
 
         @Override
         public Map<Long, String> members() {
-            return Members.of(system).cores().stream()
+            return view().cores().stream()
                     .collect(Collectors.toMap(core -> core.uniqueAddress().longUid(), core -> core.address()
                             .toString()));
         }
 
         @Override
         public void changed(LogStatus next) {
+            Attachment present = attachment;
             status = Optional.of(next);
             knowsCluster = knowsCluster || next.knowsCluster();
+            if (present.ended
+                    || next.self().presence().incarnation() != presence().incarnation()) {
+                return; // between two actor systems
+            }
             Members.setVoters(
-                    system,
+                    present.system,
                     next.voters().stream().map(LogStatus.Voting::incarnation).toList());
             List<Object> now = List.of(
                     next.self().role(),
@@ -403,47 +531,15 @@ public final class CoreLog implements Extension {
                 leadership = now;
                 log.client.repeat();
             }
-            if (!next.hasLeader() && knowsCluster && !alone) {
+            if (!next.hasLeader() && knowsCluster && !present.alone) {
                 log.client.sync(); // another node may hear the leader
             }
             if (next.votes() && (next.hasLeader() || !next.failure().isEmpty())) {
                 log.admitted();
             }
-            regions.ifPresent(
-                    known -> known.record(next, () -> loop.schedule(() -> tell(LogServer::changed), LOOK_UP_MILLIS)));
-            listeners.forEach(listener -> listener.accept(next));
-        }
-    }
-
-    private final class ThreadLoop implements Loop {
-        @Override
-        public void execute(Runnable task) {
-            schedule(task, 0);
-        }
-
-        @Override
-        public void schedule(Runnable task, long delayMillis) {
-            thread.schedule(() -> run(task), delayMillis, TimeUnit.MILLISECONDS);
-        }
-
-        private void run(Runnable task) {
-            try {
-                if (!thread.isShutdown()) {
-                    task.run();
-                }
-            } catch (RuntimeException | Error e) { // the executor would hide it
-                LOG.error("a task of the log failed", e);
-            }
-        }
-
-        @Override
-        public long millis() {
-            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-        }
-
-        @Override
-        public boolean isMissed(long overdueMillis) {
-            return NodeScope.clock(system).isMissed(TimeUnit.MILLISECONDS.toNanos(overdueMillis));
+            present.regions.ifPresent(known -> known.record(next, () -> Optional.ofNullable(voter)
+                    .ifPresent(own -> own.schedule(CoreLog.this::refresh, LOOK_UP_MILLIS))));
+            present.listeners.forEach(listener -> listener.accept(next));
         }
     }
 }

@@ -8,10 +8,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,7 +23,7 @@ import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 
 /**
- * Nodes removed for being unreachable. They may keep serving stale state until they rejoin or stop, which is checked on
+ * Nodes removed for being unreachable. They may keep serving stale state until they have caught up or stop, which is checked on
  * demand. Replicated and durable. Thread-safe.
  */
 public final class CutOffNodes implements Extension {
@@ -36,6 +35,9 @@ public final class CutOffNodes implements Extension {
 
     /** The entry of a removed edge node has reached all nodes by then. */
     private static final Duration EDGE_NOTED = Duration.ofSeconds(10);
+    /** A core node closes its port for less than this while it restarts its actor system, and goes on serving. */
+    static final Duration RESTART = Duration.ofSeconds(5);
+
     /** The id of an edge node's entry continues with the time of its expiry. */
     private static final String EDGE_ID = "edge ";
 
@@ -45,7 +47,13 @@ public final class CutOffNodes implements Extension {
 
     private final SharedEntries entries;
     private final Map<String, CutOff> known = new ConcurrentHashMap<>();
+    /** For core nodes, by id: whether the process had ended when this node learned of the removal. */
+    private final Map<String, CompletableFuture<Boolean>> endedAtRemoval = new ConcurrentHashMap<>();
+    /** For the others: since when each probe has found the port closed. */
+    private final Map<String, Long> closedSinceNanos = new ConcurrentHashMap<>();
+
     private List<Member> silentEdges = List.of();
+    private volatile boolean caughtUp;
 
     /** @param address of its actor system */
     private record CutOff(String name, HostPort address) {
@@ -97,11 +105,44 @@ public final class CutOffNodes implements Extension {
     private void changed(Map<String, String> texts) {
         texts.forEach((id, text) -> {
             if (text.isEmpty()) {
-                known.remove(id);
+                drop(id);
             } else {
-                known.put(id, CutOff.parse(text));
+                note(id, CutOff.parse(text));
             }
         });
+        forgetOwn();
+    }
+
+    private void note(String id, CutOff node) {
+        if (!id.startsWith(EDGE_ID) && !Members.of(system).hasOwnRegion()) {
+            endedAtRemoval.computeIfAbsent(id, first -> probe(node.address));
+        }
+        known.put(id, node);
+    }
+
+    private void drop(String id) {
+        known.remove(id);
+        endedAtRemoval.remove(id);
+        closedSinceNanos.remove(id);
+    }
+
+    /** This node serves with the cluster's state from now on. If it has returned, the others go on listing it until then. */
+    public void onCaughtUp() {
+        caughtUp = true;
+        forgetOwn();
+    }
+
+    private void forgetOwn() {
+        Members members = Members.of(system);
+        if (caughtUp
+                && members.self().hasRole(Members.RETURNING_ROLE)
+                && !NodeScope.of(system).isIsolated()) {
+            entries.forget(known.entrySet().stream()
+                    .filter(node -> node.getValue().name.equals(Members.name(members.self())))
+                    .map(Map.Entry::getKey)
+                    .filter(id -> !id.endsWith(Members.id(members.self())))
+                    .toList());
+        }
     }
 
     private void removed(MemberRemoved removed) {
@@ -115,7 +156,7 @@ public final class CutOffNodes implements Extension {
     void add(Member member) {
         String id = Members.isCore(member) ? Members.id(member) : edgeId(Members.id(member), EDGE_LISTED);
         CutOff cutOff = CutOff.of(member);
-        known.put(id, cutOff); // changes may come before the entry does
+        note(id, cutOff); // changes may come before the entry does
         entries.publish(id, cutOff.text());
     }
 
@@ -149,23 +190,39 @@ public final class CutOffNodes implements Extension {
         if (known.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
         }
-        Set<Object> present = new HashSet<>();
         Members members = Members.of(system);
-        for (Member member : members.expected()) {
-            // An edge node is listed just before it is removed.
-            if (Members.isCore(member) || members.isReachable(member)) {
-                present.add(Members.name(member));
-                present.add(addressOf(member));
-            }
-        }
+        // An edge node is listed just before it is removed.
+        List<Member> present = members.expected().stream()
+                .filter(member -> Members.isCore(member) || members.isReachable(member))
+                .toList();
         Map<String, CompletableFuture<Boolean>> over = new ConcurrentHashMap<>();
         known.forEach((id, node) -> over.put(
                 id,
-                isExpired(id) || present.contains(node.name) || present.contains(node.address)
+                isExpired(id) || present.stream().anyMatch(member -> isBackAs(member, id, node))
                         ? CompletableFuture.completedFuture(true)
-                        : members.hasRegions() ? CompletableFuture.completedFuture(false) : probe(node.address)));
+                        : members.hasRegions() ? CompletableFuture.completedFuture(false) : isGone(id, node)));
         return CompletableFuture.allOf(over.values().toArray(CompletableFuture[]::new))
                 .thenApply(done -> left(over));
+    }
+
+    /** A node that goes on while it joins again removes the entries of its earlier members itself, when it has caught up. */
+    private static boolean isBackAs(Member member, String id, CutOff node) {
+        return member.hasRole(Members.RETURNING_ROLE)
+                ? id.endsWith(Members.id(member))
+                : Members.name(member).equals(node.name) || addressOf(member).equals(node.address);
+    }
+
+    private CompletableFuture<Boolean> isGone(String id, CutOff node) {
+        CompletableFuture<Boolean> first = endedAtRemoval.get(id);
+        if (first == null) {
+            return probe(node.address);
+        }
+        return first.thenCombine(probe(node.address), (ended, closed) -> {
+            long now = NodeScope.clock(system).nanos();
+            Long since = closedSinceNanos.compute(
+                    id, (same, before) -> closed ? Objects.requireNonNullElse(before, now) : null);
+            return since != null && (ended || now - since >= RESTART.toNanos());
+        });
     }
 
     /** Drops nodes of this name that the caller has confirmed as stopped. Returns whether there were any. */
@@ -174,7 +231,7 @@ public final class CutOffNodes implements Extension {
                 .filter(node -> node.getValue().name.equals(name))
                 .map(Map.Entry::getKey)
                 .toList();
-        known.keySet().removeAll(gone);
+        gone.forEach(this::drop);
         entries.forget(gone);
         return !gone.isEmpty();
     }
@@ -186,7 +243,7 @@ public final class CutOffNodes implements Extension {
             CutOff node = known.get(id);
             if (ended.join()) {
                 gone.add(id);
-                known.remove(id);
+                drop(id);
             } else if (node != null) {
                 names.add(node.name);
             }

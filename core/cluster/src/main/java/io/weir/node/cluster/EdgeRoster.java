@@ -84,7 +84,7 @@ public final class EdgeRoster implements Extension {
             roster.load();
         });
         Members.onChange(system, update);
-        ClusterLog.get(system).whenCaughtUp().thenRun(update);
+        ClusterLog.get(system).onCaughtUp(update);
     }
 
     /** Gossip brings the entries seconds after the join, and never shows that there are none. */
@@ -168,6 +168,7 @@ public final class EdgeRoster implements Extension {
         Optional<String> obstacle = members.isCore() && members.isUp() && current
                 ? Optional.empty()
                 : Optional.of("it is starting or stopping");
+        boolean alone = ClusterLog.get(system).servesRegionAlone();
         return new RosterState.Cores(
                 members.cores().stream()
                         .map(core -> node(core, members.isReachable(core)))
@@ -180,11 +181,9 @@ public final class EdgeRoster implements Extension {
                         .map(core -> core.address().toString())
                         .findFirst()
                         .orElse(null),
-                members.seesMajority(),
+                members.seesMajority() && !alone,
                 obstacle,
-                ClusterLog.get(system).sheltersEdges()
-                        ? Optional.of(Members.REGION_ROLE + members.region())
-                        : Optional.empty());
+                alone ? Optional.of(Members.REGION_ROLE + members.region()) : Optional.empty());
     }
 
     /** Reads in one place, because a notification may be older than the result of a write. */

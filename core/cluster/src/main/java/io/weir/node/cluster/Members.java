@@ -1,5 +1,6 @@
 package io.weir.node.cluster;
 
+import io.weir.node.cluster.decide.NodeLife;
 import io.weir.node.internals.pekko.PrivateValues;
 import io.weir.node.support.RepeatedTask;
 import java.time.Duration;
@@ -54,6 +55,9 @@ public final class Members {
 
     /** The member has {@code weir.kubernetes.enabled}. */
     public static final String KUBERNETES_ROLE = "kubernetes";
+
+    /** The member has joined again, and served with its last state until it had caught up. */
+    public static final String RETURNING_ROLE = "returning";
 
     /** Members without it are core nodes. */
     public static final String EDGE_ROLE = "edge";
@@ -279,6 +283,14 @@ public final class Members {
 
     public boolean isServing() {
         return serves(self);
+    }
+
+    /** Outside before it has begun to join, and when it is down or removed. */
+    public NodeLife.Standing standing() {
+        if (is(self, MemberStatus.down()) || is(self, MemberStatus.removed())) {
+            return NodeLife.Standing.OUTSIDE;
+        }
+        return isServing() ? NodeLife.Standing.MEMBER : NodeLife.Standing.JOINING;
     }
 
     /** Whether this node is leaving, exiting or down. */

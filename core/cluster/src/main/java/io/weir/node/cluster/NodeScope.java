@@ -62,6 +62,7 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
     private volatile boolean rejoining;
     private volatile boolean rejoined;
     private volatile boolean hasOneSystem;
+    private volatile boolean goesOn;
 
     public NodeScope(NodeEnvironment environment) {
         this.environment = environment;
@@ -157,9 +158,25 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
         return pekko.getDuration("pekko.coordinated-shutdown.default-phase-timeout");
     }
 
-    /** Whether the node has had an earlier actor system. */
-    public boolean hasRejoined() {
-        return rejoined;
+    /** Whether the node has had an earlier actor system, or was about to get another. */
+    public boolean hasRestarted() {
+        return rejoining || rejoined;
+    }
+
+    /** Whether the scope ends with its first actor system. */
+    public boolean hasOneSystem() {
+        return hasOneSystem;
+    }
+
+    /** Whether this node has no majority. That includes the time from its removal until it is a member again. */
+    public boolean isIsolated() {
+        Members members = members();
+        return rejoining || members.isIsolated() || rejoined && !members.isServing() && !members.isDeparting();
+    }
+
+    /** Whether the node went on taking requests when its last actor system became {@link #isObsolete obsolete}. */
+    public boolean goesOn() {
+        return goesOn;
     }
 
     /** The node uses this actor system from now on. */
@@ -171,7 +188,8 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
     }
 
     /** The present actor system ends, and another one will follow. */
-    public void rejoin() {
+    public void rejoin(boolean takesRequests) {
+        goesOn = takesRequests;
         rejoining = true;
     }
 

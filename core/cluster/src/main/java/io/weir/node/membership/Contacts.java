@@ -90,16 +90,14 @@ final class Contacts {
         });
     }
 
-    /** Any thread. Completes with the reply of the cluster. */
-    CompletionStage<Verdict> askForRole(Applicant self) {
-        CompletableFuture<Verdict> result = new CompletableFuture<>();
+    /** Any thread. Asks until the result is complete, and completes it with the reply of the cluster. */
+    void askForRole(Applicant self, CompletableFuture<Verdict> result) {
         actor.tell(() -> {
             applicant = self;
             verdict = result;
             round = 0;
             timer.wakeAfter(Duration.ZERO);
         });
-        return result;
     }
 
     /** Any thread. Whether this node has belonged to a cluster or has heard of one. It then must not found one. */

@@ -100,6 +100,11 @@ final class Downing {
             untilNanos = nowNanos;
         }
 
+        /** The time before the first actor system is no sign. */
+        void skipTo(long nowNanos) {
+            tickNanos = nowNanos;
+        }
+
         void tick(long nowNanos) {
             if (nowNanos - tickNanos > LATE_NANOS) {
                 notice(nowNanos);

@@ -1,12 +1,9 @@
 package io.weir.node.membership;
 
-import io.weir.config.formation.NodeSettings;
-import io.weir.node.cluster.CoreLog;
-import io.weir.node.cluster.Members;
-import io.weir.node.cluster.NodeScope;
+import io.weir.node.cluster.decide.NodeLife.Contact;
+import io.weir.node.cluster.decide.NodeLife.Standing;
 import io.weir.node.log.LogStatus;
 import io.weir.node.log.Peer;
-import io.weir.node.support.NodeClock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -14,23 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Consumer;
-import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.AddressFromURIString;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Join;
-import org.apache.pekko.cluster.typed.JoinSeedNodes;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets the log decide which cluster a core node belongs to. A node that has a log forms a cluster only as the leader of the voters, and
- * starts over if it finds itself in another cluster than they are. Confined to the thread of the {@link CoreLog}.
+ * starts over if it finds itself in another cluster than they are. There is one for each actor system. Not thread-safe.
  */
-final class LogJoin {
-    private static final Logger LOG = LoggerFactory.getLogger(LogJoin.class);
+public final class LogJoin {
     /** Time for seeds that run to say so. */
     private static final long LISTEN_NANOS = Duration.ofMillis(1500).toNanos();
     /** With {@code --form-cluster}: time for a majority that runs to say so. */
@@ -41,93 +27,135 @@ final class LogJoin {
     /** Time for the leader to reach a voter that has started. A broken link between the two must not keep it out for longer. */
     private static final long LEADER_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** Time for another cluster to open its listeners, before this node holds its requests to join it. */
+    /** Time for another cluster to open its listeners, before this node joins it, and may have to hold its requests. */
     private static final long RELIEF_NANOS = Duration.ofSeconds(20).toNanos();
 
-    private final ActorSystem<?> system;
-    private final NodeSettings.Cluster settings;
-    private final Consumer<String> waiting;
+    /** Nodes are named by their addresses. */
+    public interface Effects {
+        /** Joins the cluster of that node, or forms one if it is this node. */
+        void join(String address);
+
+        /** Makes this node the only voter. */
+        void formAlone();
+
+        /** Ends this actor system. */
+        void joinAgain();
+
+        /** What the node waits for, until it has joined. */
+        void waitFor(String reason);
+
+        void warn(String message);
+    }
+
+    /** @param cores the incarnations of the core nodes in this node's cluster */
+    public record View(Standing standing, boolean isolated, List<Long> cores) {}
+
+    private final Optional<List<String>> seeds;
+    private final long formAfterNanos;
+    private final Effects effects;
     private final long begunNanos;
-    private final NodeClock clock;
     /** The incarnations of the core nodes that are or were in this node's cluster. */
-    private final Set<Long> fellowMembers = new HashSet<>();
+    private final Set<Long> knownMembers = new HashSet<>();
 
     private long lastWithoutLeadNanos;
-    private OptionalLong rivalsSince = OptionalLong.empty();
+    private OptionalLong otherClusterSince = OptionalLong.empty();
     private OptionalLong memberSince = OptionalLong.empty();
     private boolean forced;
     private String joining = "";
-    /** A node that has been removed is about to start over, and waits for nobody. */
-    private boolean wasMember;
 
     private boolean warned;
-    private boolean ending;
 
-    /** @param waiting gets what the node waits for, until it has joined */
-    LogJoin(ActorSystem<?> system, NodeSettings.Cluster settings, boolean forced, Consumer<String> waiting) {
-        this.system = system;
-        clock = NodeScope.clock(system);
-        begunNanos = clock.nanos();
-        lastWithoutLeadNanos = begunNanos;
-        this.settings = settings;
+    /**
+     * @param seeds empty if nodes are discovered
+     * @param forced {@code --form-cluster}
+     */
+    public LogJoin(Optional<List<String>> seeds, Duration formAfter, boolean forced, Effects effects, long now) {
+        this.seeds = seeds;
         this.forced = forced;
-        this.waiting = waiting;
+        this.effects = effects;
+        formAfterNanos = formAfter.toNanos();
+        begunNanos = now;
+        lastWithoutLeadNanos = now;
     }
 
-    void onStatus(LogStatus status) {
-        Members members = Members.of(system);
-        members.cores().forEach(core -> fellowMembers.add(core.uniqueAddress().longUid()));
-        wasMember = wasMember || members.isServing();
-        long now = clock.nanos();
+    public void onStatus(LogStatus status, View view, long now) {
+        knownMembers.addAll(view.cores);
         if (status.self().role() != Peer.Role.LEADER) {
             lastWithoutLeadNanos = now;
         }
-        List<Peer> rivals = members.isUp() ? rivals(status, members) : List.of();
-        rivalsSince = rivals.isEmpty() ? OptionalLong.empty() : OptionalLong.of(rivalsSince.orElse(now));
-        if (!rivals.isEmpty()) {
-            if (givesWay(status.self(), rivals, now - rivalsSince.getAsLong())) {
-                startOver(rivals.get(0));
-            }
+        List<Peer> others = view.standing == Standing.MEMBER && status.self().phase() == Peer.Phase.RUNNING
+                ? otherCluster(status, view)
+                : List.of();
+        otherClusterSince = others.isEmpty() ? OptionalLong.empty() : OptionalLong.of(otherClusterSince.orElse(now));
+        if (!others.isEmpty() && givesWay(status.self(), others, now - otherClusterSince.getAsLong())) {
+            effects.warn("the voters have formed a cluster around "
+                    + others.get(0).name() + " while they could not reach this node");
+            effects.joinAgain();
         } else if (status.hasLog()
-                && !wasMember
-                && members.self().status().equals(MemberStatus.removed())
+                && view.standing == Standing.OUTSIDE
                 && status.self().phase() == Peer.Phase.RUNNING) {
-            search(status);
+            search(status, now);
         }
     }
 
-    private void search(LogStatus status) {
-        long waited = clock.nanos() - begunNanos;
+    /** What the voter hears, for the life of its node. */
+    public static Contact contact(LogStatus status) {
+        if (isLed(status)) {
+            return Contact.LEADER;
+        }
+        if (!status.votes()) {
+            return Contact.NO_SEAT;
+        }
+        long alive = status.voters().stream().filter(LogStatus.Voting::alive).count();
+        return status.self().phase() == Peer.Phase.RUNNING
+                        && obstacle(status).isEmpty()
+                        && alive * 2 <= status.voters().size()
+                ? Contact.CUT_OFF
+                : Contact.UNDECIDED;
+    }
+
+    /** Whether a voter that has started is known to have its seat, or hears only nodes that cannot tell. */
+    public static boolean mayKeepSeat(LogStatus status) {
+        return status.votes() && (status.hasLeader() || !status.fellows().isEmpty() && !isLed(status));
+    }
+
+    /** Whether the node has given up its log, and needs a role. */
+    public static boolean hasLostSeat(LogStatus status) {
+        return status.hasLog()
+                && status.self().stored() == 0
+                && !status.votes()
+                && status.self().phase() == Peer.Phase.RUNNING;
+    }
+
+    private void search(LogStatus status, long now) {
+        long waited = now - begunNanos;
         Optional<Peer> member = memberToJoin(status);
         boolean led = isLed(status);
         if (forced && led && !status.fellows().isEmpty()) {
             forced = false;
-            LOG.warn("--form-cluster is ignored, because a majority of the voters runs");
+            effects.warn("--form-cluster is ignored, because a majority of the voters runs");
         }
         Optional<String> obstacle = obstacle(status);
         if (obstacle.isPresent() && !forced) {
             report(obstacle.get(), true);
         } else if (status.self().stored() == 0
                 && !status.self().presence().candidacy().stands()) {
-            boolean lasts = !status.repairing().isEmpty()
-                    && waited > settings.formAfter().toNanos();
+            boolean lasts = !status.repairing().isEmpty() && waited > formAfterNanos;
             report(
                     status.repairing().isEmpty() ? "its role: this node is no voter any more" : awaited(status, lasts),
                     lasts);
         } else if (member.isPresent()) {
-            long now = clock.nanos();
             memberSince = OptionalLong.of(memberSince.orElse(now));
             if (mayJoin(status, now - memberSince.getAsLong())) {
                 join(member.get().address());
             }
-        } else if (mayForm(status, clock.nanos() - lastWithoutLeadNanos)
-                && (waited > LISTEN_NANOS || hasHeardAllSeeds(status))) {
+        } else if (mayForm(status, now - lastWithoutLeadNanos) && (waited > LISTEN_NANOS || hasHeardAllSeeds(status))) {
             join(status.self().address());
         } else if (forced && !led && waited > FORCE_NANOS) {
             forced = false;
-            CoreLog.get(system).formAlone();
+            effects.formAlone();
         } else if (!led) {
-            boolean lasts = waited > settings.formAfter().toNanos();
+            boolean lasts = waited > formAfterNanos;
             report(awaited(status, lasts), lasts);
         }
     }
@@ -170,9 +198,9 @@ final class LogJoin {
     }
 
     /** The only node that takes traffic does not hold its requests before another one has opened its listeners. */
-    static boolean givesWay(Peer self, List<Peer> rivals, long knownNanos) {
+    static boolean givesWay(Peer self, List<Peer> others, long knownNanos) {
         return !self.presence().listens()
-                || rivals.stream().anyMatch(rival -> rival.presence().listens())
+                || others.stream().anyMatch(other -> other.presence().listens())
                 || knownNanos > RELIEF_NANOS;
     }
 
@@ -212,17 +240,16 @@ final class LogJoin {
     }
 
     private void report(String reason, boolean logs) {
-        waiting.accept(reason);
+        effects.waitFor(reason);
         if (logs && !warned) {
             warned = true;
-            LOG.warn("this node waits for {}", reason);
+            effects.warn("this node waits for " + reason);
         }
     }
 
     private boolean hasHeardAllSeeds(LogStatus status) {
-        return settings.discoveryService().isEmpty()
-                && settings.seeds().stream()
-                        .map(seed -> Membership.addressOf(seed).toString())
+        return seeds.isPresent()
+                && seeds.get().stream()
                         .allMatch(seed -> seed.equals(status.self().address())
                                 || status.alive().stream()
                                         .anyMatch(peer -> peer.address().equals(seed)));
@@ -231,32 +258,20 @@ final class LogJoin {
     private void join(String address) {
         if (!address.equals(joining)) {
             joining = address;
-            Address there = AddressFromURIString.parse(address);
-            Cluster.get(system)
-                    .manager()
-                    .tell(there.equals(system.address()) ? Join.create(there) : new JoinSeedNodes(List.of(there)));
+            effects.join(address);
         }
     }
 
     /** The members of another cluster that has the voters on its side, while this node has not. */
-    private List<Peer> rivals(LogStatus status, Members members) {
-        boolean weak = members.isIsolated() || !status.votes();
-        if (!weak) {
+    private List<Peer> otherCluster(LogStatus status, View view) {
+        if (!view.isolated && status.votes()) {
             return List.of();
         }
         return (status.hasLog() ? status.fellows() : status.alive())
                 .stream()
                         .filter(peer -> peer.history().exists() && isRunningMember(peer))
                         .filter(peer -> peer.presence().majority() || peer.role() == Peer.Role.LEADER)
-                        .filter(peer -> !fellowMembers.contains(peer.presence().incarnation()))
+                        .filter(peer -> !knownMembers.contains(peer.presence().incarnation()))
                         .toList();
-    }
-
-    private void startOver(Peer rival) {
-        if (!ending) {
-            ending = true;
-            LOG.warn("the voters have formed a cluster around {} while they could not reach this node", rival.name());
-            Membership.startOver(system);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.weir.node.membership;
 
+import io.weir.node.cluster.CutOffNodes;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.weir.config.formation.ControlPlaneConfig;
@@ -16,14 +17,13 @@ import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
-import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.Release;
+import io.weir.node.cluster.decide.NodeLife.Event;
 import io.weir.node.internals.pekko.PekkoInternals;
 import io.weir.node.internals.pekko.PrivateActors;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.FileCheck;
 import io.weir.node.support.NodeClock;
-import io.weir.node.support.OnDemandTask;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -37,7 +37,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -49,9 +48,6 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.remote.RemoteTransportException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,32 +64,24 @@ public final class Membership {
     /** For the promotion of other nodes, if this one's stop would end the majority. */
     private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(20);
 
-    /** With {@code weir.isolated = stop}. The core nodes get time to remove a failed one of their own, before an edge node gives up. */
-    private static final Duration EDGE_STOP_AFTER = Duration.ofSeconds(5);
-
-    private static final Duration CORE_STOP_AFTER = Duration.ofSeconds(3);
-
-    /** Requests are held meanwhile. Flushing the connections takes at most 1 s. */
+    /** The node waits for this before it joins again. Flushing the connections takes at most 1 s. */
     private static final Duration REJOIN_TRANSPORT_TIMEOUT = Duration.ofMillis(1500);
 
     private final ActorSystem<Void> system;
     private final ClusterMembers members;
     private final CoreLog log;
-    private final PauseTimer pauses;
+    private final LifeDriver life;
     private final Joining joining;
     private final List<Runnable> closers = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> rejoining = new CompletableFuture<>();
-    private volatile BooleanSupplier rejoins = () -> false;
-    private volatile boolean replaced;
-    private boolean wasMember;
-    private boolean ending;
 
     private Membership(ActorSystem<Void> system, NodeSettings settings, DurableDataAge durable, KnownCores known) {
         this.system = system;
         this.log = CoreLog.get(system);
-        this.joining = new Joining(system, settings, durable, known);
+        this.life = LifeDriver.of(NodeScope.of(system), settings);
+        this.joining = new Joining(system, settings, durable, known, life);
         this.members = new ClusterMembers(system);
-        this.pauses = new PauseTimer(system);
+        life.attach(new LifeDriver.Attached(system, ClusterLog.get(system), log, this::leaveInOrder, rejoining));
     }
 
     /**
@@ -126,9 +114,12 @@ public final class Membership {
                 .withFallback(plain);
         Downing downing = new Downing(pekko);
         Config stopping = stopTimeouts(pekko, scope.map(NodeScope::clock).orElse(NodeClock.SYSTEM));
+        List<String> roles = new ArrayList<>(pluginRoles);
+        if (scope.filter(own -> LifeDriver.of(own, settings).goesOn()).isPresent()) {
+            roles.add(Members.RETURNING_ROLE);
+        }
         ActorSystem<Void> system = create(
-                downing.config().withFallback(withOwn(settings, durable, pluginRoles, pekko.withFallback(stopping))),
-                scope);
+                downing.config().withFallback(withOwn(settings, durable, roles, pekko.withFallback(stopping))), scope);
         EndedProcesses.Detector.useClockOf(system);
 
         if (settings.cluster().tls().isEmpty() && settings.profile() != Profile.LOCAL) {
@@ -138,10 +129,10 @@ public final class Membership {
                     settings.cluster().address());
         }
         Membership membership = new Membership(system, settings, durable, known);
-        Members.onChange(system, membership::noticeRemoval);
+
         membership.beforeLeaving("notice-removal", () -> CompletableFuture.completedFuture(Done.getInstance()));
-        NodeScope.of(system).begin(system);
-        CoreRole.onTake(system, () -> downing.start(system, membership.pauses.overload));
+
+        CoreRole.onTake(system, () -> downing.start(system, membership.life.pauses.overload));
         EndedProcesses.watch(system);
         StalledConnections.watch(system);
         boundTransportShutdown(system);
@@ -192,7 +183,7 @@ public final class Membership {
                         phase -> "pekko.coordinated-shutdown.phases." + phase + ".timeout", phase -> timeout)));
     }
 
-    private static Config withOwn(NodeSettings settings, DurableDataAge durable, List<String> ofPlugins, Config pekko) {
+    private static Config withOwn(NodeSettings settings, DurableDataAge durable, List<String> more, Config pekko) {
         List<String> roles = new ArrayList<>(pekko.getStringList("pekko.cluster.roles"));
         roles.add(Members.NAME_ROLE + settings.name());
         roles.add(Members.ZONE_ROLE + settings.zone());
@@ -200,7 +191,7 @@ public final class Membership {
             roles.add(Members.REGION_ROLE + settings.region());
         }
         roles.addAll(Release.ownRoles());
-        roles.addAll(ofPlugins);
+        roles.addAll(more);
         if (settings.kubernetes().isPresent()) {
             roles.add(Members.KUBERNETES_ROLE);
         }
@@ -223,40 +214,21 @@ public final class Membership {
                 .withFallback(pekko);
     }
 
-    /** @param wanted read once, when the actor system begins to end: whether another one will follow */
-    public void rejoinIf(BooleanSupplier wanted) {
-        rejoins = wanted;
-    }
-
     /** Runs the task as soon as this node knows that it has to join again. It must not block. */
     public void onRejoin(Runnable task) {
         rejoining.thenRun(task);
     }
 
-    public boolean isRejoining() {
+    /** This actor system takes the requests from now on. */
+    public void caughtUp() {
+        life.on(system, Event.CAUGHT_UP);
+CutOffNodes.get(system).onCaughtUp();
+    }
+
+    /** Returns whether the node will join again. Unless it has ended the actor system itself, the others have removed it. */
+    private boolean beginEnding() {
+        life.on(system, Event.REMOVED);
         return NodeScope.of(system).isObsolete(system);
-    }
-
-    /** Pekko's shutdown may begin only seconds later. */
-    private synchronized void noticeRemoval() {
-        Members now = Members.of(system);
-        MemberStatus status = now.self().status();
-        wasMember |= now.isCore() && now.isServing();
-        if (wasMember && (status.equals(MemberStatus.down()) || status.equals(MemberStatus.removed()))) {
-            beginEnding();
-        }
-    }
-
-    /** Returns whether the node will join again. */
-    private synchronized boolean beginEnding() {
-        if (!ending) {
-            ending = true;
-            if (rejoins.getAsBoolean()) {
-                NodeScope.of(system).rejoin();
-                rejoining.complete(null);
-            }
-        }
-        return isRejoining();
     }
 
     /**
@@ -278,14 +250,9 @@ public final class Membership {
         joining.serve(calls, new Promotion.Node(serves, catchUp));
     }
 
-    /** Whether this node has ended because another one has taken its place as a core node. */
-    public boolean wasReplaced() {
-        return replaced;
-    }
-
     /** Joins without reporting what it waits for. */
-    public void join(NodeSettings settings) {
-        join(settings, false, reason -> {});
+    public void join() {
+        join(false, reason -> {});
     }
 
     /**
@@ -295,42 +262,10 @@ public final class Membership {
      * @param waiting gets what the node waits for
      * @throws java.util.concurrent.CompletionException if the log cannot be read
      */
-    public void join(NodeSettings settings, boolean forced, Consumer<String> waiting) {
-        if (settings.isolated() == NodeSettings.IsolationMode.STOP) {
-            stopWhenIsolated();
-        }
-        EdgeLink.onReconnect(system, pauses::reconnected);
-        ClusterLog.get(system).onDistrust(pauses::reconnected);
-        joining.join(forced, waiting, () -> {
-            LOG.info("another node has taken this one's place as a core node; it starts again as an edge node");
-            replaced = true;
-            leave();
-        });
-    }
-
-    /** A node that has just formed a cluster is alone until the other voters have joined it. */
-    private void stopWhenIsolated() {
-        AtomicBoolean hadMajority = new AtomicBoolean();
-        OnDemandTask stop = Periodic.onDemand(system, "isolation", CORE_STOP_AFTER, () -> {
-            if (Members.of(system).isIsolated()) {
-                startOver(system);
-            }
-            return false;
-        });
-        Members.onChange(system, () -> {
-            Members now = Members.of(system);
-            if (!now.isIsolated()) {
-                hadMajority.compareAndSet(false, now.isUp());
-            } else if (hadMajority.get()) {
-                stop.wakeAfter(now.isCore() ? CORE_STOP_AFTER : EDGE_STOP_AFTER);
-            }
-        });
-    }
-
-    /** Ends a node as one that the others have removed. An orderly leave would wait for members that do not know it. */
-    public static void startOver(ActorSystem<?> system) {
-        Cluster.get(system).manager().tell(new Down(system.address()));
-        CoordinatedShutdown.get(system.classicSystem()).runAll(CoordinatedShutdown.clusterDowningReason());
+    public void join(boolean forced, Consumer<String> waiting) {
+        EdgeLink.onReconnect(system, life.pauses::reconnected);
+        ClusterLog.get(system).onDistrust(life.pauses::reconnected);
+        joining.join(forced, waiting);
     }
 
     /** Reads the file {@code cores}, and writes it again if it is damaged. Blocks. */
@@ -388,7 +323,7 @@ public final class Membership {
 
     /** Calls {@code detector} several times a second, on a thread that other work does not hold up. */
     public void watch(PauseDetector detector) {
-        pauses.add(detector);
+        life.pauses.set(detector);
     }
 
     /** Whether the actor system is shutting down, for any reason. */
@@ -432,6 +367,11 @@ public final class Membership {
      * {@link java.util.concurrent.TimeoutException} when that takes longer than the grace and 30 s.
      */
     public CompletionStage<Done> leave() {
+        life.stop();
+        return leaveInOrder();
+    }
+
+    private CompletionStage<Done> leaveInOrder() {
         announceStop();
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system.classicSystem());
         Duration bound = LEAVE_TIMEOUT.plusMillis(shutdown.timeout(DRAIN).toMillis());
@@ -451,7 +391,7 @@ public final class Membership {
         closers.add(task);
     }
 
-    /** Returns when the actor system has ended, and the log no longer uses the disk. */
+    /** Returns when the actor system has ended, and, unless the node joins again, the log no longer uses the disk. */
     public void awaitEnd() {
         whenEnded().toCompletableFuture().join();
         beginEnding(); // if it has ended without its coordinated shutdown
@@ -469,8 +409,6 @@ public final class Membership {
             return "the node was asked to stop";
         }
     }
-
-    // Detects a seed entry that is an alias of this node. Nodes only accept messages for their own configured address.
 
     /** A warning if a seed entry is an alias of this node, which only accepts messages for its exact address. May query DNS. */
     public static Optional<String> seedAliasWarning(NodeSettings.Cluster cluster) {

@@ -1,15 +1,11 @@
 package io.weir.node.membership;
 
-import io.weir.node.cluster.NodeScope;
-import io.weir.node.cluster.Periodic;
 import io.weir.node.support.NodeClock;
 import io.weir.node.support.OnDemandTask;
 import java.time.Duration;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.dispatch.ExecutionContexts;
 import org.jspecify.annotations.Nullable;
 
-/** The one timer by which a node notices that it was held up. It runs on the scheduler's own thread. Thread-safe. */
+/** The one timer by which a node notices that it was held up. It also runs between two actor systems. Thread-safe. */
 final class PauseTimer {
     static final Duration INTERVAL = Duration.ofMillis(500);
 
@@ -17,43 +13,65 @@ final class PauseTimer {
     private static final Duration CATCH_UP_INTERVAL = Duration.ofMillis(50);
 
     final Downing.Overload overload = new Downing.Overload(System.nanoTime());
-    private final NodeClock clock;
-    private final OnDemandTask catchUp;
-    private @Nullable PauseDetector detector;
 
-    PauseTimer(ActorSystem<?> system) {
-        clock = NodeScope.clock(system);
-        catchUp = Periodic.onDemand(system, "catch-up", CATCH_UP_INTERVAL, this::detect);
-        Periodic.start(
-                system,
-                "pause-detector",
-                INTERVAL,
-                INTERVAL,
-                this::tick,
-                ExecutionContexts.fromExecutor(Runnable::run));
+    private final NodeClock clock;
+    private final OnDemandTask ticks;
+    private final OnDemandTask catchUp;
+    private final Runnable onCatchUp;
+    private @Nullable PauseDetector detector;
+    private boolean started;
+
+    /**
+     * @param scheduler of a thread that other work does not hold up
+     * @param onCatchUp runs again and again while requests wait
+     */
+    PauseTimer(NodeClock clock, OnDemandTask.Scheduler scheduler, Runnable onCatchUp) {
+        this.clock = clock;
+        this.onCatchUp = onCatchUp;
+        ticks = new OnDemandTask("pause-detector", INTERVAL, scheduler, this::tick);
+        catchUp = new OnDemandTask("catch-up", CATCH_UP_INTERVAL, scheduler, this::follow);
     }
 
-    synchronized void add(PauseDetector added) {
-        detector = added;
-        detect();
+    synchronized void start() {
+        if (!started) {
+            started = true;
+            overload.skipTo(System.nanoTime());
+            ticks.wake();
+        }
+    }
+
+    /** Replaces the detector of an earlier actor system. */
+    synchronized void set(PauseDetector next) {
+        detector = next;
+        isCatchingUp();
     }
 
     synchronized void reconnected() {
         if (detector != null) {
-            detect();
+            isCatchingUp();
             detector.reconnected(System.nanoTime());
             catchUp.wake();
         }
     }
 
-    private void tick() {
+    private boolean tick() {
         overload.tick(System.nanoTime());
-        if (detect()) {
+        if (follow()) {
             catchUp.wake();
         }
+        return true;
     }
 
-    private synchronized boolean detect() {
+    private boolean follow() {
+        boolean waits = isCatchingUp();
+        if (waits) {
+            onCatchUp.run();
+        }
+        return waits;
+    }
+
+    /** Also notices a pause that has just ended. */
+    synchronized boolean isCatchingUp() {
         if (detector == null) {
             return false;
         }

@@ -108,7 +108,7 @@ final class Promotion {
             CoreRole.take(system);
         } catch (RuntimeException e) {
             LOG.error("this node cannot become a core node, and starts over", e);
-            Membership.startOver(system);
+            LifeDriver.joinAgain(system);
             return false;
         }
         timer.wakeAfter(Duration.ZERO);
@@ -147,7 +147,7 @@ final class Promotion {
         } else if (lasts(MAX_JOINING)) {
             LOG.warn("this node has not been admitted by the core nodes, and starts over");
             enter(Step.DONE);
-            Membership.startOver(system);
+            LifeDriver.joinAgain(system);
         } else {
             List<Address> cores = members.active().stream()
                     .filter(member -> Members.isCore(member) && !members.isSelf(member))

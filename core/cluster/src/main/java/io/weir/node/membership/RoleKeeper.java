@@ -153,7 +153,7 @@ final class RoleKeeper {
             seating.forget();
             surplusSince = OptionalLong.empty();
             relieve();
-            if (ClusterLog.get(system).sheltersEdges()) {
+            if (ClusterLog.get(system).servesRegionAlone()) {
                 admitEdges(members.region());
             }
             return;

@@ -192,7 +192,7 @@ final class ClusterSums {
         @Override
         public void tick() {
             ledger.setRegions(scope.members().hasRegions());
-            ledger.tick(System.nanoTime(), clock.millis(), !scope.members().isIsolated());
+            ledger.tick(System.nanoTime(), clock.millis(), !scope.isIsolated());
             if (followsRecalls) {
                 held.set(
                         KIND,

@@ -41,8 +41,12 @@ final class CutOffNodesTest {
                         .contains(name);
                 assertThat(CutOffNodes.get(cluster.system(0)).forget("another")).isFalse();
             }
+            assertThat(names(cluster, 0))
+                    .as("it may be restarting its actor system")
+                    .containsExactly(name);
+            cluster.clock.advance(CutOffNodes.RESTART);
             assertThat(names(cluster, 0)).isEmpty();
-            assertThat(names(cluster, 1)).isEmpty();
+            Await.until(() -> "the other node knows", () -> names(cluster, 1).isEmpty());
 
             // Reports still lack its counts, also those of a node that has not seen it go.
             AbsentNodes late = AbsentNodes.get(cluster.grow());

@@ -95,11 +95,15 @@ class LogStoriesTest {
             alone.run().client.write(Command.of(Checks.SET, Map.of("unfinished", "x")), Duration.ofSeconds(1));
             world.run(LONG_MILLIS);
             Position applied = alone.run().tables().orElseThrow().position();
+            assertThat(alone.server().serveStored()).isTrue();
+            assertThat(alone.run().tables().orElseThrow().position())
+                    .as("while it runs")
+                    .isEqualTo(applied);
             alone.crash();
             alone.start();
             world.run(LONG_MILLIS);
-            assertThat(alone.server().serveStored(applied)).isTrue();
-            assertThat(alone.run().tables().orElseThrow().position()).isEqualTo(applied);
+            assertThat(alone.server().serveStored()).isTrue();
+            assertThat(alone.run().tables().orElseThrow().index()).isZero();
             // It has heard of a later change, which does not arrive.
             alone.run().client.await(new Position(applied.history(), applied.index() + 1), Duration.ofHours(1));
             alone.run().client.distrust();

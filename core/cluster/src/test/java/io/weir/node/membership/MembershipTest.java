@@ -177,7 +177,7 @@ class MembershipTest {
         Membership first =
                 Membership.start(settings, new DurableDataAge(now.minus(Duration.ofDays(30)), Optional.empty()));
         started.add(first);
-        first.join(settings);
+        first.join();
         first.whenUp().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
         Membership second =
                 join(settings("second", Profile.STATIC, 0, List.of(new HostPort("127.0.0.1", port(first)))));
@@ -198,7 +198,7 @@ class MembershipTest {
             NodeSettings settings = settings("node-" + nodes.size(), Profile.STATIC, seed.port(), seeds);
             nodes.add(Membership.start(settings));
             started.add(nodes.get(nodes.size() - 1));
-            nodes.get(nodes.size() - 1).join(settings);
+            nodes.get(nodes.size() - 1).join();
         }
         awaitEverywhere(nodes, "node-0", "node-1", "node-2");
 
@@ -258,7 +258,7 @@ class MembershipTest {
         List<Object> arrived = new CopyOnWriteArrayList<>();
         flag(second).subscribe(flag -> arrived.add("flag"));
         Services.subscribe(second.system(), service, actors -> actors.forEach(actor -> arrived.add("service")));
-        second.join(settings);
+        second.join();
 
         awaitEverywhere(List.of(first, second), "first", "second");
         Await.until(() -> "both, and not only " + arrived, () -> arrived.containsAll(List.of("flag", "service")));
@@ -328,7 +328,7 @@ class MembershipTest {
             Membership node = Membership.start(settings);
             started.add(node);
             nodes.add(node);
-            node.join(settings);
+            node.join();
         }
         awaitEverywhere(nodes, "node-1", "node-2");
         nodes.add(join(settings("node-0", Profile.STATIC, seeds.get(0).port(), seeds, Duration.ofSeconds(1))));
@@ -386,7 +386,7 @@ class MembershipTest {
     private Membership join(NodeSettings settings) throws Exception {
         Membership membership = Membership.start(settings);
         started.add(membership);
-        membership.join(settings);
+        membership.join();
         membership.whenUp().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
         Await.until(() -> "the view follows", membership.view()::up);
         return membership;

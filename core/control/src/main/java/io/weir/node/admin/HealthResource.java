@@ -94,6 +94,9 @@ final class HealthResource {
     }
 
     CompletionStage<HttpResponse> ready() {
+        if (lifecycle.isReadyMeanwhile()) {
+            return CompletableFuture.completedFuture(AdminResponses.json(200, new ReadyReport(true, List.of(), true)));
+        }
         AdminServices opened = ports;
         List<String> own = ownMissing(opened);
         if (opened == null || !lifecycle.isServing()) {

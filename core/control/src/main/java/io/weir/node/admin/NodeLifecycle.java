@@ -14,6 +14,7 @@ public final class NodeLifecycle {
     private volatile Supplier<Duration> loopStall = () -> Duration.ZERO;
     private volatile Supplier<Optional<String>> repair = Optional::empty;
     private volatile BooleanSupplier warmingUp = () -> false;
+    private volatile BooleanSupplier readyMeanwhile = () -> false;
 
     /** @param reason shown by {@code /health/ready} until the node has started */
     public void starting(String reason) {
@@ -48,6 +49,15 @@ public final class NodeLifecycle {
     /** @param holding true while the warm-up keeps the node from being ready */
     public void watchWarmUp(BooleanSupplier holding) {
         warmingUp = holding;
+    }
+
+    /** @param ready true while the node joins again, and is fit for traffic with its last state */
+    public void watchReturn(BooleanSupplier ready) {
+        readyMeanwhile = ready;
+    }
+
+    boolean isReadyMeanwhile() {
+        return !stopping && readyMeanwhile.getAsBoolean() && stalled().isEmpty();
     }
 
     boolean isWarmingUp() {

@@ -39,7 +39,7 @@ class ReadinessTest {
             assertThat(status(server, "/health/live")).isEqualTo(200);
             assertThat(status(server, "/health/ready")).isEqualTo(503);
 
-            membership.join(settings);
+            membership.join();
             Await.until(() -> "the node is ready", () -> status(server, "/health/ready") == 200);
         } finally {
             membership.leave().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
@@ -64,7 +64,7 @@ class ReadinessTest {
                     .toCompletableFuture()
                     .join();
             server.open(new FakeNode().ports());
-            membership.join(settings);
+            membership.join();
             Await.until(() -> "the node is ready", () -> status(server, "/health/ready") == 200);
             assertThat(status(server, "/health/live")).isEqualTo(200);
 

@@ -62,12 +62,13 @@ public final class LogClient {
     private long nextSyncMillis = Long.MIN_VALUE;
     private long syncPauseMillis = PUSH_MILLIS;
     private Wanted wanted = Wanted.CHANGES;
+    private CompletableFuture<Void> ownTables = CompletableFuture.completedFuture(null);
     private boolean syncsElsewhere;
     private boolean ticking;
 
     private enum Wanted {
         CHANGES,
-        /** A base is damaged. The changes are applied until a whole update has come. */
+        /** A base is damaged, or belongs to a former voter. The changes are applied until a whole update has come. */
         WHOLE_TOO,
         /** Nothing of the copy is to be trusted. */
         WHOLE_ONLY
@@ -298,6 +299,14 @@ public final class LogClient {
         });
     }
 
+    /** For a node that is no voter any more. Completes when it has tables of its own, and no longer reads those of its voter. */
+    public CompletableFuture<Void> fetchTables() {
+        return onLoop(fetched -> {
+            ownTables = fetched;
+            want(Wanted.WHOLE_TOO);
+        });
+    }
+
     /** Fetches everything again. Until then, this node {@link #isBehind}, and reads of its tables fail. */
     public void distrust() {
         behind = true;
@@ -485,6 +494,9 @@ public final class LogClient {
         waiters.removeIf(waiter -> to.includes(waiter.position()));
         noteBehind();
         reached.forEach(waiter -> waiter.reached().complete(null));
+        if (whole) {
+            ownTables.complete(null);
+        }
     }
 
     /** Adds the removal of all other entries. */

@@ -74,6 +74,8 @@ public final class LogServer {
     private volatile Optional<Tables> tables = Optional.empty();
     /** See {@link #serveStored}. */
     private @Nullable LogState provisional;
+    /** The last entry that was stored at the start, or that {@link #provisional} has. */
+    private long replayIndex;
 
     private long repairedMillis = Long.MIN_VALUE / 2;
     private OptionalLong suspectedSince = OptionalLong.empty();
@@ -119,7 +121,7 @@ public final class LogServer {
         }
 
         /** Whether edge nodes get this node's state although it hears no leader. */
-        default boolean sheltersEdges() {
+        default boolean servesRegionAlone() {
             return false;
         }
 
@@ -151,6 +153,7 @@ public final class LogServer {
                 disk,
                 random,
                 file -> new Voter(file, loop, random, retention, new Effects()));
+        replayIndex = store.stored();
     }
 
     public void start() {
@@ -180,19 +183,33 @@ public final class LogServer {
     }
 
     /**
-     * For a voter that has started and hears no leader: until it does, clients without a copy get the result of all stored entries. The
-     * disk does not tell which of them are final, and leaving one out could undo a revocation.
+     * For a voter that hears no leader. If it has not applied what it had stored at its start, clients without a copy get the result of
+     * all stored entries until it has. The disk does not tell which of them are final, and leaving one out could undo a revocation.
      *
-     * @param applied how far an earlier voter of this process has come
      * @return false unless this node votes, and its files are intact
      */
-    public boolean serveStored(Position applied) {
-        provisional = store.replayIntact().orElse(null);
-        if (provisional != null) {
-            provisional.tables().finalUntil(applied.history().equals(store.history()) ? applied.index() : 0);
-            tables = Optional.of(provisional.tables());
+    public boolean serveStored() {
+        if (provisional == null && !hasReplayed()) {
+            provisional = store.replayIntact().orElse(null);
+            if (provisional != null) {
+                replayIndex = store.stored();
+                provisional.tables().markProvisional();
+                tables = Optional.of(provisional.tables());
+            }
         }
+        return store.isIntactVoter() && (provisional != null || hasReplayed());
+    }
+
+    /** Whether clients get entries that may never become final. */
+    public boolean isProvisional() {
         return provisional != null;
+    }
+
+    /** A leader may have replaced the last of these entries by fewer ones. */
+    private boolean hasReplayed() {
+        return store.voter()
+                .filter(voter -> voter.committed() >= Math.min(replayIndex, store.stored()))
+                .isPresent();
     }
 
     /** Asks core nodes that are not among the contacts who they are. */
@@ -509,7 +526,7 @@ public final class LogServer {
             }
         } else if (call instanceof Frame.Sync sync
                 && voter != null
-                && (voter.leader().isPresent() || !own && host.sheltersEdges())) {
+                && (voter.leader().isPresent() || !own && host.servesRegionAlone())) {
             voter.state().since(sync.from(), source).ifPresent(reply);
         } else if (voter != null && voter.leads()) {
             lead(voter, call, reply);
@@ -795,7 +812,13 @@ public final class LogServer {
         @Override
         public void applied(LogState state) {
             hasLed = hasLed || leads();
-            provisional = null;
+            if (provisional != null) {
+                if (!hasReplayed()) {
+                    return; // requests still use the later state
+                }
+                provisional = null;
+                delivered = Position.NONE;
+            }
             tables = Optional.of(state.tables());
             // Entries that become final together make one update, so the listeners run once.
             if (undelivered == null) {

@@ -191,12 +191,14 @@ final class LogStore {
         use(() -> LogFile.found(disk, next, fresh, own.replayAll().founding()));
     }
 
+    boolean isIntactVoter() {
+        return group().votes(id()) && stored() > 0 && damage().isEmpty();
+    }
+
     /** The result of all entries, final or not. Empty unless this node votes, and its files are intact. */
     Optional<LogState> replayIntact() {
         try {
-            return Optional.ofNullable(file)
-                    .filter(own -> group().votes(id()) && own.stored() > 0 && damage().isEmpty())
-                    .map(LogFile::replayAll);
+            return Optional.ofNullable(file).filter(own -> isIntactVoter()).map(LogFile::replayAll);
         } catch (UncheckedIOException e) {
             return Optional.empty(); // the table reports its damage
         }

@@ -138,9 +138,9 @@ public final class Tables {
         return index;
     }
 
-    /** The entries after this index may not be final, so no reader may rely on their indexes. */
-    void finalUntil(long last) {
-        index = Math.min(index, last);
+    /** The entries may not be final, so no reader may rely on their indexes. */
+    void markProvisional() {
+        index = 0;
     }
 
     public Position position() {

@@ -273,7 +273,7 @@ class ClusterTlsTest {
         NodeSettings settings = settings(name, tls, seed);
         Membership membership = Membership.start(settings);
         started.add(membership);
-        membership.join(settings);
+        membership.join();
         return membership;
     }
 

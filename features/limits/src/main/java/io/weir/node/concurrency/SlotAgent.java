@@ -138,6 +138,9 @@ final class SlotAgent {
         // From its removal until it is a member again, the node is isolated.
         if (scope.isObsolete(system) || !node.is(id) && !members.isServing()) {
             node.majority(false, System.nanoTime());
+            if (scope.goesOn()) {
+                node.assumeIsolated();
+            }
             return;
         }
         if (!node.is(id)) {

@@ -11,6 +11,7 @@ import io.weir.node.limits.decide.LimitCell;
 import io.weir.node.limits.decide.LimitCellTable;
 import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.limits.decide.NodeCounts;
+import io.weir.node.limits.decide.RegionOwner;
 import io.weir.node.quotas.ClusterQuotas;
 import io.weir.node.quotas.FormerQuotas;
 import io.weir.node.state.InUse;
@@ -71,7 +72,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     private ClusterLimits(ActorSystem<?> system, InstantSource clock, FormerQuotas former) {
         this.system = system;
         scope = NodeScope.of(system);
-        successor = scope.keep(LimitSuccessor.class, LimitSuccessor::new);
+        successor = scope.keep(LimitSuccessor.class, () -> new LimitSuccessor(scope));
         this.startQuotas = () -> new ClusterQuotas(system, clock, former);
         // The agent and the entities refer to each other.
         CompletableFuture<ActorRef<Object>> started = new CompletableFuture<>();
@@ -83,6 +84,29 @@ public final class ClusterLimits implements Limiters, LimitQuery {
 
     boolean isObsolete() {
         return scope.isObsolete(system);
+    }
+
+    /**
+     * Completes when the members that shared the region with a stand-in are members here too, or have had their time. Until then, the next
+     * owner of the regional buckets could not begin, and requests would wait for it.
+     */
+    CompletionStage<?> whenRegionIsBack() {
+        CompletableFuture<Void> back = new CompletableFuture<>();
+        Members.onChange(system, () -> {
+            if (!successor.hasStandIns()
+                    || Members.ids(Members.of(system).serving()).containsAll(successor.neighbours)) {
+                back.complete(null);
+            }
+        });
+        return scope.clock().completeOnTimeout(back, null, Duration.ofNanos(RegionOwner.REUNION_NANOS));
+    }
+
+    /** Requests come to these limits from now on. */
+    void takeRequests() {
+        if (!isObsolete()) {
+            circles().forEach(circle -> circle.used = true);
+            successor.endStandIns(() -> region.agent.tell(Own.INHERIT));
+        }
     }
 
     LimitCircle circle(boolean regional) {

@@ -4,6 +4,7 @@ import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.RegionMembers;
 import io.weir.node.cluster.RoundTrips;
+import io.weir.node.cluster.decide.NodeLife;
 import io.weir.node.limits.LimitAgentCommand.Own;
 import io.weir.node.limits.decide.BucketKey;
 import io.weir.node.limits.decide.HandoverState;
@@ -15,6 +16,7 @@ import io.weir.node.limits.decide.OwnerState;
 import io.weir.node.limits.decide.RegionOwner;
 import io.weir.node.state.decide.KeyCapacity;
 import io.weir.node.support.LogThrottle;
+import io.weir.node.support.Mailbox;
 import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.LimitMessage;
 import java.time.Duration;
@@ -32,6 +34,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The actor that runs this node's {@link LimitNode} and decides the waiting requests. It receives batches as arrays of bytes,
  * and {@link LimitAgentCommand}s.
+ *
+ * <p>If the node goes on while it joins again, the agent moves to a mailbox and <b>stands in</b> for its successor: it decides with
+ * the last members that it has seen and without messages, as on any isolated node, until the next actor system takes the requests.
  */
 final class LimitAgent {
 
@@ -62,7 +68,7 @@ final class LimitAgent {
     private final LimitNode node;
     private final KeyCapacity slowCapacity;
     private final LogThrottle fullLog = new LogThrottle();
-    private final OnDemandTask timer;
+    private OnDemandTask timer;
 
     /** Null for the buckets of the whole gateway, which sharding places. */
     private final @Nullable RegionOwner region;
@@ -75,6 +81,12 @@ final class LimitAgent {
     private boolean ticking;
     private long tickNanos;
     private boolean paused;
+    private boolean isolated;
+    /** Set by the actor, which then only forwards. */
+    private boolean standsIn;
+    /** The stand-in of an earlier member may still own the buckets of the region. */
+    private boolean awaitsStandIn;
+
     private long seenRefusals;
 
     /** @param shards null for the buckets of the region */
@@ -92,10 +104,9 @@ final class LimitAgent {
                 : new RegionOwner(
                         self, node, IntStream.range(0, BucketKey.PARTITIONS).toArray(), outbox::send, now);
         if (region != null) {
+            awaitsStandIn = circle.successor.hasStandIns();
             region.expect(circle.successor.neighbours);
-            while (!circle.successor.regionBuckets.isEmpty()) {
-                region.inherit(circle.successor.regionBuckets.remove());
-            }
+            inherit(region);
         }
         this.timer = Periodic.onDemand(context, "limits", Duration.ofNanos(LimitNode.BUSY_NANOS), Own.TICK);
         setMembers();
@@ -103,22 +114,60 @@ final class LimitAgent {
     }
 
     Behavior<Object> behavior() {
-        return Behaviors.receiveMessage(message -> {
-            try {
-                now = System.nanoTime();
-                if (circle.isObsolete()) {
-                    circle.handOverWaiting();
-                    resign();
-                }
-                handle(message);
-                send(message == Own.TICK);
-            } catch (RuntimeException e) {
-                // Like a lost message. A new agent would have forgotten the leases and owners of this node.
-                LOG.error("a message of the rate limits could not be handled", e);
+        return Behaviors.receive(Object.class)
+                .onAnyMessage(message -> {
+                    if (standIn()) {
+                        circle.successor.mailbox.execute(() -> step(message));
+                    } else {
+                        step(message);
+                    }
+                    return Behaviors.same();
+                })
+                .onSignal(PostStop.class, signal -> {
+                    standIn();
+                    return Behaviors.same();
+                })
+                .build();
+    }
+
+    /** On the actor. Returns whether the agent has moved to the mailbox. */
+    private boolean standIn() {
+        if (!standsIn && circle.needsStandIn()) {
+            standsIn = true;
+            Mailbox mailbox = circle.successor.mailbox;
+            outbox.close();
+            ticking = false;
+            timer = new OnDemandTask("limits", Duration.ofNanos(LimitNode.BUSY_NANOS), mailbox.scheduler(), () -> {
+                step(Own.TICK);
+                return false;
+            });
+            if (region == null) {
+                node.assumeIsolated(System.nanoTime());
+            } else {
+                noteNeighbours(region);
             }
-            schedule();
-            return Behaviors.same();
-        });
+            circle.standIn(message -> mailbox.execute(() -> step(message)), () -> step(Own.END));
+        }
+        return standsIn;
+    }
+
+    private void step(Object message) {
+        if (circle.hasEnded()) {
+            return;
+        }
+        try {
+            now = System.nanoTime();
+            if (message == Own.END || !standsIn && circle.isObsolete() && !circle.needsStandIn()) {
+                circle.handOverWaiting();
+                resign();
+            }
+            handle(message);
+            send(message == Own.TICK);
+        } catch (RuntimeException e) {
+            // Like a lost message. A new agent would have forgotten the leases and owners of this node.
+            LOG.error("a message of the rate limits could not be handled", e);
+        }
+        schedule();
     }
 
     private String head() {
@@ -127,12 +176,23 @@ final class LimitAgent {
 
     private void resign() {
         if (region != null && !region.hasResigned()) {
-            // Other core nodes return as new members too.
-            Set<String> cores = Members.ids(Members.of(system).cores());
-            circle.successor.neighbours = region.neighbours().stream()
-                    .filter(id -> !cores.contains(id))
-                    .collect(Collectors.toSet());
+            if (!standsIn) {
+                noteNeighbours(region);
+            }
             circle.successor.regionBuckets.addAll(region.resign(now));
+        }
+    }
+
+    private void noteNeighbours(RegionOwner own) {
+        // Other core nodes return as new members too.
+        Set<String> cores = Members.ids(Members.of(system).cores());
+        circle.successor.neighbours =
+                own.neighbours().stream().filter(id -> !cores.contains(id)).collect(Collectors.toSet());
+    }
+
+    private void inherit(RegionOwner own) {
+        for (Queue<RegionOwner.Stopped> left = circle.successor.regionBuckets; !left.isEmpty(); ) {
+            own.inherit(left.remove());
         }
     }
 
@@ -189,8 +249,17 @@ final class LimitAgent {
             case WANT -> Objects.requireNonNull(region).want();
             case LEAVE -> {
                 outbox.leave();
-                resign();
+                if (!standsIn) {
+                    resign();
+                }
             }
+            case INHERIT -> {
+                awaitsStandIn = false;
+                if (region != null) {
+                    inherit(region);
+                }
+            }
+            case END -> circle.end();
         }
     }
 
@@ -235,7 +304,7 @@ final class LimitAgent {
             paused = true;
             LOG.warn(
                     "No majority of the nodes is reachable: the rate limits owned by this node pause, and nodes use their shares");
-        } else if (paused && pausedFor == 0) {
+        } else if (paused && pausedFor == 0 && !standsIn) {
             paused = false;
             LOG.info("A majority of the nodes is reachable again: the rate limits owned by this node resume");
         }
@@ -245,7 +314,7 @@ final class LimitAgent {
     private void send(boolean all) {
         Queue<MemberMessage> local = outbox.local();
         now = System.nanoTime();
-        if (region != null) {
+        if (region != null && !awaitsStandIn) {
             region.proceed(now);
         }
         circle.owned.set(node.owned());
@@ -274,6 +343,12 @@ final class LimitAgent {
 
     private void setMembers() {
         Members view = Members.of(system);
+        // A member that is down would give up its shares, and the stand-in needs them. Its owners grant nothing without
+        // a majority.
+        if (standsIn || isolated && view.standing() == NodeLife.Standing.OUTSIDE) {
+            return;
+        }
+        isolated = view.isIsolated();
         outbox.members(view);
         String zone = Members.zone(view.self());
         // Only the side with the majority downs a member. Elsewhere, a firewall may be the cause.

@@ -37,6 +37,10 @@ sealed interface LimitAgentCommand {
         /** The configuration has a limit of this scope. */
         WANT,
         /** The node is leaving and stops sending through sharding, or hands over the buckets of its region. */
-        LEAVE
+        LEAVE,
+        /** For a stand-in: the next actor system takes the requests. */
+        END,
+        /** The stand-ins have ended, and have left the buckets of the region. */
+        INHERIT
     }
 }

@@ -11,6 +11,7 @@ import io.weir.node.state.decide.KeyCapacity;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -37,6 +38,12 @@ final class LimitCircle implements ClusterLimits.LeaseSource {
     private final NodeScope scope;
     private final boolean regional;
 
+    /** Whether requests have come to this actor system. */
+    volatile boolean used;
+
+    private volatile @Nullable Consumer<Object> standIn;
+    private volatile boolean ended;
+
     /** @param shards null for the region */
     LimitCircle(ActorSystem<?> system, @Nullable LimitShards shards, NodeCounts counts, LimitSuccessor successor) {
         this.system = system;
@@ -54,6 +61,26 @@ final class LimitCircle implements ClusterLimits.LeaseSource {
 
     boolean isObsolete() {
         return scope.isObsolete(system);
+    }
+
+    boolean needsStandIn() {
+        return used && isObsolete() && scope.goesOn();
+    }
+
+    /** On the agent, which gets its messages in this way from now on. */
+    void standIn(Consumer<Object> inbox, Runnable end) {
+        standIn = inbox;
+        successor.addStandIn(end);
+        inbox.accept(LimitAgentCommand.Own.ATTEND); // the actor may not get the last one
+    }
+
+    /** On the stand-in. */
+    void end() {
+        ended = true;
+    }
+
+    boolean hasEnded() {
+        return ended;
     }
 
     /** On the agent. A removed member would deny the requests that wait, because it has neither an owner nor a share. */
@@ -77,7 +104,7 @@ final class LimitCircle implements ClusterLimits.LeaseSource {
 
     @Override
     public void charge(LimitCellTable table, byte[] key, long tokens) {
-        if (isObsolete()) {
+        if (standIn == null ? isObsolete() && !needsStandIn() : ended) {
             successor.pass(next -> {
                 LimitCircle circle = next.circle(regional);
                 circle.charge(circle.leases.table(table.limit()), key, tokens);
@@ -89,7 +116,12 @@ final class LimitCircle implements ClusterLimits.LeaseSource {
 
     private void wakeAgent() {
         if (!called.get() && !called.getAndSet(true)) {
-            agent.tell(LimitAgentCommand.Own.ATTEND);
+            Consumer<Object> inbox = standIn;
+            if (inbox == null) {
+                agent.tell(LimitAgentCommand.Own.ATTEND);
+            } else {
+                inbox.accept(LimitAgentCommand.Own.ATTEND);
+            }
         }
     }
 }

@@ -147,6 +147,13 @@ final class LimitOutbox implements LimitNode.Network {
         leaving = true;
     }
 
+    /** Ends all messages to other nodes. Do not set the members again. */
+    void close() {
+        leave();
+        peers.clear();
+        pending.clear();
+    }
+
     /** The messages of this node to itself. */
     Queue<MemberMessage> local() {
         return local;

@@ -1,6 +1,9 @@
 package io.weir.node.limits;
 
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.limits.decide.RegionOwner;
+import io.weir.node.support.Mailbox;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -20,6 +23,33 @@ final class LimitSuccessor {
 
     /** See {@link RegionOwner#neighbours}. */
     volatile Set<String> neighbours = Set.of();
+
+    /** Runs the agents that stand in. */
+    final Mailbox mailbox;
+
+    private final Queue<Runnable> standIns = new ConcurrentLinkedQueue<>();
+
+    LimitSuccessor(NodeScope scope) {
+        mailbox = scope.mailbox("weir-limits");
+    }
+
+    void addStandIn(Runnable end) {
+        standIns.add(end);
+    }
+
+    boolean hasStandIns() {
+        return !standIns.isEmpty();
+    }
+
+    /** Runs the task when they have ended. */
+    void endStandIns(Runnable then) {
+        List<Runnable> ends = List.copyOf(standIns);
+        standIns.removeAll(ends);
+        if (!ends.isEmpty()) {
+            ends.forEach(mailbox::execute);
+            mailbox.execute(then);
+        }
+    }
 
     /** Call when the node is a member. */
     void set(ClusterLimits next) {

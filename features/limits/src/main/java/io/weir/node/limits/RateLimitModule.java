@@ -139,9 +139,11 @@ public final class RateLimitModule implements NodeModule {
         node.snapshots().onActivate(live -> {
             // A node that joins again keeps its credit while it has no revision.
             if (live.revision() > 0) {
+                limits.takeRequests();
                 limits.keepCredit(live.document().policies());
             }
         });
+        node.beforeFirstRevision(limits::whenRegionIsBack);
         limits.registerMetrics(node.metrics());
         node.addWarning(limits::warning);
         node.provide(Limiters.class, limits);

@@ -54,7 +54,7 @@ class LeavingOwnersTest {
             started.add(node);
             nodes.add(node);
             limits.add(ClusterLimits.start(node.system()));
-            node.join(settings);
+            node.join();
         }
         awaitEverywhere(nodes, "node-0", "node-1");
         for (ClusterLimits limit : limits) {

@@ -171,6 +171,17 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         return path.resolveSibling(path.getFileName() + SessionRegion.SUFFIX);
     }
 
+    /** Takes over the sessions of this node's previous actor system, which has served until now. */
+    void continueFrom(ClusterSessions former) {
+        cache.adoptAll(former.cache);
+        if (!isIsolated()) {
+            proposeGuesses();
+        }
+        if (near != null && former.near != null) {
+            near.continueFrom(former.near);
+        }
+    }
+
     @Override
     public Optional<SessionService> ofRegion() {
         return nearInEffect;
@@ -196,10 +207,14 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         }
         supply();
         if (cache.setIsolated(isIsolated())) {
-            Queue<SessionKey> guesses = new ConcurrentLinkedQueue<>(cache.guesses());
-            for (int i = 0; i < PARALLEL_PROPOSALS; i++) {
-                proposeNext(guesses);
-            }
+            proposeGuesses();
+        }
+    }
+
+    private void proposeGuesses() {
+        Queue<SessionKey> guesses = new ConcurrentLinkedQueue<>(cache.guesses());
+        for (int i = 0; i < PARALLEL_PROPOSALS; i++) {
+            proposeNext(guesses);
         }
     }
 

@@ -2,10 +2,12 @@ package io.weir.node.auth.replay;
 
 import io.weir.node.auth.ReplayDetector;
 import io.weir.node.auth.replay.ReplayAgent.ReplayCommand;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.support.Metrics;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -22,8 +24,11 @@ public final class ClusterReplays implements ReplayDetector {
     private final AtomicInteger pending = new AtomicInteger();
 
     private final AtomicInteger remembered;
+    /** Whether the node joins again, so that the agent would never reply. */
+    private final BooleanSupplier obsolete;
 
-    private ClusterReplays(ActorRef<ReplayCommand> replayAgent, AtomicInteger remembered) {
+    private ClusterReplays(ActorRef<ReplayCommand> replayAgent, AtomicInteger remembered, BooleanSupplier obsolete) {
+        this.obsolete = obsolete;
         this.agent = replayAgent;
         this.remembered = remembered;
     }
@@ -32,7 +37,8 @@ public final class ClusterReplays implements ReplayDetector {
         AtomicInteger remembered = new AtomicInteger();
         ActorRef<ReplayCommand> replayAgent =
                 system.systemActorOf(ReplayAgent.create(MAX_WAIT, remembered), "weir-replay-desk", Props.empty());
-        return new ClusterReplays(replayAgent, remembered);
+        NodeScope scope = NodeScope.of(system);
+        return new ClusterReplays(replayAgent, remembered, () -> scope.isObsolete(system));
     }
 
     public void registerMetrics(Metrics metrics) {
@@ -42,7 +48,7 @@ public final class ClusterReplays implements ReplayDetector {
 
     @Override
     public void check(Mark mark, Executor loop, Consumer<Seen> then) {
-        if (pending.incrementAndGet() > MAX_PENDING) {
+        if (pending.incrementAndGet() > MAX_PENDING || obsolete.getAsBoolean()) {
             pending.decrementAndGet();
             loop.execute(() -> then.accept(Seen.UNKNOWN));
             return;

@@ -23,7 +23,7 @@ public final class RegionOwner {
     private static final long REMOVAL_MARGIN_NANOS = 2_000_000_000L;
 
     /** Time for the edge nodes to find a core node that has started alone. */
-    private static final long REUNION_NANOS = 5_000_000_000L;
+    public static final long REUNION_NANOS = 5_000_000_000L;
 
     /**
      * The members of the region.

@@ -1,0 +1,199 @@
+package io.weir.node.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import io.weir.node.testkit.Answer;
+import io.weir.node.testkit.EmbeddedCluster;
+import io.weir.node.testkit.Hashes;
+import io.weir.node.testkit.KeepAliveClient;
+import io.weir.policy.api.testkit.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** A core node that has served through a cut goes on while it joins again. */
+@Tag("cluster")
+@Tag("slow")
+class ReturnEndToEndTest {
+    private static final String STORED = "a-key-of-a-stored-consumer";
+    private static final String LEAKED = "a-key-that-has-leaked";
+    private static final String STARTED = "dashboard and admin API on";
+
+    private static final String DOCUMENT =
+            """
+            weir: 1
+            listeners: [ { name: public, address: "127.0.0.1:@PORT@" } ]
+            policies:
+              - { name: signed-in, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } }
+              - { name: rate, rate-limit: { key: consumer, rate: 10000/s } }
+              - { name: monthly, rate-limit: { key: consumer, quota: { requests: 30000000, per: month, credit: 3% } } }
+            routes:
+              - { name: all, policies: [signed-in, rate, monthly], respond: { status: 200, body: "@TEXT@" } }
+            """;
+
+    @Test
+    void itServesItsLastStateAlsoThroughASecondCutAndIsMissingUntilItHasCaughtUp(@TempDir Path folder) {
+        try (EmbeddedCluster cluster = start(folder, 3)) {
+            cutOff(cluster, 2);
+            assertThat(change(cluster, 0, "second")).contains("\"missing\":[\"node-2\"]");
+            String leaked = "{\"kind\":\"api-key\",\"value\":\"" + Hashes.sha256(LEAKED) + "\"}";
+            assertThat(cluster.post(0, "/v1/revocations", leaked, cluster.token())
+                            .statusCode())
+                    .isEqualTo(202);
+
+            try (CutAtRestart secondCut = new CutAtRestart(cluster, 2)) {
+                cluster.links.heal();
+                Await.until(() -> "the link fails again", secondCut.done::isDone);
+            }
+            Await.until(() -> "it is ready without a cluster", () -> cluster.isReady(2));
+            IntStream.range(0, 20)
+                    .forEach(i -> assertThat(get(cluster, 2, STORED).body()).isEqualTo("first"));
+            assertThat(change(cluster, 0, "third")).contains("\"missing\":[\"node-2\"]");
+
+            cluster.links.heal();
+            Await.until(() -> "it has caught up", () -> {
+                Answer response = get(cluster, 2, STORED);
+                assertThat(response.status()).as(response.body()).isEqualTo(200);
+                return response.body().equals("third");
+            });
+            assertThat(get(cluster, 2, LEAKED).status()).isEqualTo(401);
+            Await.until(() -> "it is no longer listed", () -> cluster.get(0, "/v1/cluster")
+                    .contains("\"cutOff\":[]"));
+            assertThat(change(cluster, 0, "fourth")).doesNotContain("node-2");
+        }
+    }
+
+    @Test
+    void aReplacedCoreNodeReturnsAsAnEdgeNodeWithOneStart(@TempDir Path folder) {
+        try (EmbeddedCluster cluster = start(folder, 4, "weir.cluster.replace-after=10s")) {
+            int cut = someCore(folder, -1);
+            cutOff(cluster, cut);
+            awaitReplacement(cluster, cut);
+            change(cluster, (cut + 1) % 4, "second");
+
+            cluster.links.heal();
+            Await.until(() -> "it has caught up", () -> {
+                Answer response = get(cluster, cut, STORED);
+                assertThat(response.body()).doesNotContain("node-out-of-date");
+                return response.body().equals("second");
+            });
+            Await.until(() -> "its log is deleted", () -> !hasLog(folder, cut));
+            assertThat(get(cluster, cut, STORED).body()).isEqualTo("second");
+            assertThat(starts(cluster, cut)).isEqualTo(2);
+
+            int killed = someCore(folder, cut);
+            cluster.node(killed).kill();
+            awaitReplacement(cluster, killed);
+            cluster.startAgain(killed);
+            Await.until(() -> "its log is deleted", () -> !hasLog(folder, killed));
+            assertThat(get(cluster, killed, STORED).body()).isEqualTo("second");
+            assertThat(cluster.node(killed).output()).doesNotContain("starts again as an edge node");
+        }
+    }
+
+    private static EmbeddedCluster start(Path folder, int size, String... settings) {
+        EmbeddedCluster cluster = EmbeddedCluster.start(folder, size, DOCUMENT.replace("@TEXT@", "first"), settings);
+        for (String key : List.of(STORED, LEAKED)) {
+            String consumer = "{\"api-keys\": [{\"sha256\": \"" + Hashes.sha256(key) + "\"}]}";
+            assertThat(cluster.send(0, "PUT", "/v1/consumers/" + key, "application/json", consumer)
+                            .statusCode())
+                    .isBetween(200, 202);
+        }
+        for (int node = 0; node < size; node++) {
+            int one = node;
+            Await.until(() -> "node " + one + " has credit", () -> cluster.get(one, "/metrics")
+                    .lines()
+                    .anyMatch(line -> line.matches("weir_credit_held_ratio.* 0\\.0*[1-9].*")));
+            assertThat(get(cluster, one, STORED).status()).isEqualTo(200);
+        }
+        return cluster;
+    }
+
+    private static void cutOff(EmbeddedCluster cluster, int node) {
+        int other = node == 0 ? 1 : 0;
+        cluster.links.isolate(node);
+        Await.until(() -> "it is isolated", () -> cluster.readiness(node).contains("\"isolated\":true"));
+        Await.until(() -> "it is removed", () -> cluster.get(other, "/v1/cluster")
+                .contains("\"cutOff\":[\"node-" + node + "\"]"));
+    }
+
+    private static void awaitReplacement(EmbeddedCluster cluster, int node) {
+        Await.until(() -> "another node has its seat", () -> IntStream.range(0, 4)
+                .anyMatch(other -> other != node
+                        && cluster.node(other).output().contains("node-" + node + " is no voter any more")));
+    }
+
+    private static int someCore(Path folder, int except) {
+        Await.until(
+                () -> "three voters",
+                () -> IntStream.range(0, 4).filter(node -> hasLog(folder, node)).count() == 3);
+        return IntStream.range(0, 4)
+                .filter(node -> node != except && hasLog(folder, node))
+                .max()
+                .orElseThrow();
+    }
+
+    private static boolean hasLog(Path folder, int node) {
+        return Files.exists(folder.resolve("node-" + node + "/log/entries"));
+    }
+
+    private static long starts(EmbeddedCluster cluster, int node) {
+        return cluster.node(node)
+                .output()
+                .lines()
+                .filter(line -> line.contains(STARTED) || line.contains("starts again"))
+                .count();
+    }
+
+    private static String change(EmbeddedCluster cluster, int node, String text) {
+        HttpResponse<String> response = cluster.tryPut(node, DOCUMENT.replace("@TEXT@", text));
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response.body();
+    }
+
+    private static Answer get(EmbeddedCluster cluster, int node, String key) {
+        try (KeepAliveClient client = new KeepAliveClient(cluster.dataPort(node))) {
+            return client.get("/", "X-Api-Key: " + key + "\r\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Cuts the node off between two of its actor systems, on the thread that starts the next one. */
+    private static final class CutAtRestart extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+        final CompletableFuture<Void> done = new CompletableFuture<>();
+        private final Logger logger = (Logger) LoggerFactory.getLogger(NodeProcess.class);
+        private final Runnable cut;
+
+        CutAtRestart(EmbeddedCluster cluster, int node) {
+            cut = () -> cluster.links.isolate(node);
+            start();
+            logger.addAppender(this);
+        }
+
+        @Override
+        protected void append(ILoggingEvent event) {
+            if (event.getMessage().contains("joins again")) {
+                cut.run();
+                done.complete(null);
+            }
+        }
+
+        @Override
+        public void close() {
+            logger.detachAppender(this);
+        }
+    }
+}
