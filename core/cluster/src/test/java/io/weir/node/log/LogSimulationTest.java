@@ -157,7 +157,7 @@ class LogSimulationTest {
         }
     }
 
-    private static void damage(MemoryDisk disk, Random random) {
+    static void damage(MemoryDisk disk, Random random) {
         int at = random.nextInt(disk.bytes.length);
         byte[] bytes = disk.bytes.clone();
         switch (random.nextInt(5)) {

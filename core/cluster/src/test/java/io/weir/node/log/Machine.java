@@ -121,7 +121,9 @@ final class Machine {
 
     /** One process. */
     final class Run implements LogServer.Host, LogClient.Host, Network {
-        final long incarnation = world.nextNumber();
+        /** Of the present actor system. */
+        long incarnation = world.nextNumber();
+
         final PausableLoop serverLoop = new PausableLoop();
         final PausableLoop clientLoop = new PausableLoop();
         final LogClient client = new LogClient(this, clientLoop, this, disk.clientTables, world.random);
@@ -132,9 +134,16 @@ final class Machine {
         boolean stopping;
         Peer.Candidacy candidacy = world.roles == null ? Peer.Candidacy.ANY_SEAT : Peer.Candidacy.NONE;
         private final long clockOffset = world.random.nextInt();
+        private long voters;
         private @Nullable LogServer server;
         private @Nullable LogStatus status;
-        private @Nullable Machine home;
+
+        @Nullable
+        Machine home;
+        /** See {@link World#hasLives}. */
+        @Nullable
+        ModelLife life;
+
         private Peer.Presence presence = new Peer.Presence(incarnation, false, false, false);
         private Map<Long, String> members = Map.of();
 
@@ -155,18 +164,47 @@ final class Machine {
             if (core) {
                 openLog();
             }
-            serverLoop.schedule(this::gossip, 0);
+            if (world.hasLives) {
+                life = new ModelLife(world, this);
+                life.start();
+            } else {
+                serverLoop.schedule(this::gossip, 0);
+            }
         }
 
         void openLog() {
             core = true;
             try {
                 server = new LogServer(
-                        this, serverLoop, this, disk, world.random, new Retention(world.snapshotEvery, 2 << 20));
+                        this, new VoterLoop(), this, disk, world.random, new Retention(world.snapshotEvery, 2 << 20));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
             serverLoop.execute(server::start);
+        }
+
+        /** It goes on as an edge node, and deletes its log when it has tables of its own. */
+        void retire() {
+            core = false;
+            server = null;
+            status = null;
+            client.fetchTables().thenRun(() -> {
+                if (isCurrent() && server == null) {
+                    disk.erase();
+                }
+            });
+        }
+
+        Optional<LogStatus> lastStatus() {
+            return Optional.ofNullable(status);
+        }
+
+        void setMembership(Peer.Presence next, Map<Long, String> now) {
+            if (!next.equals(presence) || !now.equals(members)) {
+                presence = next;
+                members = now;
+                Optional.ofNullable(server).ifPresent(LogServer::changed);
+            }
         }
 
         /** The core nodes that are members here. */
@@ -190,7 +228,8 @@ final class Machine {
             if (frame instanceof Frame.ToClient toClient) {
                 client.receive(toClient);
             } else if (server != null) {
-                serverLoop.execute(() -> Machine.this.server().receive((Frame.ToServer) frame));
+                serverLoop.execute(
+                        () -> Optional.ofNullable(server).ifPresent(own -> own.receive((Frame.ToServer) frame)));
             }
         }
 
@@ -233,11 +272,7 @@ final class Machine {
                     2 * present > voters.size(),
                     false,
                     candidacy);
-            if (!next.equals(presence) || !now.equals(members)) {
-                presence = next;
-                members = now;
-                Machine.this.server().changed();
-            }
+            setMembership(next, now);
         }
 
         @Override
@@ -290,6 +325,14 @@ final class Machine {
                 world.trace(Machine.this.toString());
             }
             status = next;
+            if (life != null) {
+                life.onStatus(next);
+            }
+        }
+
+        @Override
+        public boolean servesRegionAlone() {
+            return life != null && life.servesRegionAlone();
         }
 
         private static List<String> leader(LogStatus status) {
@@ -351,8 +394,36 @@ final class Machine {
         public void send(String to, Frame frame) {
             if (isCurrent() && to.equals(address)) {
                 receive(frame);
-            } else if (isCurrent()) {
+            } else if (isCurrent() && (life == null || life.system.reaches(to))) {
                 world.carry(Machine.this, to, frame);
+            }
+        }
+
+        /** Runs nothing after its voter has been retired. */
+        private final class VoterLoop implements Loop {
+            private final long number = ++voters;
+
+            @Override
+            public void execute(Runnable task) {
+                serverLoop.execute(unlessRetired(task));
+            }
+
+            @Override
+            public void schedule(Runnable task, long delayMillis) {
+                serverLoop.schedule(unlessRetired(task), delayMillis);
+            }
+
+            private Runnable unlessRetired(Runnable task) {
+                return () -> {
+                    if (server != null && number == voters) {
+                        task.run();
+                    }
+                };
+            }
+
+            @Override
+            public long millis() {
+                return serverLoop.millis();
             }
         }
 

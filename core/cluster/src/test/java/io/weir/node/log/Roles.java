@@ -83,7 +83,12 @@ final class Roles {
 
     private void demote(Machine machine) {
         world.trace(machine.name + " becomes an edge node");
-        machine.restartWith(machine.disk::erase);
+        ModelLife life = machine.run().life;
+        if (life != null) {
+            life.onReplaced();
+        } else {
+            machine.restartWith(machine.disk::erase);
+        }
     }
 
     private List<Seating.Node> nodes(Predicate<Machine> wanted) {

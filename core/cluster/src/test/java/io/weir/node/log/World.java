@@ -37,7 +37,7 @@ final class World {
     double loss;
     double duplication;
 
-    /** If not 0, the machines are in five regions, whose round trips are between 20 ms and this, with up to a fifth as jitter. */
+    /** If not 0, the machines are in {@link #regions}, whose round trips are between 20 ms and this, with up to a fifth as jitter. */
     long roundTripMillis;
 
     /** The share of frames that are late by up to seconds. */
@@ -50,6 +50,12 @@ final class World {
     /** Null while each machine keeps its role. */
     @Nullable
     Roles roles;
+
+    /** Whether the machines have a {@link ModelLife}, instead of a rough model of the membership. Set it before the first one is added. */
+    boolean hasLives;
+
+    /** At least three. They count only if there is a {@link #roundTripMillis round trip}. */
+    int regions = 5;
 
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::millis).thenComparingLong(Event::number));
@@ -181,9 +187,13 @@ final class World {
         }
     }
 
-    private long distanceMillis(Machine from, Machine to) {
-        int apart = roundTripMillis == 0 ? 0 : Math.abs(machines.indexOf(from) % 5 - machines.indexOf(to) % 5);
-        long oneWay = (20 + (roundTripMillis - 20) * (apart - 1) / 3) / 2;
+    int regionOf(Machine machine) {
+        return roundTripMillis == 0 ? 0 : machines.indexOf(machine) % regions;
+    }
+
+    long distanceMillis(Machine from, Machine to) {
+        int apart = Math.abs(regionOf(from) - regionOf(to));
+        long oneWay = (20 + (roundTripMillis - 20) * (apart - 1) / (regions - 2)) / 2;
         return apart == 0 ? 0 : oneWay + random.nextLong(oneWay / 5);
     }
 
