@@ -316,7 +316,7 @@ final class UpstreamReader {
                 fields.renamed("learned", "key")
                         .about("The cluster remembers the endpoint for each value of this"
                                 + " [key](reference/configuration.md#keys), also after a restart of"
-                                + " all nodes. See [Guarantees](reference/guarantees.md)."),
+                                + " all nodes. See [Cluster failures](reference/cluster-failures.md)."),
                 "key");
         Duration idle = fields.about("The endpoint of a `key` is forgotten after this time without a request.")
                 .duration("idle", Duration.ofMinutes(30), Duration.ofSeconds(1));

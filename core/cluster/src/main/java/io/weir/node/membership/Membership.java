@@ -1,6 +1,5 @@
 package io.weir.node.membership;
 
-import io.weir.node.cluster.CutOffNodes;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.weir.config.formation.ControlPlaneConfig;
@@ -13,6 +12,7 @@ import io.weir.node.cluster.ClusterMembers.MembersLog;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.CoreRole;
+import io.weir.node.cluster.CutOffNodes;
 import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.Members;
@@ -222,7 +222,7 @@ public final class Membership {
     /** This actor system takes the requests from now on. */
     public void caughtUp() {
         life.on(system, Event.CAUGHT_UP);
-CutOffNodes.get(system).onCaughtUp();
+        CutOffNodes.get(system).onCaughtUp();
     }
 
     /** Returns whether the node will join again. Unless it has ended the actor system itself, the others have removed it. */
