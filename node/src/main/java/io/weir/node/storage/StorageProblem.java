@@ -29,7 +29,7 @@ record StorageProblem(String node, Kind kind, String text) {
         List<StorageProblem> found = new ArrayList<>();
         if (!log.repairing().isEmpty()) {
             found.add(
-                    log.hasLeader() || log.fellows().stream().anyMatch(peer -> peer.role() != Peer.Role.APART)
+                    log.hasLeader() || log.withSameLog().stream().anyMatch(peer -> peer.role() != Peer.Role.APART)
                             ? new StorageProblem(
                                     self, Kind.REPAIRING, "repairing itself from the other voters: " + log.repairing())
                             : new StorageProblem(

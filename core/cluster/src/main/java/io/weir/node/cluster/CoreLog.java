@@ -514,13 +514,12 @@ public final class CoreLog implements Extension {
             Attachment present = attachment;
             status = Optional.of(next);
             knowsCluster = knowsCluster || next.knowsCluster();
-            if (present.ended
-                    || next.self().presence().incarnation() != presence().incarnation()) {
+            if (present.ended || next.self().presence().uid() != presence().uid()) {
                 return; // between two actor systems
             }
             Members.setVoters(
                     present.system,
-                    next.voters().stream().map(LogStatus.Voting::incarnation).toList());
+                    next.voters().stream().map(LogStatus.Voting::uid).toList());
             List<Object> now = List.of(
                     next.self().role(),
                     next.alive().stream()

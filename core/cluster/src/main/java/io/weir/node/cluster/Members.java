@@ -80,7 +80,7 @@ public final class Members {
     private final Set<Member> unreachable;
     private final @Nullable Address leader;
     private final Set<String> ended;
-    /** Their incarnations; empty if they are not known. */
+    /** Their uids; empty if they are not known. */
     private final List<Long> voters;
     /** False on a core node until it has read the list of the edge nodes. */
     private final boolean knowsEdges;
@@ -145,11 +145,11 @@ public final class Members {
         watch.check();
     }
 
-    /** Sets the voters of the log, by their incarnations; 0 for one that has not been heard. */
-    static void setVoters(ActorSystem<?> system, List<Long> incarnations) {
+    /** Sets the voters of the log, by their uids; 0 for one that has not been heard. */
+    static void setVoters(ActorSystem<?> system, List<Long> uids) {
         Watch watch = system.registerExtension(WATCH);
-        if (!watch.voters.equals(incarnations)) {
-            watch.voters = incarnations;
+        if (!watch.voters.equals(uids)) {
+            watch.voters = uids;
             watch.check();
         }
     }

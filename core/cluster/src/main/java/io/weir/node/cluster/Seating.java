@@ -47,7 +47,7 @@ public final class Seating {
     private Set<String> cores = Set.of();
     private Map<String, String> regions = Map.of();
 
-    public record Node(String name, String zone, long incarnation) {}
+    public record Node(String name, String zone, long uid) {}
 
     private record Granted(Appointment appointment, long atNanos, boolean joined) {}
 
@@ -69,20 +69,19 @@ public final class Seating {
      * @param edges the reachable edge nodes that may be promoted
      */
     public void observe(Optional<LogStatus> log, List<Node> members, List<Node> edges, long now) {
-        Set<Long> running = members.stream().map(Node::incarnation).collect(Collectors.toSet());
+        Set<Long> running = members.stream().map(Node::uid).collect(Collectors.toSet());
         Set<Long> stopping = log.stream()
                 .flatMap(status -> Stream.concat(Stream.of(status.self()), status.alive().stream()))
                 .filter(peer -> peer.phase() != Peer.Phase.RUNNING)
-                .map(peer -> peer.presence().incarnation())
+                .map(peer -> peer.presence().uid())
                 .collect(Collectors.toSet());
         Map<String, State> voting = new TreeMap<>();
         for (LogStatus.Voting voter : log.map(LogStatus::voters).orElse(List.of())) {
-            State present = stopping.contains(voter.incarnation()) ? State.STOPPING : State.RUNNING;
-            State state = voter.alive() || running.contains(voter.incarnation()) ? present : State.AWAY;
+            State present = stopping.contains(voter.uid()) ? State.STOPPING : State.RUNNING;
+            State state = voter.alive() || running.contains(voter.uid()) ? present : State.AWAY;
             voting.merge(voter.name(), state, (one, other) -> one == State.AWAY ? other : one);
         }
-        Map<String, String> coreZones =
-                zonesOf(members.stream().filter(core -> !stopping.contains(core.incarnation())));
+        Map<String, String> coreZones = zonesOf(members.stream().filter(core -> !stopping.contains(core.uid())));
         Map<String, String> edgeZones = zonesOf(edges.stream());
         voters = voting;
         cores = coreZones.keySet();

@@ -117,14 +117,15 @@ public final class Voters implements Extension {
                 .collect(Collectors.toSet());
         return log.voters().stream()
                 .collect(Collectors.toMap(
-                        LogStatus.Voting::name, voter -> running.contains(voter.incarnation()), Boolean::logicalOr));
+                        LogStatus.Voting::name, voter -> running.contains(voter.uid()), Boolean::logicalOr));
     }
 
     private static String problem(LogStatus log) {
         if (!log.failure().isEmpty()) {
             return CANNOT_WRITE + log.failure();
         }
-        List<String> others = log.strangers().stream().map(Peer::name).sorted().toList();
+        List<String> others =
+                log.withOtherLog().stream().map(Peer::name).sorted().toList();
         return others.isEmpty()
                 ? ""
                 : "hears another cluster: the data of " + String.join(", ", others) + " does not belong to this one";

@@ -62,12 +62,12 @@ final class Downing {
                 || hasRestarted(Members.name(member), member.uniqueAddress().longUid(), alive);
     }
 
-    /** Whether the node of this name runs, but only as another incarnation. It may wait for the removal of the old one. */
-    static boolean hasRestarted(String name, long incarnation, List<Peer> alive) {
+    /** Whether the node of this name runs, but only with another uid. It may wait for the removal of the old one. */
+    static boolean hasRestarted(String name, long uid, List<Peer> alive) {
         List<Peer> named =
                 alive.stream().filter(peer -> peer.name().equals(name)).toList();
         return !named.isEmpty()
-                && named.stream().noneMatch(peer -> peer.presence().incarnation() == incarnation);
+                && named.stream().noneMatch(peer -> peer.presence().uid() == uid);
     }
 
     /** Voters that have restarted count too: they cannot join until the members that are gone have been removed. */
@@ -77,7 +77,7 @@ final class Downing {
                         core -> core.uniqueAddress().longUid(),
                         core -> members.isReachable(core) || alsoHere.test(core)));
         long here = status.voters().stream()
-                .filter(voter -> reachable.getOrDefault(voter.incarnation(), voter.alive() && status.hasLeader()))
+                .filter(voter -> reachable.getOrDefault(voter.uid(), voter.alive() && status.hasLeader()))
                 .count();
         return here * 2 > status.voters().size();
     }

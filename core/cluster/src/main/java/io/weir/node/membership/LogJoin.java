@@ -47,14 +47,14 @@ public final class LogJoin {
         void warn(String message);
     }
 
-    /** @param cores the incarnations of the core nodes in this node's cluster */
+    /** @param cores the uids of the core nodes in this node's cluster */
     public record View(Standing standing, boolean isolated, List<Long> cores) {}
 
     private final Optional<List<String>> seeds;
     private final long formAfterNanos;
     private final Effects effects;
     private final long begunNanos;
-    /** The incarnations of the core nodes that are or were in this node's cluster. */
+    /** The uids of the core nodes that are or were in this node's cluster. */
     private final Set<Long> knownMembers = new HashSet<>();
 
     private long lastWithoutLeadNanos;
@@ -116,7 +116,7 @@ public final class LogJoin {
 
     /** Whether a voter that has started is known to have its seat, or hears only nodes that cannot tell. */
     public static boolean mayKeepSeat(LogStatus status) {
-        return status.votes() && (status.hasLeader() || !status.fellows().isEmpty() && !isLed(status));
+        return status.votes() && (status.hasLeader() || !status.withSameLog().isEmpty() && !isLed(status));
     }
 
     /** Whether the node has given up its log, and needs a role. */
@@ -131,7 +131,7 @@ public final class LogJoin {
         long waited = now - begunNanos;
         Optional<Peer> member = memberToJoin(status);
         boolean led = isLed(status);
-        if (forced && led && !status.fellows().isEmpty()) {
+        if (forced && led && !status.withSameLog().isEmpty()) {
             forced = false;
             effects.warn("--form-cluster is ignored, because a majority of the voters runs");
         }
@@ -162,12 +162,12 @@ public final class LogJoin {
 
     /** Whether this node hears a leader, or a node that does. */
     static boolean isLed(LogStatus status) {
-        return status.hasLeader() || status.fellows().stream().anyMatch(peer -> peer.role() != Peer.Role.APART);
+        return status.hasLeader() || status.withSameLog().stream().anyMatch(peer -> peer.role() != Peer.Role.APART);
     }
 
     /** A member without a majority is only joined by voters that make one together with it. */
     static Optional<Peer> memberToJoin(LogStatus status) {
-        return status.fellows().stream()
+        return status.withSameLog().stream()
                 .filter(LogJoin::isRunningMember)
                 .filter(peer -> peer.presence().majority() || peer.role() != Peer.Role.APART)
                 .max(Comparator.comparing((Peer peer) -> peer.presence().majority())
@@ -183,14 +183,14 @@ public final class LogJoin {
     static boolean mayJoin(LogStatus status, long knownNanos) {
         return status.hasLeader()
                 || status.self().stored() == 0
-                || status.fellows().stream().allMatch(peer -> peer.role() == Peer.Role.APART)
+                || status.withSameLog().stream().allMatch(peer -> peer.role() == Peer.Role.APART)
                 || knownNanos > LEADER_NANOS;
     }
 
     /** @param ledNanos how long this node has been the leader */
     static boolean mayForm(LogStatus status, long ledNanos) {
         return status.self().role() == Peer.Role.LEADER
-                && (ledNanos > FOLLOW_NANOS || status.fellows().stream().noneMatch(LogJoin::isRunningMember));
+                && (ledNanos > FOLLOW_NANOS || status.withSameLog().stream().noneMatch(LogJoin::isRunningMember));
     }
 
     private static boolean isRunningMember(Peer peer) {
@@ -206,12 +206,12 @@ public final class LogJoin {
 
     /** Of two clusters among the seeds, the larger or running one goes on. */
     static Optional<String> obstacle(LogStatus status) {
-        List<String> others = status.strangers().stream()
+        List<String> others = status.withOtherLog().stream()
                 .filter(peer -> peer.presence().member())
                 .map(Peer::name)
                 .sorted()
                 .toList();
-        return others.size() <= status.fellows().size()
+        return others.size() <= status.withSameLog().size()
                 ? Optional.empty()
                 : Optional.of("data of this cluster: the data directory belongs to another cluster than "
                         + String.join(", ", others) + "; empty it to join them, or correct weir.cluster.seeds");
@@ -267,11 +267,11 @@ public final class LogJoin {
         if (!view.isolated && status.votes()) {
             return List.of();
         }
-        return (status.hasLog() ? status.fellows() : status.alive())
+        return (status.hasLog() ? status.withSameLog() : status.alive())
                 .stream()
                         .filter(peer -> peer.history().exists() && isRunningMember(peer))
                         .filter(peer -> peer.presence().majority() || peer.role() == Peer.Role.LEADER)
-                        .filter(peer -> !knownMembers.contains(peer.presence().incarnation()))
+                        .filter(peer -> !knownMembers.contains(peer.presence().uid()))
                         .toList();
     }
 }

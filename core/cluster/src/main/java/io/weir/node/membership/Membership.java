@@ -311,7 +311,7 @@ public final class Membership {
                 members.durableDataOfOthers(), NodeScope.clock(system).instant());
     }
 
-    /** Only a warning: the duplicate may be this node's previous incarnation, about to be removed. */
+    /** Only a warning: the duplicate may be this node's previous member, about to be removed. */
     private void warnOfDuplicateNames() {
         for (ClusterView.Node member : members.sameNameMembers()) {
             LOG.warn(

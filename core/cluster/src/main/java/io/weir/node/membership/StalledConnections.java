@@ -74,10 +74,10 @@ final class StalledConnections {
             return false;
         });
         log.onChange(status -> {
-            Set<UniqueAddress> outside = status.fellows().stream()
+            Set<UniqueAddress> outside = status.withSameLog().stream()
                     .map(peer -> new UniqueAddress(
                             AddressFromURIString.parse(peer.address()),
-                            peer.presence().incarnation()))
+                            peer.presence().uid()))
                     .filter(isOutside)
                     .collect(Collectors.toSet());
             own.onReachable(outside);

@@ -96,7 +96,7 @@ final class Checks {
                 List.of(
                         Change.put(SET, id, "x"),
                         Change.put(UNFOLLOWED, id, "x"),
-                        Change.put(SET, LAST_OF + run.incarnation, Long.toString(number)),
+                        Change.put(SET, LAST_OF + run.uid, Long.toString(number)),
                         Change.put(SET, "padding", "p".repeat(padding))),
                 rows(id));
         return run.client.write(command, timeout).thenAccept(result -> {

@@ -287,7 +287,7 @@ class LogStoriesTest {
                         member.disk.bytes = own;
                         member.disk.mark = mark;
                     });
-                    await(world, () -> member.status().strangers().size() == 3);
+                    await(world, () -> member.status().withOtherLog().size() == 3);
                     world.run(LONG_MILLIS);
                     assertThat(world.cores().get(0).voters()).containsExactly("core0", "core1", "core2");
                     assertThat(member.disk.bytes).startsWith(own);

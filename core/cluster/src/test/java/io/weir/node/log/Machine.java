@@ -122,7 +122,7 @@ final class Machine {
     /** One process. */
     final class Run implements LogServer.Host, LogClient.Host, Network {
         /** Of the present actor system. */
-        long incarnation = world.nextNumber();
+        long uid = world.nextNumber();
 
         final PausableLoop serverLoop = new PausableLoop();
         final PausableLoop clientLoop = new PausableLoop();
@@ -144,7 +144,7 @@ final class Machine {
         @Nullable
         ModelLife life;
 
-        private Peer.Presence presence = new Peer.Presence(incarnation, false, false, false);
+        private Peer.Presence presence = new Peer.Presence(uid, false, false, false);
         private Map<Long, String> members = Map.of();
 
         private void begin() {
@@ -208,7 +208,7 @@ final class Machine {
         }
 
         /** The core nodes that are members here. */
-        Set<Long> fellows() {
+        Set<Long> memberUids() {
             return members.keySet();
         }
 
@@ -256,18 +256,18 @@ final class Machine {
         }
 
         private boolean hasHeard(Machine other) {
-            return status != null && status.heard().contains(other.run().incarnation);
+            return status != null && status.heard().contains(other.run().uid);
         }
 
         private void join(List<Machine> reached) {
             Map<Long, String> now = new TreeMap<>();
-            reached.forEach(other -> now.put(other.run().incarnation, other.address));
+            reached.forEach(other -> now.put(other.run().uid, other.address));
             List<LogStatus.Voting> voters = status == null ? List.of() : status.voters();
             long present = voters.stream()
-                    .filter(voter -> now.containsKey(voter.incarnation()))
+                    .filter(voter -> now.containsKey(voter.uid()))
                     .count();
             Peer.Presence next = new Peer.Presence(
-                    incarnation,
+                    uid,
                     presence.member() || leads() || !reached.isEmpty(),
                     2 * present > voters.size(),
                     false,
@@ -336,7 +336,7 @@ final class Machine {
         }
 
         private static List<String> leader(LogStatus status) {
-            return status.fellows().stream()
+            return status.withSameLog().stream()
                     .filter(peer -> peer.role() == Peer.Role.LEADER)
                     .map(Peer::id)
                     .toList();

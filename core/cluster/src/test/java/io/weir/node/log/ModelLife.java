@@ -72,7 +72,7 @@ final class ModelLife implements LogJoin.Effects {
     private void begin() {
         starts++;
         system = new ModelSystem(world, run);
-        run.incarnation = system.uid;
+        run.uid = system.uid;
         run.home = null;
         link = Optional.empty();
         join = Optional.empty();
@@ -230,7 +230,7 @@ final class ModelLife implements LogJoin.Effects {
     void onStatus(LogStatus status) {
         // The server is in the middle of a step.
         later(0, () -> {
-            if (status.self().presence().incarnation() != system.uid) {
+            if (status.self().presence().uid() != system.uid) {
                 return;
             }
             if (LogJoin.mayKeepSeat(status) || run.candidacy.stands()) {

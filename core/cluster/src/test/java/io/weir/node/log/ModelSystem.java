@@ -93,7 +93,7 @@ final class ModelSystem {
     boolean isIsolated() {
         List<Long> voters = run.lastStatus().stream()
                 .flatMap(status -> status.voters().stream())
-                .map(LogStatus.Voting::incarnation)
+                .map(LogStatus.Voting::uid)
                 .toList();
         long reached = members.keySet().stream()
                 .filter(member -> isReachable(member) && (voters.isEmpty() || voters.contains(member.uid)))
@@ -176,7 +176,7 @@ final class ModelSystem {
 
     private boolean isHere(LogStatus.Voting voter, LogStatus status) {
         return members.keySet().stream()
-                .filter(member -> member.uid == voter.incarnation())
+                .filter(member -> member.uid == voter.uid())
                 .findFirst()
                 .map(this::isReachable)
                 .orElse(voter.alive() && status.hasLeader());
@@ -186,7 +186,7 @@ final class ModelSystem {
         boolean restarted = run.lastStatus().stream()
                 .flatMap(status -> status.alive().stream())
                 .anyMatch(peer -> peer.name().equals(member.machine().name)
-                        && peer.presence().incarnation() != member.uid);
+                        && peer.presence().uid() != member.uid);
         long patience = members.get(member) == Standing.JOINING && !restarted ? JOINING_PATIENCE_MILLIS : 0;
         return !member.equals(this)
                 && (hasClosedItsPort(member) || unreachableMillis(member) >= STABLE_MILLIS + patience);

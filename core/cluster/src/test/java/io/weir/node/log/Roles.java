@@ -32,7 +32,7 @@ final class Roles {
         long now = world.now * 1_000_000;
         seating.observe(
                 Optional.of(machine.status()),
-                nodes(other -> run.fellows().contains(other.run().incarnation)),
+                nodes(other -> run.memberUids().contains(other.run().uid)),
                 // As in Members, a promoted node is listed as an edge node until it has joined the core nodes.
                 nodes(other ->
                         !other.run().presence().member() && other.run().hasHome() && world.connects(other, machine)),
@@ -94,7 +94,7 @@ final class Roles {
     private List<Seating.Node> nodes(Predicate<Machine> wanted) {
         return world.machines.stream()
                 .filter(machine -> machine.runs() && wanted.test(machine))
-                .map(machine -> new Seating.Node(machine.name, "", machine.run().incarnation))
+                .map(machine -> new Seating.Node(machine.name, "", machine.run().uid))
                 .toList();
     }
 }

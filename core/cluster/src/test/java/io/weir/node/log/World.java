@@ -222,13 +222,13 @@ final class World {
                 .filter(voters -> !voters.isEmpty())
                 .toList();
         // Followers do not hear each other, so their own view of who is alive is of no use.
-        Set<Long> present = running().stream().map(one -> one.run().incarnation).collect(Collectors.toSet());
+        Set<Long> present = running().stream().map(one -> one.run().uid).collect(Collectors.toSet());
         if (!groups.isEmpty()
                 && groups.stream()
                         .allMatch(voters -> voters.size()
                                 < 2
                                         * voters.stream()
-                                                .filter(voter -> present.contains(voter.incarnation()))
+                                                .filter(voter -> present.contains(voter.uid()))
                                                 .count())) {
             require(checks.writes(any(running()), HEALING_MILLIS), "a majority cannot write");
         }

@@ -201,20 +201,20 @@ final class IsolatedSideStaysTest {
     }
 
     @Test
-    void aNodeHasRestartedIfOnlyAnotherIncarnationHasItsName() {
+    void aNodeHasRestartedIfOnlyAnotherUidHasItsName() {
         assertThat(Downing.hasRestarted("a", 1, List.of(peer("a", 2)))).isTrue();
         assertThat(Downing.hasRestarted("a", 1, List.of(peer("a", 2), peer("a", 1))))
                 .isFalse();
         assertThat(Downing.hasRestarted("a", 1, List.of(peer("b", 2)))).isFalse();
     }
 
-    private static Peer peer(String name, long incarnation) {
+    private static Peer peer(String name, long uid) {
         return new Peer(
                 "",
                 "",
                 name,
                 new History("", 0),
-                new Peer.Presence(incarnation, false, false, false),
+                new Peer.Presence(uid, false, false, false),
                 Peer.Phase.RUNNING,
                 Peer.Role.APART,
                 0,

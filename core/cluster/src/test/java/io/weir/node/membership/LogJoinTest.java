@@ -86,7 +86,7 @@ class LogJoinTest {
     }
 
     private static Peer peer(Presence presence, Role role, Phase phase) {
-        String name = "node-" + presence.incarnation();
+        String name = "node-" + presence.uid();
         return new Peer(name, name, name, new History("cluster", 1), presence, phase, role, 0, 0);
     }
 }

@@ -92,7 +92,7 @@ public final class LogServer {
         /** The addresses of the seeds or discovered nodes. */
         List<String> contacts();
 
-        /** The core nodes in this node's cluster of actor systems: their addresses, by incarnation. */
+        /** The core nodes in this node's cluster of actor systems: their addresses, by uid. */
         Map<Long, String> members();
 
         /** Whether one of the {@link #contacts} is an edge node, which names the voters to a node that asks. */
@@ -362,7 +362,7 @@ public final class LogServer {
 
     private void onHello(Frame.Hello hello) {
         Peer from = hello.from();
-        if (from.presence().incarnation() == host.presence().incarnation()) {
+        if (from.presence().uid() == host.presence().uid()) {
             return; // a seed is another name of this node
         }
         boolean news = hear(from, hello.you());
@@ -585,7 +585,7 @@ public final class LogServer {
     }
 
     private boolean isMember(Peer peer) {
-        return host.members().containsKey(peer.presence().incarnation());
+        return host.members().containsKey(peer.presence().uid());
     }
 
     private boolean leads() {
@@ -637,13 +637,11 @@ public final class LogServer {
                 .filter(voter -> store.group().votes(store.id()))
                 .map(voter -> new LogStatus.Voting(
                         plan.name(voter),
-                        plan.of(voter)
-                                .map(one -> one.peer().presence().incarnation())
-                                .orElse(0L),
+                        plan.of(voter).map(one -> one.peer().presence().uid()).orElse(0L),
                         plan.isAlive(voter)))
                 .toList();
         Set<Long> heard =
-                peers.all().stream().map(peer -> peer.presence().incarnation()).collect(Collectors.toUnmodifiableSet());
+                peers.all().stream().map(peer -> peer.presence().uid()).collect(Collectors.toUnmodifiableSet());
         return new LogStatus(
                 self(), voters, peers.alive(), heard, store.failure(), store.damage(), store.repairing(), comparison());
     }
@@ -710,17 +708,17 @@ public final class LogServer {
             announcedGroup = group;
             peers.all().forEach(peer -> greet(peer.address(), false));
         }
-        host.members().forEach((incarnation, address) -> {
-            if (!isHeard(incarnation) && greeted.add(incarnation)) {
+        host.members().forEach((uid, address) -> {
+            if (!isHeard(uid) && greeted.add(uid)) {
                 greet(address, true);
             }
         });
         greeted.retainAll(host.members().keySet());
     }
 
-    private boolean isHeard(long incarnation) {
-        return incarnation == host.presence().incarnation()
-                || peers.all().stream().anyMatch(peer -> peer.presence().incarnation() == incarnation);
+    private boolean isHeard(long uid) {
+        return uid == host.presence().uid()
+                || peers.all().stream().anyMatch(peer -> peer.presence().uid() == uid);
     }
 
     private boolean isSettled(LogStatus.Comparison comparison) {

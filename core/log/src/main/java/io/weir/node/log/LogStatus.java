@@ -8,7 +8,7 @@ import java.util.Set;
  *
  * @param voters empty until this node is one of them, or has been
  * @param alive the other core nodes that have spoken in the last seconds
- * @param heard the incarnations of all that have ever spoken
+ * @param heard the uids of all that have ever spoken
  * @param failure why this node cannot store entries; empty if it can
  * @param damage what it has found while it ran, and cannot repair without a majority of other voters; empty if nothing
  * @param repairing the damage for which it has given up its log, until it votes again
@@ -51,8 +51,8 @@ public record LogStatus(
         }
     }
 
-    /** @param incarnation 0 if it has not been heard */
-    public record Voting(String name, long incarnation, boolean alive) {}
+    /** @param uid 0 if it has not been heard */
+    public record Voting(String name, long uid, boolean alive) {}
 
     public boolean hasLog() {
         return self.history().exists();
@@ -64,8 +64,7 @@ public record LogStatus(
     }
 
     public boolean votes() {
-        return voters.stream()
-                .anyMatch(voter -> voter.incarnation() == self.presence().incarnation());
+        return voters.stream().anyMatch(voter -> voter.uid() == self.presence().uid());
     }
 
     /** Whether this node, or one that it hears, has a log. */
@@ -84,14 +83,14 @@ public record LogStatus(
     }
 
     /** The running nodes with the same log. */
-    public List<Peer> fellows() {
+    public List<Peer> withSameLog() {
         return alive.stream()
                 .filter(peer -> hasLog() && peer.history().equals(self.history()))
                 .toList();
     }
 
     /** The running nodes with the log of another cluster. */
-    public List<Peer> strangers() {
+    public List<Peer> withOtherLog() {
         return alive.stream()
                 .filter(peer -> hasLog()
                         && peer.history().exists()

@@ -1,5 +1,7 @@
 package io.weir.node.log;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+
 /**
  * What a core node says about itself.
  *
@@ -21,13 +23,18 @@ public record Peer(
     /**
      * Its place in the cluster of actor systems.
      *
-     * @param incarnation differs for each start
+     * @param uid of its actor system. The name in the annotation is that on the wire
      * @param majority whether the members that it reaches are a majority of the voters
      * @param listens whether it has opened the listeners of a configuration
      */
-    public record Presence(long incarnation, boolean member, boolean majority, boolean listens, Candidacy candidacy) {
-        public Presence(long incarnation, boolean member, boolean majority, boolean listens) {
-            this(incarnation, member, majority, listens, Candidacy.ANY_SEAT);
+    public record Presence(
+            @JsonProperty("incarnation") long uid,
+            boolean member,
+            boolean majority,
+            boolean listens,
+            Candidacy candidacy) {
+        public Presence(long uid, boolean member, boolean majority, boolean listens) {
+            this(uid, member, majority, listens, Candidacy.ANY_SEAT);
         }
     }
 

@@ -56,8 +56,7 @@ final class Peers {
 
     /** The phases of one process only go forward. */
     private static boolean isOvertaken(Peer late, Peer known) {
-        return late.presence().incarnation() == known.presence().incarnation()
-                && late.phase().compareTo(known.phase()) < 0;
+        return late.presence().uid() == known.presence().uid() && late.phase().compareTo(known.phase()) < 0;
     }
 
     static boolean isSame(Peer one, Peer other) {

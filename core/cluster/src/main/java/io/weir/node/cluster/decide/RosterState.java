@@ -58,7 +58,7 @@ public final class RosterState {
      *
      * @param voters the uids of those that are reachable and not down
      * @param obstacle why this node accepts no edge nodes, apart from a missing majority
-     * @param sheltered the role of the edge nodes that it accepts without a majority: those of its region
+     * @param ownRegion the role of the edge nodes that it accepts without a majority: those of its region
      */
     public record Cores(
             List<Node> nodes,
@@ -66,7 +66,7 @@ public final class RosterState {
             @Nullable String leader,
             boolean majority,
             Optional<String> obstacle,
-            Optional<String> sheltered) {}
+            Optional<String> ownRegion) {}
 
     /** Callbacks run later, on the thread of the state. */
     public interface Effects {
@@ -129,7 +129,7 @@ public final class RosterState {
     private List<Node> nodes = List.of();
     private @Nullable String leader;
     private long version;
-    private boolean shelters;
+    private boolean alone;
     private boolean ticking;
     private boolean sending;
 
@@ -172,7 +172,7 @@ public final class RosterState {
 
     /** Without a majority, only for the edge nodes of its region. */
     private boolean isResponsibleFor(List<String> roles) {
-        return cores.majority || cores.sheltered.filter(roles::contains).isPresent();
+        return cores.majority || cores.ownRegion.filter(roles::contains).isPresent();
     }
 
     private void heard(EdgeMessage.Heartbeat heartbeat, long now) {
@@ -257,7 +257,7 @@ public final class RosterState {
         if (!changed.nodes.equals(cores.nodes)) {
             coresChangedNanos = now;
         }
-        if (changed.majority && cores.sheltered.isPresent()) {
+        if (changed.majority && cores.ownRegion.isPresent()) {
             heardNanos.clear(); // it learns of their other homes first
         }
         cores = changed;
@@ -287,12 +287,12 @@ public final class RosterState {
                 now.add(entry.edge);
             }
         });
-        if (now.equals(nodes) && Objects.equals(cores.leader, leader) && shelters == cores.sheltered.isPresent()) {
+        if (now.equals(nodes) && Objects.equals(cores.leader, leader) && alone == cores.ownRegion.isPresent()) {
             return;
         }
         nodes = now;
         leader = cores.leader;
-        shelters = cores.sheltered.isPresent();
+        alone = cores.ownRegion.isPresent();
         version = effects.random();
         for (Entry entry : watched()) {
             Optional<EdgeMessage> rejection = rejection(entry.edge.roles());
@@ -318,7 +318,7 @@ public final class RosterState {
                         leader,
                         effects.revision(),
                         effects.entriesDigest(),
-                        shelters,
+                        alone,
                         effects.roundTrips()));
     }
 

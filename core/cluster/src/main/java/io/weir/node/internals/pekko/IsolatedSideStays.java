@@ -130,7 +130,7 @@ public final class IsolatedSideStays extends DowningStrategy {
     }
 
     /**
-     * Counts restarted members trying to join this side. Their old incarnations are dead, so they cannot be on
+     * Counts restarted members trying to join this side. Their old actor systems are gone, so they cannot be on
      * another side. Otherwise a lone survivor could never admit a node.
      */
     private int returned() {

@@ -22,10 +22,10 @@ public final class OutboundStreams {
     private OutboundStreams() {}
 
     /**
-     * Closes them as Artery closes idle ones, if they lead to that incarnation. The next message opens new ones. Unsent messages are lost,
+     * Closes them as Artery closes idle ones, if they lead to that uid. The next message opens new ones. Unsent messages are lost,
      * except system messages.
      */
-    public static void abort(ActorSystem<?> system, Address address, long incarnation) {
+    public static void abort(ActorSystem<?> system, Address address, long uid) {
         var provider = (RemoteActorRefProvider) ((ExtendedActorSystem) system.classicSystem()).provider();
         ArteryTransport transport = (ArteryTransport) provider.transport();
         if (!transport.remoteAddresses().contains(address)) {
@@ -34,7 +34,7 @@ public final class OutboundStreams {
         Association association = transport.association(address);
         AssociationState state = association.associationState();
         // Also those to a removed member: Artery keeps them while the log searches for that voter.
-        if (state.uniqueRemoteAddress().exists(peer -> peer.uid() == incarnation)) {
+        if (state.uniqueRemoteAddress().exists(peer -> peer.uid() == uid)) {
             abortMessageStreams(association);
             SharedKillSwitch control = state.controlIdleKillSwitch();
             if (control != null) {

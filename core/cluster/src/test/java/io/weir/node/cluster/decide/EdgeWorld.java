@@ -378,7 +378,7 @@ final class EdgeWorld {
         int givenUp;
 
         int isolations;
-        boolean sheltered;
+        boolean homeCutOff;
 
         /** Changes name it as missing after its removal. */
         boolean listed;
@@ -477,7 +477,7 @@ final class EdgeWorld {
         @Override
         public void publish(List<Node> all, @Nullable String leader, boolean cutOff) {
             members = all;
-            sheltered = cutOff;
+            homeCutOff = cutOff;
         }
 
         @Override

@@ -42,14 +42,14 @@ class RegionalHomesTest {
         EdgeWorld.Edge late = world.new Edge("eu/late");
         settle();
         long held = edge.catchUps;
-        assertThat(List.of(edge, late)).allMatch(one -> one.sheltered && "eu/core".equals(one.home));
+        assertThat(List.of(edge, late)).allMatch(one -> one.homeCutOff && "eu/core".equals(one.home));
         near.alive = false; // it has been removed, and joins as a new member
         world.severed = "";
         settle();
         near = world.new Core("eu/core");
         world.run(5 * EdgeWorld.SECOND); // it catches up before it accepts edge nodes
         settle();
-        assertThat(List.of(edge, late)).allMatch(one -> !one.sheltered && "eu/core".equals(one.home));
+        assertThat(List.of(edge, late)).allMatch(one -> !one.homeCutOff && "eu/core".equals(one.home));
         assertThat(edge.catchUps).isEqualTo(held);
     }
 
@@ -58,7 +58,7 @@ class RegionalHomesTest {
         near.cutOff = true;
         settle();
         assertThat(edge.home).isIn("us/core", "ap/core");
-        assertThat(edge.sheltered).isFalse();
+        assertThat(edge.homeCutOff).isFalse();
         assertThat(near.entry(edge).orElseThrow().edge().reachable()).isFalse();
 
         near.cutOff = false;

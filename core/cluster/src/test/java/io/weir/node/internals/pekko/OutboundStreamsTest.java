@@ -46,13 +46,11 @@ class OutboundStreamsTest {
                 for (int i = 0; i < 200; i++) {
                     guardian.tell(new Identify("x".repeat(100_000)), ActorRef.noSender());
                 }
-                long incarnation = ((ExtendedActorSystem) peer.classicSystem()).uid();
-                OutboundStreams.abort(sender, peer.address(), incarnation + 1);
-                assertThat(replies(guardian))
-                        .as("another incarnation was meant")
-                        .isFalse();
+                long uid = ((ExtendedActorSystem) peer.classicSystem()).uid();
+                OutboundStreams.abort(sender, peer.address(), uid + 1);
+                assertThat(replies(guardian)).as("another uid was meant").isFalse();
 
-                OutboundStreams.abort(sender, peer.address(), incarnation);
+                OutboundStreams.abort(sender, peer.address(), uid);
                 Await.until(() -> "a reply over a new connection", () -> replies(guardian));
             } finally {
                 sender.terminate();
