@@ -311,7 +311,7 @@ public final class ClusterQuotas {
 
         private boolean isIsolated(Members members) {
             return isolation.update(
-                    members.isIsolated(),
+                    scope.isIsolated(),
                     members.hasRegions() && !members.isCore() && !returnsCredit && ledger.hasStandingCredit(),
                     () -> Home.get(scope.system()).isNear(members),
                     System.nanoTime());
