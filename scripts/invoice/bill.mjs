@@ -58,9 +58,20 @@ async function timed(what, task) {
 
 const agent = new Agent({ keepAlive: true });
 const statuses = {};
+/** The number of responses with 503, by the phase of the test and the problem. */
+const unavailable = {};
+let phase = 'before the upgrades';
 const send = (node, number, path) => new Promise((done) => {
-  get({ agent, host: '127.0.0.1', port: dataPort + node, path, headers: { 'X-Api-Key': token + number } }, (response) => response.resume().on('close', () => done(response.statusCode)))
-    .on('error', () => done('cut'));
+  get({ agent, host: '127.0.0.1', port: dataPort + node, path, headers: { 'X-Api-Key': token + number } }, (response) => {
+    let body = '';
+    response.on('data', (part) => (body += part)).on('close', () => {
+      if (response.statusCode === 503) {
+        const cause = `${phase}: ${/"title":\s*"([^"]*)"/.exec(body)?.[1] ?? body}`;
+        unavailable[cause] = (unavailable[cause] ?? 0) + 1;
+      }
+      done(response.statusCode);
+    });
+  }).on('error', () => done('cut'));
 }).then((status) => (statuses[status] = (statuses[status] ?? 0) + 1));
 
 /** Most customers call once. Some never do, and some also call routes that are heavy, closed to them, or in no plan. */
@@ -101,6 +112,7 @@ const anyNode = () => Math.floor(Math.random() * NODES.length);
 await timed('Import', () => importRows('name,plan,external-id,metadata.email,api-key', ALL.map((number) => `c${number},basic,cus_${number},c${number}@example.com,${token}${number}`)));
 await load(anyNode);
 await goTo('04-21T12:00');
+phase = 'during the upgrades';
 await Promise.all([load(anyNode), importRows('name,plan', ALL.filter(upgrades).map((number) => `c${number},business`))]);
 const preview = await timed('Reading the open month as CSV', () => command('bill', '-o', 'csv'));
 const april = await close(`${YEAR}-04`, '05-01T00:02');
@@ -108,12 +120,14 @@ const faults = [...april.wrong, ...april.bill.lines.filter((line) => !hasRightAm
 if (april.bill.lines.length !== customers + ALL.filter(upgrades).length) faults.push('the number of lines');
 
 const home = (number) => number % NODES.length;
+phase = 'in the month of the crash';
 await load((number) => (nodes[home(number)].killed ? 0 : home(number)), (number) => number === Math.floor(customers / 2) && nodes[KILLED].kill('SIGKILL'));
 await until('the others have a leader', async () => Boolean(await cli('get', 'bills')));
 const may = await close(`${YEAR}-05`, '06-01T00:11');
 faults.push(...may.wrong.filter((line) => home(parseInt(line.row.slice(1), 10)) !== KILLED || line.billed > line.counted));
 if (![...may.bill.missing, ...may.bill.crashes.map(({ node }) => node)].includes(`node-${KILLED}`)) faults.push('the killed node is not named');
 if (await command('bill', `${YEAR}-04`, '-o', 'csv') !== preview) faults.push('the closed month differs from its last preview');
+faults.push(...Object.entries(unavailable).map(([cause, count]) => `${count} requests got 503 ${cause}`));
 
 console.log('Responses:', statuses);
 faults.slice(0, 20).forEach((fault) => console.log('Wrong:', fault));
