@@ -75,7 +75,7 @@ class ProcessUpdateTest {
             """;
 
     @Test
-    void aRollingUpdateLosesNoRequestSessionCountOrMoney(@TempDir Path folder) throws Exception {
+    void aRollingUpdateAndTheWayBackLoseNoRequestSessionCountOrMoney(@TempDir Path folder) throws Exception {
         String previous = PreviousRelease.last().classPath();
         try (TestBackend a = TestBackend.saying("a");
                 TestBackend b = TestBackend.saying("b");
@@ -113,6 +113,14 @@ class ProcessUpdateTest {
                     assertThat(cluster.get(node, "/v1/revocations")).contains("leaked");
                 }
 
+                awaitAccounts(cluster, requests, 10 * (1 + NODES));
+
+                // The way back, when all nodes have used what only this release has.
+                cluster.update(1, previous);
+                change(cluster, NODES, 1, configuration, "back");
+                requests += spend(cluster);
+                awaitSessions(cluster, 1, sessions);
+                assertThat(cluster.get(1, "/v1/revocations")).contains("leaked");
                 awaitAccounts(cluster, requests, 10 * (1 + NODES));
                 Await.until(
                         () -> "an unused key is admitted",
