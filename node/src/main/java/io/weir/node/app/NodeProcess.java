@@ -1,39 +1,35 @@
 package io.weir.node.app;
 
-import java.util.concurrent.TimeUnit;
-import io.weir.node.cluster.decide.NodeLife;
-import io.weir.node.membership.LifeDriver;
 import io.weir.config.formation.NodeSettings;
-import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.parse.Configuration;
 import io.weir.node.app.Main.BuildVersion;
 import io.weir.node.balancing.EndpointPickers;
 import io.weir.node.cluster.NodeScope;
+import io.weir.node.cluster.decide.NodeLife;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.NetworkMemory;
 import io.weir.node.dataplane.loop.NodeCapacity;
 import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.internals.netty.NettyInternals;
+import io.weir.node.membership.LifeDriver;
 import io.weir.node.state.CookieSigner;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.support.NodeEnvironment;
-import io.weir.node.support.OnDemandTask;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.warmup.WarmUp;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,15 +41,15 @@ import org.slf4j.LoggerFactory;
 final class NodeProcess {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
     /** The exit status of a node that does not join again. */
-static final int REMOVED_BY_OTHERS = 3;
+    static final int REMOVED_BY_OTHERS = 3;
 
     private static final int MAX_LOOP_STOP_SECONDS = 10;
 
     final NodeSettings settings;
     final NodeScope scope;
     final LifeDriver life;
-final HeldRequests held;
-final WarmUp warmUp;
+    final HeldRequests held;
+    final WarmUp warmUp;
     private final long startedNanos;
     final EndpointStatuses statuses = new EndpointStatuses();
 
@@ -63,12 +59,12 @@ final WarmUp warmUp;
     private final Optional<Configuration> document;
     private final boolean forced;
     private final CompletableFuture<Void> stopRequest = new CompletableFuture<>();
-private volatile WeirNode current;
+    private volatile WeirNode current;
 
     private volatile @Nullable Telemetry telemetry;
     private final AtomicReference<@Nullable DataPlane> dataPlane = new AtomicReference<>();
     private volatile Snapshots served = new Snapshots();
-    
+
     private @Nullable CompletableFuture<Void> drained;
 
     /** @param document proposed when the cluster has none */
@@ -81,9 +77,9 @@ private volatile WeirNode current;
         scope = new NodeScope(environment);
         startedNanos = scope.clock().nanos();
         life = LifeDriver.of(scope, settings);
-held = new HeldRequests(scope, !settings.region().isEmpty());
-held.add(freshness);
-life.onHold(held::set);
+        held = new HeldRequests(scope, !settings.region().isEmpty());
+        held.add(freshness);
+        life.onHold(held::set);
         warmUp = new WarmUp(settings.warmUp(), scope.clock());
         this.settings = settings;
         this.document = document;
@@ -129,10 +125,10 @@ life.onHold(held::set);
             telemetry = started;
             try {
                 while (life.state() != NodeLife.State.STOPPING && !stopRequest.isDone()) {
-current.run();
-prepareNext();
-}
-return exitStatus();
+                    current.run();
+                    prepareNext();
+                }
+                return exitStatus();
             } finally {
                 warmUp.stop();
                 stopDataPlane();
@@ -141,42 +137,50 @@ return exitStatus();
     }
 
     /** A stop request is either seen by the loop, or goes to the next node. */
-private void prepareNext() {
-current = new WeirNode(this, document, false);
-if (life.state() == NodeLife.State.JOINING_AGAIN) {
-LOG.warn("{} was removed from the cluster while the others could not reach it, and joins again. Until it has caught up, {}", settings.name(), life.goesOn() ? "it serves with its last state" : "requests wait");
-}
-Duration pause = life.pause();
-if (life.state() != NodeLife.State.STOPPING && !pause.isZero()) {
-LOG.warn("removed several times within two minutes: this node joins again in {} s", pause.toSeconds());
-stopRequest.copy().completeOnTimeout(null, pause.toMillis(), TimeUnit.MILLISECONDS).join();
-}
-}
+    private void prepareNext() {
+        current = new WeirNode(this, document, false);
+        if (life.state() == NodeLife.State.JOINING_AGAIN) {
+            LOG.warn(
+                    "{} was removed from the cluster while the others could not reach it, and joins again. Until it has caught up, {}",
+                    settings.name(),
+                    life.goesOn() ? "it serves with its last state" : "requests wait");
+        }
+        Duration pause = life.pause();
+        if (life.state() != NodeLife.State.STOPPING && !pause.isZero()) {
+            LOG.warn("removed several times within two minutes: this node joins again in {} s", pause.toSeconds());
+            stopRequest
+                    .copy()
+                    .completeOnTimeout(null, pause.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+    }
 
-private int exitStatus() {
-if (stopRequest.isDone()) {
-LOG.info("ended");
-return 0;
-}
-LOG.error("{} could not reach a majority of the cluster, or was removed from it, and ends (weir.isolated: stop); start it again", settings.name());
-return REMOVED_BY_OTHERS;
-}
+    private int exitStatus() {
+        if (stopRequest.isDone()) {
+            LOG.info("ended");
+            return 0;
+        }
+        LOG.error(
+                "{} could not reach a majority of the cluster, or was removed from it, and ends (weir.isolated: stop); start it again",
+                settings.name());
+        return REMOVED_BY_OTHERS;
+    }
 
-/** Finishes the running requests, leaves the cluster and makes {@link #run} return. Any thread. */
-void stop() {
-requestStop().leave();
-}
+    /** Finishes the running requests, leaves the cluster and makes {@link #run} return. Any thread. */
+    void stop() {
+        requestStop().leave();
+    }
 
-/** Makes {@link #run} return without finishing requests or leaving, for a node that shares its process. Any thread. */
-void abort() {
-requestStop().abort();
-}
+    /** Makes {@link #run} return without finishing requests or leaving, for a node that shares its process. Any thread. */
+    void abort() {
+        requestStop().abort();
+    }
 
-private WeirNode requestStop() {
-stopRequest.complete(null);
-life.stop();
-return current;
-}
+    private WeirNode requestStop() {
+        stopRequest.complete(null);
+        life.stop();
+        return current;
+    }
 
     /** Any thread. */
     void reopenLogs() {
@@ -207,7 +211,7 @@ return current;
     }
 
     /** Starts the data plane, or gives the running one to a new actor system. Requests use that from its first revision on. */
-DataPlane attach(Snapshots snapshots, CookieSigner cookies, TlsResources tls) {
+    DataPlane attach(Snapshots snapshots, CookieSigner cookies, TlsResources tls) {
         DataPlane plane = dataPlane.get();
         if (plane == null) {
             int loops = Runtime.getRuntime().availableProcessors();
@@ -233,13 +237,10 @@ DataPlane attach(Snapshots snapshots, CookieSigner cookies, TlsResources tls) {
         snapshots.onActivate(snapshot -> {
             if (snapshot.revision() > 0) {
                 served = snapshots;
-                
             }
         });
         return plane;
     }
-
-    
 
     /** Closes the listeners, and completes when the running requests have ended. Further calls wait for the same. */
     synchronized CompletionStage<Void> drain() {
@@ -255,8 +256,8 @@ DataPlane attach(Snapshots snapshots, CookieSigner cookies, TlsResources tls) {
     /** A node that stops while it joins again has not drained yet. */
     private void stopDataPlane() {
         if (scope.hasRestarted()) {
-await(drain(), settings.shutdownGrace().toSeconds() + MAX_LOOP_STOP_SECONDS);
-}
+            await(drain(), settings.shutdownGrace().toSeconds() + MAX_LOOP_STOP_SECONDS);
+        }
         closeDataPlane();
     }
 

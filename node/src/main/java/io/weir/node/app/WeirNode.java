@@ -1,6 +1,5 @@
 package io.weir.node.app;
 
-import io.weir.node.membership.LifeDriver;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.model.HostPort;
@@ -31,8 +30,8 @@ import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.internals.pekko.PrivateActors;
-import io.weir.node.log.FileDisk;
 import io.weir.node.membership.JoinWatch;
+import io.weir.node.membership.LifeDriver;
 import io.weir.node.membership.Membership;
 import io.weir.node.membership.ReleaseGuard;
 import io.weir.node.plugins.Plugins;
@@ -91,7 +90,6 @@ final class WeirNode {
     private static final Duration FORGET_AFTER = Duration.ofSeconds(1);
     private static final Duration FORGET_AGAIN_AFTER = Duration.ofSeconds(10);
     private static final Duration NOTIFY_INTERVAL = Duration.ofMillis(250);
-    
 
     private static final int REVOCATIONS_BOUND_SECONDS = 20;
     private static final Duration ADMIN_LOOK_AGAIN = Duration.ofSeconds(5);
@@ -110,8 +108,9 @@ final class WeirNode {
 
     private final AtomicBoolean stopRequested = new AtomicBoolean();
     private final NodeLifecycle lifecycle = new NodeLifecycle();
-/** Completes with the first revision. */
-private final CompletableFuture<Void> activated = new CompletableFuture<>();
+    /** Completes with the first revision. */
+    private final CompletableFuture<Void> activated = new CompletableFuture<>();
+
     private Optional<AdminTls> adminTls = Optional.empty();
     private Sealer sealing = Sealer.UNAVAILABLE;
     /** The listeners last logged. Written when a revision is activated. */
@@ -142,17 +141,17 @@ private final CompletableFuture<Void> activated = new CompletableFuture<>();
         AdminListenerSettings listening = adminListening();
         process.telemetry().forgetSources();
         process.dataPlane().ifPresent(running -> lifecycle.watchLoops(running::stall));
-lifecycle.watchReturn(process.life::isReadyMeanwhile);
+        lifecycle.watchReturn(process.life::isReadyMeanwhile);
         DurableDataAge durable =
                 DataDirectory.durable(settings.dataDir(), process.scope.clock().instant());
         Membership own = Membership.start(settings, durable, Plugins.roles(), Optional.of(process.scope));
         membership = own;
-        
+
         own.onRejoin(() -> enforceShutdownDeadline(own));
         own.beforeLeaving("end in time", () -> enforceShutdownDeadline(own));
-if (process.dataPlane().isPresent()) {
-own.beforeLeaving("drain while joining", () -> process.drain().thenApply(drained -> Done.getInstance()));
-}
+        if (process.dataPlane().isPresent()) {
+            own.beforeLeaving("drain while joining", () -> process.drain().thenApply(drained -> Done.getInstance()));
+        }
         try {
             if (stopRequested.get()) { // before there was anything to leave
                 own.leave();
@@ -239,7 +238,7 @@ own.beforeLeaving("drain while joining", () -> process.drain().thenApply(drained
         process.preloadDataPlane(); // waits for the other thread: classes that initialize each other could deadlock
         ControlWiring control = new ControlWiring(process, own, calls, snapshots, sealing);
         process.held.add(control.revocations.index().freshness());
-own.onRejoin(control::rejectOperators);
+        own.onRejoin(control::rejectOperators);
 
         Upgrade.start(
                 own.system(),
@@ -264,7 +263,7 @@ own.onRejoin(control::rejectOperators);
                     .get(ClusterTokens.class)
                     .announce(settings.name(), listening.token().digest());
             lifecycle.started();
-activated.thenRun(own::caughtUp);
+            activated.thenRun(own::caughtUp);
             PrivateActors.checkPaths(own.system(), Members.of(own.system()).isCore());
             EdgeLink.setStarved(own.system(), false);
             if (settings.isolated() == IsolationMode.SERVE) { // the other modes must notice isolation at once
@@ -428,7 +427,7 @@ activated.thenRun(own::caughtUp);
         snapshots.onActivate(snapshot -> {
             if (snapshot.revision() > 0) {
                 CoreLog.get(own.system()).listening();
-activated.complete(null);
+                activated.complete(null);
                 logListeners();
                 snapshot.document().upstreams().forEach(WeirNode::warnIfUnverified);
             }
@@ -541,7 +540,7 @@ activated.complete(null);
     }
 
     /** The same, without an orderly shutdown. */
-void abort() {
+    void abort() {
         stopRequested.set(true);
         Optional.ofNullable(membership).ifPresent(own -> own.system().terminate());
     }
@@ -589,6 +588,4 @@ void abort() {
     private void halt(int status) {
         process.scope.environment().halt().accept(status);
     }
-
-    
 }

@@ -1,9 +1,5 @@
 package io.weir.node.membership;
 
-import io.weir.node.cluster.NodeScope;
-import org.apache.pekko.actor.AddressFromURIString;
-import io.weir.node.support.NodeClock;
-import io.weir.node.cluster.decide.NodeLife;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Role;
@@ -17,9 +13,11 @@ import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.cluster.decide.CorePlan.Standing;
+import io.weir.node.cluster.decide.NodeLife;
 import io.weir.node.log.FileDisk;
 import io.weir.node.log.LogStatus;
 import io.weir.node.log.Peer;
@@ -27,6 +25,7 @@ import io.weir.node.membership.DnsDiscovery.DnsNames;
 import io.weir.node.membership.RoleWire.Applicant;
 import io.weir.node.membership.RoleWire.Verdict;
 import io.weir.node.state.NodeCalls;
+import io.weir.node.support.NodeClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +35,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -52,19 +52,19 @@ final class Joining {
     private static final Duration LOOK_UP = Duration.ofSeconds(1);
     private static final Duration PROMOTE_TIMEOUT = Duration.ofSeconds(15);
 
-/** For the leader to tell a voter that it has been replaced. A node that learns it later has to start again. */
-private static final Duration SEAT_TIMEOUT = Duration.ofSeconds(5);
+    /** For the leader to tell a voter that it has been replaced. A node that learns it later has to start again. */
+    private static final Duration SEAT_TIMEOUT = Duration.ofSeconds(5);
 
     final Contacts contacts;
     final RoleKeeper keeper;
     private final ActorSystem<?> system;
     private final NodeSettings settings;
     private final CoreLog log;
-private final LifeDriver life;
-/** Whether the node has been a voter, and may have been replaced since. */
-private final boolean checksSeat;
+    private final LifeDriver life;
+    /** Whether the node has been a voter, and may have been replaced since. */
+    private final boolean checksSeat;
 
-private final CompletableFuture<Verdict> role = new CompletableFuture<>();
+    private final CompletableFuture<Verdict> role = new CompletableFuture<>();
 
     /** Present if seeds are configured, and this node may be a core node. */
     private final Optional<ActorRef<SeedBootstrap.Command>> forming;
@@ -77,31 +77,32 @@ private final CompletableFuture<Verdict> role = new CompletableFuture<>();
 
     /** Call before anything else is started in the actor system. */
     Joining(ActorSystem<?> system, NodeSettings settings, DurableDataAge durable, KnownCores known, LifeDriver life) {
-this.system = system;
-this.life = life;
-checksSeat = hasVoted(settings, durable) && known.exists();
+        this.system = system;
+        this.life = life;
+        checksSeat = hasVoted(settings, durable) && known.exists();
         this.settings = settings;
         log = CoreLog.get(system);
         ActorRef<Runnable> actor =
                 SystemActors.tasks(system, "weir-role-tasks", SystemActors.membershipDispatcher(system));
         RoleWire wire = new RoleWire(system);
         if (settings.role() == Role.AUTO && startsAsCore(settings, durable, known)) {
-CoreRole.take(system);
-}
-if (hasVoted(settings, durable)) {
-log.setCandidacy(Peer.Candidacy.NONE); // it may have been replaced
-}
+            CoreRole.take(system);
+        }
+        if (hasVoted(settings, durable)) {
+            log.setCandidacy(Peer.Candidacy.NONE); // it may have been replaced
+        }
         contacts = new Contacts(system, settings, known, wire, actor);
         keeper = new RoleKeeper(system, settings.cluster(), wire, actor, contacts::knownCluster);
         wire.listen(actor, keeper::onQuestion, contacts::onReply);
-        Runnable openLog = () -> logOpened = log.start(settings.name(), settings.dataDir(), known.cluster(), contacts::seeds);
-CoreRole.onTake(system, () -> {
-EdgeRoster.start(system);
-openLog.run();
-});
-if (checksSeat) {
-openLog.run();
-}
+        Runnable openLog =
+                () -> logOpened = log.start(settings.name(), settings.dataDir(), known.cluster(), contacts::seeds);
+        CoreRole.onTake(system, () -> {
+            EdgeRoster.start(system);
+            openLog.run();
+        });
+        if (checksSeat) {
+            openLog.run();
+        }
         keeper.start();
         NodeSettings.Cluster wanted = settings.cluster();
         forming = settings.role() == Role.EDGE
@@ -127,12 +128,14 @@ openLog.run();
             case CORE -> true;
             case EDGE -> false;
             case AUTO -> alone || durable.lastContact().isPresent() || hasVoted(settings, durable) && !known.exists();
-};
-}
+        };
+    }
 
-private static boolean hasVoted(NodeSettings settings, DurableDataAge durable) {
-return settings.role() == Role.AUTO && durable.lastContact().isEmpty() && new FileDisk(settings.dataDir()).exists();
-}
+    private static boolean hasVoted(NodeSettings settings, DurableDataAge durable) {
+        return settings.role() == Role.AUTO
+                && durable.lastContact().isEmpty()
+                && new FileDisk(settings.dataDir()).exists();
+    }
 
     private HostPort self() {
         return new HostPort(
@@ -140,54 +143,57 @@ return settings.role() == Role.AUTO && durable.lastContact().isEmpty() && new Fi
     }
 
     /** Completes when this node has its role. One without data asks the cluster, or is elected to found it. */
-CompletionStage<Void> chooseRole(boolean forced) {
-if (settings.role() != Role.AUTO || Members.of(system).isCore()) {
-return CompletableFuture.completedFuture(null);
-}
-if (forced) {
-role.complete(Verdict.CORE);
-}
-contacts.begin();
-if (checksSeat) {
-checkSeat();
-} else {
-apply();
-}
-return role.thenAcceptAsync(this::take, system.dispatchers().lookup(DispatcherSelector.blocking()));
-}
+    CompletionStage<Void> chooseRole(boolean forced) {
+        if (settings.role() != Role.AUTO || Members.of(system).isCore()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (forced) {
+            role.complete(Verdict.CORE);
+        }
+        contacts.begin();
+        if (checksSeat) {
+            checkSeat();
+        } else {
+            apply();
+        }
+        return role.thenAcceptAsync(this::take, system.dispatchers().lookup(DispatcherSelector.blocking()));
+    }
 
-/** Only the voter runs so far, so a node that has been replaced goes on as an edge node in this actor system. */
-private void checkSeat() {
-log.onChange(status -> {
-if (LogJoin.mayKeepSeat(status)) {
-role.complete(Verdict.CORE);
-}
-});
-applyAgainIfRemoved();
-logOpened.exceptionally(failure -> { role.complete(Verdict.CORE); return null; }); // the join reports it
-NodeScope.clock(system).completeOnTimeout(role, Verdict.CORE, SEAT_TIMEOUT);
-}
+    /** Only the voter runs so far, so a node that has been replaced goes on as an edge node in this actor system. */
+    private void checkSeat() {
+        log.onChange(status -> {
+            if (LogJoin.mayKeepSeat(status)) {
+                role.complete(Verdict.CORE);
+            }
+        });
+        applyAgainIfRemoved();
+        logOpened.exceptionally(failure -> {
+            role.complete(Verdict.CORE);
+            return null;
+        }); // the join reports it
+        NodeScope.clock(system).completeOnTimeout(role, Verdict.CORE, SEAT_TIMEOUT);
+    }
 
-private void apply() {
-if (!role.isDone()) {
-contacts.askForRole(applicant(contacts.isSeed() ? Standing.SEED : Standing.STARTING), role);
-}
-elected.thenAccept(role::complete);
-forming.ifPresent(actor -> actor.tell(SeedBootstrap.Command.Own.ELECT));
-awaitFounder(role);
-}
+    private void apply() {
+        if (!role.isDone()) {
+            contacts.askForRole(applicant(contacts.isSeed() ? Standing.SEED : Standing.STARTING), role);
+        }
+        elected.thenAccept(role::complete);
+        forming.ifPresent(actor -> actor.tell(SeedBootstrap.Command.Own.ELECT));
+        awaitFounder(role);
+    }
 
-private void take(Verdict verdict) {
-if (!verdict.core()) {
-log.retire();
-forming.ifPresent(actor -> actor.tell(SeedBootstrap.Command.Own.END));
-return;
-}
-if (!checksSeat) {
-log.setCandidacy(new Peer.Candidacy(true, verdict.succeeds()));
-}
-CoreRole.take(system);
-}
+    private void take(Verdict verdict) {
+        if (!verdict.core()) {
+            log.retire();
+            forming.ifPresent(actor -> actor.tell(SeedBootstrap.Command.Own.END));
+            return;
+        }
+        if (!checksSeat) {
+            log.setCandidacy(new Peer.Candidacy(true, verdict.succeeds()));
+        }
+        CoreRole.take(system);
+    }
 
     private Applicant applicant(Standing standing) {
         return new Applicant(settings.name(), settings.region(), settings.zone(), standing);
@@ -219,10 +225,10 @@ CoreRole.take(system);
     }
 
     /** See {@link Membership#join(boolean, Consumer)}. */
-void join(boolean forced, Consumer<String> waiting) {
-contacts.begin();
-keeper.resignBy(this::onReplaced);
-life.join(!forced && Members.of(system).isCore());
+    void join(boolean forced, Consumer<String> waiting) {
+        contacts.begin();
+        keeper.resignBy(this::onReplaced);
+        life.join(!forced && Members.of(system).isCore());
         if (!Members.of(system).isCore()) {
             if (!settings.region().isEmpty() && settings.isolated() != NodeSettings.IsolationMode.STOP) {
                 ClusterLog.get(system).startAlone();
@@ -234,17 +240,17 @@ life.join(!forced && Members.of(system).isCore());
         followLog(forced, waiting);
         Founding.start(system);
         if (!checksSeat) {
-applyAgainIfRemoved();
-}
+            applyAgainIfRemoved();
+        }
         if (log.status().filter(LogStatus::hasLog).isEmpty()) {
             joinWithoutLog(forced);
         }
     }
 
     private void onReplaced() {
-LOG.info("another node has taken this one's place as a core node; it starts again as an edge node");
-life.on(system, NodeLife.Event.REPLACED);
-}
+        LOG.info("another node has taken this one's place as a core node; it starts again as an edge node");
+        life.on(system, NodeLife.Event.REPLACED);
+    }
 
     private List<Address> withReferred(List<Address> seeds) {
         return Stream.concat(contacts.referred().stream(), seeds.stream())
@@ -254,16 +260,26 @@ life.on(system, NodeLife.Event.REPLACED);
 
     private void followLog(boolean forced, Consumer<String> waiting) {
         NodeClock clock = NodeScope.clock(system);
-NodeSettings.Cluster wanted = settings.cluster();
-Optional<List<String>> seeds = Optional.of(wanted.seeds().stream().map(seed -> Membership.addressOf(seed).toString()).toList())
-  .filter(any -> wanted.discoveryService().isEmpty());
-LogJoin join = new LogJoin(seeds, wanted.formAfter(), forced, new JoinEffects(waiting), clock.nanos());
-log.onChange(status -> {
-Members members = Members.of(system);
-if (life.searches()) {
-join.onStatus(status, new LogJoin.View(members.standing(), members.isIsolated(), members.cores().stream().map(core -> core.uniqueAddress().longUid()).toList()), clock.nanos());
-}
-});
+        NodeSettings.Cluster wanted = settings.cluster();
+        Optional<List<String>> seeds = Optional.of(wanted.seeds().stream()
+                        .map(seed -> Membership.addressOf(seed).toString())
+                        .toList())
+                .filter(any -> wanted.discoveryService().isEmpty());
+        LogJoin join = new LogJoin(seeds, wanted.formAfter(), forced, new JoinEffects(waiting), clock.nanos());
+        log.onChange(status -> {
+            Members members = Members.of(system);
+            if (life.searches()) {
+                join.onStatus(
+                        status,
+                        new LogJoin.View(
+                                members.standing(),
+                                members.isIsolated(),
+                                members.cores().stream()
+                                        .map(core -> core.uniqueAddress().longUid())
+                                        .toList()),
+                        clock.nanos());
+            }
+        });
         AtomicBoolean voted = new AtomicBoolean();
         log.onChange(status -> {
             if (status.votes() && !voted.getAndSet(true)) {
@@ -285,18 +301,18 @@ join.onStatus(status, new LogJoin.View(members.standing(), members.isIsolated(),
         AtomicBoolean asked = new AtomicBoolean(log.candidacy().stands());
         log.onChange(status -> {
             if (LogJoin.hasLostSeat(status) && !asked.getAndSet(true)) {
-CompletableFuture<Verdict> reply = new CompletableFuture<>();
-contacts.askForRole(applicant(Standing.RETURNING), reply);
-reply.thenAccept(verdict -> {
-if (verdict.core()) {
-log.setCandidacy(new Peer.Candidacy(true, verdict.succeeds()));
-}
-boolean inTime = checksSeat && role.complete(verdict);
-if (!verdict.core() && !inTime) {
-onReplaced();
-}
-});
-}
+                CompletableFuture<Verdict> reply = new CompletableFuture<>();
+                contacts.askForRole(applicant(Standing.RETURNING), reply);
+                reply.thenAccept(verdict -> {
+                    if (verdict.core()) {
+                        log.setCandidacy(new Peer.Candidacy(true, verdict.succeeds()));
+                    }
+                    boolean inTime = checksSeat && role.complete(verdict);
+                    if (!verdict.core() && !inTime) {
+                        onReplaced();
+                    }
+                });
+            }
         });
     }
 
@@ -330,37 +346,39 @@ onReplaced();
         }
     }
 
-private final class JoinEffects implements LogJoin.Effects {
-private final Consumer<String> waiting;
+    private final class JoinEffects implements LogJoin.Effects {
+        private final Consumer<String> waiting;
 
-JoinEffects(Consumer<String> waiting) {
-this.waiting = waiting;
-}
+        JoinEffects(Consumer<String> waiting) {
+            this.waiting = waiting;
+        }
 
-@Override
-public void join(String address) {
-Address there = AddressFromURIString.parse(address);
-Cluster.get(system).manager().tell(there.equals(system.address()) ? Join.create(there) : new JoinSeedNodes(List.of(there)));
-}
+        @Override
+        public void join(String address) {
+            Address there = AddressFromURIString.parse(address);
+            Cluster.get(system)
+                    .manager()
+                    .tell(there.equals(system.address()) ? Join.create(there) : new JoinSeedNodes(List.of(there)));
+        }
 
-@Override
-public void formAlone() {
-log.formAlone();
-}
+        @Override
+        public void formAlone() {
+            log.formAlone();
+        }
 
-@Override
-public void joinAgain() {
-life.on(system, NodeLife.Event.REMOVED);
-}
+        @Override
+        public void joinAgain() {
+            life.on(system, NodeLife.Event.REMOVED);
+        }
 
-@Override
-public void waitFor(String reason) {
-waiting.accept(reason);
-}
+        @Override
+        public void waitFor(String reason) {
+            waiting.accept(reason);
+        }
 
-@Override
-public void warn(String message) {
-LOG.warn(message);
-}
-}
+        @Override
+        public void warn(String message) {
+            LOG.warn(message);
+        }
+    }
 }

@@ -120,8 +120,10 @@ public final class LifeDriver {
     private NodeLife.Facts facts(Attached present) {
         Members members = Members.of(present.system);
         Optional<LogStatus> status = present.voter.status();
-        Optional<History> stored = status.filter(LogStatus::hasLog).map(log -> log.self().history()).or(() -> history);
-history = present.log.caughtUp() || history.isEmpty() ? stored : history;
+        Optional<History> stored = status.filter(LogStatus::hasLog)
+                .map(log -> log.self().history())
+                .or(() -> history);
+        history = present.log.caughtUp() || history.isEmpty() ? stored : history;
         boolean intact = status.filter(
                         log -> !log.damage().isEmpty() || !log.repairing().isEmpty())
                 .isEmpty();

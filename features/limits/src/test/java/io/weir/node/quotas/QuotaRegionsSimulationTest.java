@@ -518,7 +518,7 @@ final class QuotaRegionsSimulationTest {
                 // Hours of ticks without an effect would only take time.
                 boolean skips = region == isolated && waiting == 0;
                 boolean idle = !isolation.isProlonged() && (ledger.isIdle() || ledger.isResting(scheduler.now()));
- if (!ticking && !skips && !idle) {
+                if (!ticking && !skips && !idle) {
                     ticking = true;
                     after(200 * MS, () -> {
                         ticking = false;
