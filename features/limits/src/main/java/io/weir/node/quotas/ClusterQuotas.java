@@ -77,11 +77,11 @@ public final class ClusterQuotas {
         this.former = former;
         log = ClusterLog.get(system);
         held = HeldCredit.of(system);
-        ledger = new QuotaLedger(run(), scope.clock()::isMissed);
+        ledger = new QuotaLedger(uid(), scope.clock()::isMissed);
         driver = new LedgerDriver(scope, "weir-quotas", "quota-claims", steps);
         scope.onSystem(next -> {
-            long run = run();
-            driver.execute(() -> ledger.continueAs(run));
+            long uid = uid();
+            driver.execute(() -> ledger.continueAs(uid));
             Members.onChange(next, () -> {
                 if (!kept.isEmpty()) {
                     driver.wake();
@@ -91,7 +91,7 @@ public final class ClusterQuotas {
         log.subscribeLasting(HeldCredit.RECALLS, this::onRecalls);
     }
 
-    private long run() {
+    private long uid() {
         return scope.members().self().uniqueAddress().longUid();
     }
 
@@ -222,8 +222,9 @@ public final class ClusterQuotas {
 
     private CompletionStage<QuotaGrants> grants() {
         return carryOver()
-                .thenCompose(done -> log.read(QuotaRows.GRANTS, log.withElection(ClusterLog.TIMEOUT)))
-                .thenApply(QuotaGrants::decode);
+                .thenCombine(
+                        log.read(QuotaRows.GRANTS, log.withElection(ClusterLog.TIMEOUT)),
+                        (done, texts) -> QuotaGrants.decode(texts));
     }
 
     private CompletionStage<List<Long>> counts(List<QuotaKey> keys) {
@@ -266,7 +267,7 @@ public final class ClusterQuotas {
 
     private Set<Long> reachable() {
         return Stream.concat(
-                        Stream.of(run()), scope.members().reachable().stream().map(member -> member.uniqueAddress()
+                        Stream.of(uid()), scope.members().reachable().stream().map(member -> member.uniqueAddress()
                                 .longUid()))
                 .collect(Collectors.toSet());
     }

@@ -65,7 +65,7 @@ public final class QuotaRows {
         List<Change> changes = new ArrayList<>();
         write.expired().forEach(other -> changes.add(Change.put(GRANTS, other.toString(), "")));
         changes.add(
-                Change.put(GRANTS, Long.toString(write.run()), write.holding().encode()));
+                Change.put(GRANTS, Long.toString(write.uid()), write.holding().encode()));
         write.version().ifPresent(version -> changes.add(Change.put(GRANTS, QuotaGrants.VERSION, version)));
         if (write.announces() || write.changesMargins()) {
             changes.add(reset());

@@ -296,7 +296,7 @@ final class LimitPoliciesOverThreeNodesTest {
                 .thenApply(QuotaGrants::decode)
                 .toCompletableFuture()
                 .join()
-                .byRun()
+                .byUid()
                 .values();
     }
 

@@ -57,7 +57,7 @@ final class QuotaRegionsSimulationTest {
 
             assertThat(world.undecided + world.denied).isZero();
             assertThat(world.log.counted()).isEqualTo(world.total());
-            assertThat(QuotaGrants.decode(world.log.grants).byRun().keySet()).isEqualTo(world.running);
+            assertThat(QuotaGrants.decode(world.log.grants).byUid().keySet()).isEqualTo(world.running);
             assertThat(world.nodes).allMatch(node -> node.account.credit() == 30 && !node.ticking);
         });
     }

@@ -77,7 +77,7 @@ final class QuotaSimulationTest {
             run.scheduler.runUntil(12_000 * MS);
             run.quiet = true;
 
-            assertThat(QuotaGrants.decode(run.log.grants).byRun().keySet()).isSubsetOf(run.running);
+            assertThat(QuotaGrants.decode(run.log.grants).byUid().keySet()).isSubsetOf(run.running);
             run.scheduler.runUntil(50_000 * MS);
             assertThat(run.undecided).isZero();
             assertThat(run.log.counted()).isEqualTo(run.admitted * run.cost);
@@ -117,7 +117,7 @@ final class QuotaSimulationTest {
         run.quiet = true;
         run.scheduler.runUntil(40_000 * MS);
         assertThat(run.members).allMatch(member -> member.ledger.isIdle());
-        assertThat(QuotaGrants.decode(run.log.grants).byRun()).isEmpty();
+        assertThat(QuotaGrants.decode(run.log.grants).byUid()).isEmpty();
         assertThat(run.log.counted()).isEqualTo(run.admitted * run.cost);
     }
 

@@ -37,7 +37,7 @@ final class ClaimCeilings {
     }
 
     long of(QuotaKey key, QuotaGrants grants) {
-        return key.account().limit - grants.open(key.account(), holder.reachableRuns(), observed.get(key));
+        return key.account().limit - grants.open(key.account(), holder.reachableUids(), observed.get(key));
     }
 
     /** Whether one more request fits after this count. */

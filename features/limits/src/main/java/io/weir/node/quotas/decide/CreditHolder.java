@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: an account never has more credit, or a higher threshold, than the log has for this node. Both are lowered before a write,
  * and raised only after the log has confirmed it.
  *
- * <p>The log has the credit under the node's <b>run</b>, its id as a member. A node that was removed joins again under another run. Its
+ * <p>The log has the credit under the node's uid as a member. A node that was removed joins again under another uid. Its
  * next write moves the credit there, and reports all that it has admitted meanwhile.
  *
  * <p><b>Standing</b> credit is held without requests and without heartbeats. The log has the margin of such a quota, and rejects the writes
@@ -44,15 +44,15 @@ final class CreditHolder {
     private boolean standing;
     private boolean stopping;
 
-    private long run;
-    private long nextRun;
-    /** Earlier runs of this process whose credit the log may still have. */
-    private final Set<Long> formerRuns = new HashSet<>();
+    private long uid;
+    private long nextUid;
+    /** Earlier uids of this process whose credit the log may still have. */
+    private final Set<Long> formerUids = new HashSet<>();
 
     /** What was last read from the log, and when. */
     private @Nullable QuotaGrants grants;
 
-    private Set<Long> reachableRuns = Set.of();
+    private Set<Long> reachableUids = Set.of();
     private long readNanos;
     private boolean outdated = true;
 
@@ -64,6 +64,8 @@ final class CreditHolder {
 
     /** When a write last lost a race. */
     private OptionalLong rejectedNanos = OptionalLong.empty();
+    /** Whether that was the last write. */
+    private boolean lostRace;
 
     private long versions;
 
@@ -93,32 +95,32 @@ final class CreditHolder {
         }
     }
 
-    CreditHolder(long run) {
-        this.run = run;
-        nextRun = run;
+    CreditHolder(long uid) {
+        this.uid = uid;
+        nextUid = uid;
     }
 
-    long run() {
-        return run;
+    long uid() {
+        return uid;
     }
 
     void continueAs(long next) {
-        nextRun = next;
+        nextUid = next;
     }
 
-    /** Call only between two steps, so that the result of a write belongs to the run that has made it. */
-    void changeRun() {
-        if (run != nextRun) {
+    /** Call only between two steps, so that the result of a write belongs to the member that has made it. */
+    void changeUid() {
+        if (uid != nextUid) {
             if (holds) {
-                formerRuns.add(run);
+                formerUids.add(uid);
             }
-            run = nextRun;
+            uid = nextUid;
             outdated = true;
         }
     }
 
-    boolean hasFormerRuns() {
-        return !formerRuns.isEmpty();
+    boolean hasFormerUids() {
+        return !formerUids.isEmpty();
     }
 
     /** See {@link QuotaLedger#keep}. */
@@ -240,8 +242,8 @@ final class CreditHolder {
         return grants;
     }
 
-    Set<Long> reachableRuns() {
-        return reachableRuns;
+    Set<Long> reachableUids() {
+        return reachableUids;
     }
 
     long readNanos() {
@@ -272,18 +274,33 @@ final class CreditHolder {
     }
 
     void onGrants(QuotaGrants read, Set<Long> reachable, long nowNanos) {
-        // This node knows what its former runs have used, and its next write replaces them.
-        QuotaGrants others = read.without(formerRuns);
+        // This node knows what it has used under its former uids, and its next write replaces them.
+        QuotaGrants others = read.without(formerUids);
         grants = others;
-        reachableRuns = reachable;
+        reachableUids = reachable;
         readNanos = nowNanos;
         outdated = false;
         accounts.forEach(account -> account.lost = others.lost(account, reachable));
     }
 
-    /** @param full see {@link QuotaCredit#isFull} */
-    Plan plan(QuotaGrants known, long minIndex, int members, boolean full, long nowNanos, long nowMillis) {
-        boolean backsOff = backsOff(members, nowNanos);
+    /** Whether the last write has lost a race for the version. */
+    boolean hasLostRace() {
+        return lostRace;
+    }
+
+    /**
+     * @param full see {@link QuotaCredit#isFull}
+     * @param yields whether the next write takes no more credit, so that it cannot lose a race
+     */
+    Plan plan(
+            QuotaGrants known,
+            long minIndex,
+            int members,
+            boolean full,
+            boolean yields,
+            long nowNanos,
+            long nowMillis) {
+        boolean backsOff = backsOff(members, nowNanos) || yields;
         Map<QuotaAccount, Long> wanted = new LinkedHashMap<>();
         for (QuotaAccount account : accounts) {
             account.holders = QuotaShares.holders(account, members);
@@ -292,11 +309,12 @@ final class CreditHolder {
                     && (account.isStanding() || isInUse(account, nowNanos))
                     && nowMillis < account.endMillis;
             long share = needed ? QuotaShares.share(account, members) : 0;
-            wanted.put(account, backsOff && account.isStanding() ? Math.min(share, account.credit) : share);
+            boolean stays = yields || backsOff && account.isStanding();
+            wanted.put(account, stays ? Math.min(share, account.credit) : share);
         }
-        Map<QuotaAccount, Long> credits = QuotaShares.credits(known, run, wanted);
+        Map<QuotaAccount, Long> credits = QuotaShares.credits(known, uid, wanted);
         Holding holding = QuotaShares.holding(minIndex, credits);
-        return new Plan(known.with(run, holding), holding, wanted, credits, backsOff);
+        return new Plan(known.with(uid, holding), holding, wanted, credits, backsOff);
     }
 
     /** All nodes take standing credit at the same moment. Those that lose the race try again at different times. */
@@ -305,7 +323,7 @@ final class CreditHolder {
             return false;
         }
         long maxNanos = Math.min(Math.max(1, members) * BACKOFF_NANOS, HOLD_NANOS * 2 / 3);
-        long pause = new SplittableRandom(run ^ rejectedNanos.getAsLong()).nextLong(maxNanos);
+        long pause = new SplittableRandom(uid ^ rejectedNanos.getAsLong()).nextLong(maxNanos);
         // The pause lasts for at least one write, which the waiting requests need.
         if (!unconfirmed && nowNanos - rejectedNanos.getAsLong() >= pause) {
             // The version has changed since. The next attempt follows a read.
@@ -315,10 +333,10 @@ final class CreditHolder {
         return true;
     }
 
-    /** The runs whose holdings the next write removes. */
-    List<Long> endedRuns(Plan plan, long nowMillis) {
+    /** The uids whose holdings the next write removes. */
+    List<Long> endedUids(Plan plan, long nowMillis) {
         List<Long> ended = new ArrayList<>(plan.grants.expired(nowMillis));
-        ended.addAll(formerRuns);
+        ended.addAll(formerUids);
         return ended;
     }
 
@@ -331,7 +349,8 @@ final class CreditHolder {
         });
         holds |= raises;
         unconfirmed = false;
-        return raises ? Optional.of(run + ":" + ++versions) : Optional.empty();
+        lostRace = false;
+        return raises ? Optional.of(uid + ":" + ++versions) : Optional.empty();
     }
 
     /** Whether the write gives this node more credit, or a higher threshold for its credit. */
@@ -348,11 +367,11 @@ final class CreditHolder {
             write.credits().forEach((account, amount) -> account.credit = amount);
         }
         if (write.exclusive()) {
-            Map<Long, Holding> byRun = new HashMap<>(after.byRun());
-            write.expired().forEach(byRun::remove);
-            grants = new QuotaGrants(write.version().orElse(after.version()), after.resets(), write.margins(), byRun);
+            Map<Long, Holding> byUid = new HashMap<>(after.byUid());
+            write.expired().forEach(byUid::remove);
+            grants = new QuotaGrants(write.version().orElse(after.version()), after.resets(), write.margins(), byUid);
         }
-        formerRuns.clear();
+        formerUids.clear();
         holds = !write.holding().grants().isEmpty();
     }
 
@@ -364,5 +383,6 @@ final class CreditHolder {
 
     void onLostRace(long beganNanos) {
         rejectedNanos = OptionalLong.of(beganNanos);
+        lostRace = true;
     }
 }

@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param version changes whenever a node takes more credit
  * @param resets changes whenever a count is lowered that may have passed its threshold
  * @param margins by scope, for the quotas that have had standing credit in their period. Each write has them as a condition
- * @param byRun by the run of each node, which is its id as a member
+ * @param byUid by the uid of each member
  */
-public record QuotaGrants(String version, String resets, Map<Long, Margin> margins, Map<Long, Holding> byRun) {
-    /** Ids of the entries besides those of the runs. Part of the stored format. */
+public record QuotaGrants(String version, String resets, Map<Long, Margin> margins, Map<Long, Holding> byUid) {
+    /** Ids of the entries besides those of the members. Part of the stored format. */
     public static final String VERSION = "version";
 
     public static final String RESETS = "resets";
 
-    /** It is stored like the entry of a run whose amounts are 0. */
+    /** It is stored like the entry of a member whose amounts are 0. */
     public static final String MARGINS = "0";
 
     /** The least margin is the quota divided by this. */
@@ -74,7 +74,7 @@ public record QuotaGrants(String version, String resets, Map<Long, Margin> margi
     record Observation(long count, long index) {}
 
     public static QuotaGrants decode(Map<String, String> texts) {
-        Map<Long, Holding> byRun = new HashMap<>();
+        Map<Long, Holding> byUid = new HashMap<>();
         Map<Long, Margin> margins = new HashMap<>();
         texts.forEach((id, text) -> {
             if (id.equals(MARGINS)) {
@@ -82,10 +82,10 @@ public record QuotaGrants(String version, String resets, Map<Long, Margin> margi
                         .grants
                         .forEach(one -> margins.put(one.scope, new Margin(one.limit, one.endMillis)));
             } else if (!id.equals(VERSION) && !id.equals(RESETS)) {
-                byRun.put(Long.parseLong(id), Holding.decode(text));
+                byUid.put(Long.parseLong(id), Holding.decode(text));
             }
         });
-        return new QuotaGrants(texts.getOrDefault(VERSION, ""), texts.getOrDefault(RESETS, ""), margins, byRun);
+        return new QuotaGrants(texts.getOrDefault(VERSION, ""), texts.getOrDefault(RESETS, ""), margins, byUid);
     }
 
     /** Equal margins have equal texts. */
@@ -117,39 +117,39 @@ public record QuotaGrants(String version, String resets, Map<Long, Margin> margi
     }
 
     QuotaGrants withMargins(Map<Long, Margin> next) {
-        return new QuotaGrants(version, resets, next, byRun);
+        return new QuotaGrants(version, resets, next, byUid);
     }
 
-    QuotaGrants with(long run, Holding holding) {
-        Map<Long, Holding> next = new HashMap<>(byRun);
-        next.put(run, holding);
+    QuotaGrants with(long uid, Holding holding) {
+        Map<Long, Holding> next = new HashMap<>(byUid);
+        next.put(uid, holding);
         return new QuotaGrants(version, resets, margins, next);
     }
 
-    QuotaGrants without(Set<Long> runs) {
-        Map<Long, Holding> next = new HashMap<>(byRun);
-        next.keySet().removeAll(runs);
+    QuotaGrants without(Set<Long> uids) {
+        Map<Long, Holding> next = new HashMap<>(byUid);
+        next.keySet().removeAll(uids);
         return new QuotaGrants(version, resets, margins, next);
     }
 
-    /** The credit of the runs that are not among these. */
+    /** The credit of the members that are not among these. */
     public long lost(QuotaAccount account, Set<Long> running) {
-        return sum(account, (run, grant) -> !running.contains(run));
+        return sum(account, (uid, grant) -> !running.contains(uid));
     }
 
     /** The credit that nodes may still use for a key. One that has seen the key's threshold passed has reported all it used. */
     long open(QuotaAccount account, Set<Long> running, @Nullable Observation key) {
         return sum(
                 account,
-                (run, grant) -> key == null
-                        || !running.contains(run)
+                (uid, grant) -> key == null
+                        || !running.contains(uid)
                         || key.count < threshold(grant.scope, grant.limit)
-                        || Objects.requireNonNull(byRun.get(run)).seen < key.index);
+                        || Objects.requireNonNull(byUid.get(uid)).seen < key.index);
     }
 
     private long sum(QuotaAccount account, BiPredicate<Long, Grant> counts) {
         long sum = 0;
-        for (Map.Entry<Long, Holding> holding : byRun.entrySet()) {
+        for (Map.Entry<Long, Holding> holding : byUid.entrySet()) {
             for (Grant grant : holding.getValue().grants) {
                 if (grant.scope == account.scope && counts.test(holding.getKey(), grant)) {
                     // A region that is cut off goes on using all of its standing credit.
@@ -161,7 +161,7 @@ public record QuotaGrants(String version, String resets, Map<Long, Margin> margi
     }
 
     List<Long> expired(long nowMillis) {
-        return byRun.entrySet().stream()
+        return byUid.entrySet().stream()
                 .filter(holding -> !holding.getValue().grants.isEmpty()
                         && holding.getValue().grants.stream()
                                 .allMatch(grant -> nowMillis > grant.endMillis + GRACE_MILLIS))

@@ -77,12 +77,12 @@ public final class QuotaLedger {
      * @param exclusive whether the version and the resets are conditions too
      * @param margins those after the write
      * @param version the next one, if this node takes more credit
-     * @param expired runs whose holdings are removed
+     * @param expired uids whose holdings are removed
      * @param claims the first {@code reports} of them have no ceiling, and the next {@code refunds} have negative amounts
      * @param announces whether it may lower counts that have passed their threshold
      */
     public record Write(
-            long run,
+            long uid,
             QuotaGrants planned,
             boolean exclusive,
             Map<Long, QuotaGrants.Margin> margins,
@@ -106,16 +106,16 @@ public final class QuotaLedger {
     }
 
     /**
-     * @param run this node's id as a member
+     * @param uid that of this node as a member
      * @param isMissed whether a wait counts as failed, this many nanoseconds after its deadline
      */
-    public QuotaLedger(long run, LongPredicate isMissed) {
-        holder = new CreditHolder(run);
+    public QuotaLedger(long uid, LongPredicate isMissed) {
+        holder = new CreditHolder(uid);
         ceilings = new ClaimCeilings(holder);
         progress = new StepProgress(isMissed);
     }
 
-    /** This node joins again under another run. It goes on using its credit, which the log has under one run or the other. */
+    /** This node joins again under another uid. It goes on using its credit, which the log has under one uid or the other. */
     public void continueAs(long next) {
         holder.continueAs(next);
     }
@@ -283,7 +283,7 @@ public final class QuotaLedger {
         if (!progress.mayBegin(nowNanos)) {
             return Optional.empty();
         }
-        holder.changeRun();
+        holder.changeUid();
         // Before the credit, so that no refund is written ahead of its request.
         refunds.drain();
         waiting.retry(local);
@@ -306,7 +306,9 @@ public final class QuotaLedger {
 
     private @Nullable Step choose(QuotaGrants known, Counts local, int members, long nowNanos, long nowMillis) {
         long minIndex = Math.max(local.index(), Math.max(view.minIndex(), source.nextMinIndex(view, recallIndex)));
-        Plan plan = holder.plan(known, minIndex, members, credit.isFull(), nowNanos, nowMillis);
+        // Only one node wins each race. The requests of the others must not wait until all have had their turn.
+        boolean yields = holder.hasLostRace() && !waiting.isEmpty();
+        Plan plan = holder.plan(known, minIndex, members, credit.isFull(), yields, nowNanos, nowMillis);
         List<Request> toClaim = new ArrayList<>();
         List<Request> toPeek = new ArrayList<>();
         boolean blocked = false;
@@ -339,7 +341,7 @@ public final class QuotaLedger {
     private boolean isReportDue(long nowNanos) {
         long silence = holder.isStopping() ? Long.MAX_VALUE : nowNanos - writtenNanos;
         return credit.isUrgent()
-                || holder.hasFormerRuns()
+                || holder.hasFormerUids()
                 || ceilings.isRecallDue(nowNanos)
                 || silence >= StepProgress.PAUSE_NANOS && refunds.hasLow()
                 || silence >= REPORT_NANOS && (credit.hasUnreported() || recallIndex > 0 || holder.isUnconfirmed())
@@ -364,20 +366,21 @@ public final class QuotaLedger {
         boolean low = plan.backsOff() && toClaim.stream().allMatch(request -> isBelowThreshold(request, after));
         for (Request request : toClaim) {
             QuotaKey key = request.key;
-            claims.add(
-                    new Claim(key, key.account().cost, low ? after.threshold(key.account()) : ceilings.of(key, after)));
+            long ceiling = ceilings.of(key, after);
+            claims.add(new Claim(
+                    key, key.account().cost, low ? Math.min(ceiling, after.threshold(key.account())) : ceiling));
         }
         waiting.beginClaims(toClaim);
         // After a return, the recall makes the others read that this node's credit is not lost.
-        boolean recalls = ceilings.isRecallDue(nowNanos) || holder.hasStandingAccounts() && holder.hasFormerRuns();
+        boolean recalls = ceilings.isRecallDue(nowNanos) || holder.hasStandingAccounts() && holder.hasFormerUids();
         if (recalls) {
             ceilings.beginRecall(nowNanos);
         }
         recallIndex = 0;
         writtenNanos = nowNanos;
-        List<Long> expired = holder.endedRuns(plan, nowMillis);
+        List<Long> expired = holder.endedUids(plan, nowMillis);
         return new Write(
-                holder.run(),
+                holder.uid(),
                 plan.grants(),
                 version.isPresent() || changesMargins || !toClaim.isEmpty() && !low || !expired.isEmpty(),
                 after.margins(),
@@ -394,10 +397,10 @@ public final class QuotaLedger {
 
     private static boolean isBelowThreshold(Request request, QuotaGrants grants) {
         QuotaAccount account = request.key.account();
-        return grants.hasMargin(account) && request.count() + account.cost <= grants.threshold(account);
+        return request.count() + account.cost <= grants.threshold(account);
     }
 
-    /** @param reachable the runs that can still report, with this one */
+    /** @param reachable the members that can still report, with this one */
     public void onGrants(QuotaGrants read, Set<Long> reachable, long nowNanos) {
         QuotaGrants known = holder.grants();
         if (known != null && !known.resets().equals(read.resets())) {

@@ -36,13 +36,13 @@ final class QuotaShares {
         return Math.max(members, stays ? account.holders : 1);
     }
 
-    /** What each account will have after the next write of this run. */
-    static Map<QuotaAccount, Long> credits(QuotaGrants known, long run, Map<QuotaAccount, Long> wanted) {
+    /** What each account will have after the next write of this member. */
+    static Map<QuotaAccount, Long> credits(QuotaGrants known, long uid, Map<QuotaAccount, Long> wanted) {
         Map<QuotaAccount, Long> credits = new LinkedHashMap<>();
         wanted.forEach((account, amount) -> credits.put(account, Math.min(account.credit, amount)));
         wanted.forEach((account, amount) -> {
             if (amount > account.credit) {
-                long all = all(known.with(run, holding(0, credits)), account);
+                long all = all(known.with(uid, holding(0, credits)), account);
                 long maxWithLost = account.isStanding()
                         ? Math.max(MAX_WITH_LOST * account.standing, account.limit / QuotaGrants.MARGIN_DIVISOR)
                         : account.limit / QuotaGrants.MARGIN_DIVISOR;
