@@ -42,7 +42,7 @@ final class ClockRules {
                     NODE + "telemetry..")
             .or(named("FailedLoginLimiter", "SharedToken", "CallLimit", "AdminAuthenticator", "AdminLoginLimiter"))
             // They use a StalenessGuard.
-            .or(named("AdminRequestHandler", "HealthResource", "ControlWiring", "HeldRequests", "PauseTimer"));
+            .or(named("AdminRequestHandler", "HealthResource", "ControlWiring", "RejoinHold", "PauseTimer"));
 
     @ArchTest
     static final ArchRule theDateComesFromTheNode = forbid(

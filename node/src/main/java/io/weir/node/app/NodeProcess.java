@@ -48,7 +48,7 @@ final class NodeProcess {
     final NodeSettings settings;
     final NodeScope scope;
     final LifeDriver life;
-    final HeldRequests held;
+    final RejoinHold held;
     final WarmUp warmUp;
     private final long startedNanos;
     final EndpointStatuses statuses = new EndpointStatuses();
@@ -59,6 +59,9 @@ final class NodeProcess {
     private final Optional<Configuration> document;
     private final boolean forced;
     private final CompletableFuture<Void> stopRequest = new CompletableFuture<>();
+    /** Completes when load balancers have had their time to notice the stop. */
+    private volatile CompletableFuture<Void> shutdownDelay = CompletableFuture.completedFuture(null);
+
     private volatile WeirNode current;
 
     private volatile @Nullable Telemetry telemetry;
@@ -77,7 +80,7 @@ final class NodeProcess {
         scope = new NodeScope(environment);
         startedNanos = scope.clock().nanos();
         life = LifeDriver.of(scope, settings);
-        held = new HeldRequests(scope, !settings.region().isEmpty());
+        held = new RejoinHold(scope, !settings.region().isEmpty());
         held.add(freshness);
         life.onHold(held::set);
         warmUp = new WarmUp(settings.warmUp(), scope.clock());
@@ -143,7 +146,7 @@ final class NodeProcess {
             LOG.warn(
                     "{} was removed from the cluster while the others could not reach it, and joins again. Until it has caught up, {}",
                     settings.name(),
-                    life.goesOn() ? "it serves with its last state" : "requests wait");
+                    scope.goesOn() ? "it serves with its last state" : "requests wait");
         }
         Duration pause = life.pause();
         if (life.state() != NodeLife.State.STOPPING && !pause.isZero()) {
@@ -168,7 +171,12 @@ final class NodeProcess {
 
     /** Finishes the running requests, leaves the cluster and makes {@link #run} return. Any thread. */
     void stop() {
-        requestStop().leave();
+        if (!stopRequest.isDone()) {
+            shutdownDelay = new CompletableFuture<Void>()
+                    .completeOnTimeout(null, settings.shutdownDelay().toMillis(), TimeUnit.MILLISECONDS);
+            dataPlane().ifPresent(DataPlane::announceStop);
+        }
+        requestStop().leave(shutdownDelay);
     }
 
     /** Makes {@link #run} return without finishing requests or leaving, for a node that shares its process. Any thread. */
@@ -255,6 +263,9 @@ final class NodeProcess {
 
     /** A node that stops while it joins again has not drained yet. */
     private void stopDataPlane() {
+        if (scope.goesOn()) {
+            shutdownDelay.join();
+        }
         if (scope.hasRestarted()) {
             await(drain(), settings.shutdownGrace().toSeconds() + MAX_LOOP_STOP_SECONDS);
         }

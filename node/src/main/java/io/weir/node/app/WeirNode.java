@@ -64,7 +64,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -514,17 +513,17 @@ final class WeirNode {
     }
 
     /** Finishes in-flight requests, leaves the cluster and makes {@link #run} return. Any thread. */
-    void leave() {
+    void leave(CompletableFuture<Void> afterDelay) {
         boolean first = stopRequested.compareAndSet(false, true);
         Membership own = membership;
         if (own == null || !first) {
             return;
         }
         // A node that has never been ready need not give load balancers time.
-        boolean serving = (lifecycle.isServing() || process.life.goesOn()) && !process.warmUp.isHolding();
+        boolean serving = (lifecycle.isServing() || process.scope.goesOn()) && !process.warmUp.isHolding();
         lifecycle.stopping();
         process.warmUp.stop();
-        process.dataPlane().ifPresent(DataPlane::announceStop);
+
         own.announceStop();
         onStop.run();
         Duration delay = settings.shutdownDelay();
@@ -532,8 +531,7 @@ final class WeirNode {
             LOG.info(
                     "stopping: not ready from now on, listeners accept connections for another {} ms",
                     delay.toMillis());
-            CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS)
-                    .execute(() -> leave(own));
+            afterDelay.thenRunAsync(() -> leave(own));
         } else {
             leave(own);
         }

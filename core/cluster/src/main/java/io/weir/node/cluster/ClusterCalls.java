@@ -71,6 +71,7 @@ public final class ClusterCalls implements NodeCalls {
                         .build(),
                 WIRE,
                 Props.empty());
+        CutOffNodes.get(system).serve(calls);
         return calls;
     }
 

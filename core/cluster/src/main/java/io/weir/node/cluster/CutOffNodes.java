@@ -1,7 +1,10 @@
 package io.weir.node.cluster;
 
 import io.weir.config.model.HostPort;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.support.Daemons;
+import io.weir.node.support.NodeClock;
+import io.weir.node.support.OnDemandTask;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -10,7 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,8 +28,8 @@ import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 
 /**
- * Nodes removed for being unreachable. They may keep serving stale state until they have caught up or stop, which is checked on
- * demand. Replicated and durable. Thread-safe.
+ * The nodes that may serve with an old state: those that were removed for being unreachable, and members that go on while they join
+ * again. Whether one has caught up or stopped is checked on demand. Replicated and durable. Thread-safe.
  */
 public final class CutOffNodes implements Extension {
     /** Shorter than the time a change waits for confirmations. */
@@ -41,19 +46,26 @@ public final class CutOffNodes implements Extension {
     /** The id of an edge node's entry continues with the time of its expiry. */
     private static final String EDGE_ID = "edge ";
 
+    /** Follows the time in the id of a replaced core node. */
+    private static final String REPLACED = "replaced ";
+
+    /** The request is the id of a member. */
+    private static final NodeCalls.Topic<String, Boolean> HAS_CAUGHT_UP =
+            new NodeCalls.Topic<>("has-caught-up", String.class, Boolean.class);
+
     private static final Id ID = new Id();
 
     private final ActorSystem<?> system;
-
     private final SharedEntries entries;
+    private final OnDemandTask timer;
     private final Map<String, CutOff> known = new ConcurrentHashMap<>();
-    /** For core nodes, by id: whether the process had ended when this node learned of the removal. */
-    private final Map<String, CompletableFuture<Boolean>> endedAtRemoval = new ConcurrentHashMap<>();
-    /** For the others: since when each probe has found the port closed. */
+    /** For core nodes, by id: since when each probe has found the port closed. */
     private final Map<String, Long> closedSinceNanos = new ConcurrentHashMap<>();
+    /** The ids of returning members that have caught up. */
+    private final Set<String> returned = ConcurrentHashMap.newKeySet();
 
     private List<Member> silentEdges = List.of();
-    private volatile boolean caughtUp;
+    private volatile Optional<NodeCalls> calls = Optional.empty();
 
     /** @param address of its actor system */
     private record CutOff(String name, HostPort address) {
@@ -80,7 +92,10 @@ public final class CutOffNodes implements Extension {
 
     private CutOffNodes(ActorSystem<?> system) {
         this.system = system;
-
+        timer = Periodic.onDemand(system, "cut-off", PROBE_BOUND, () -> {
+            closedSinceNanos.keySet().forEach(this::watchPort);
+            return false;
+        });
         entries = SharedEntries.start(system, "cut-off", this::changed);
         Members.onEvent(system, "weir-cut-off-watch", MemberRemoved.class, this::removed);
         Members.onChange(system, this::noteRemovedEdges);
@@ -102,47 +117,56 @@ public final class CutOffNodes implements Extension {
         return system.registerExtension(ID);
     }
 
+    /** Call before the node joins. */
+    void serve(NodeCalls next) {
+        NodeScope scope = NodeScope.of(system);
+        next.serve(
+                HAS_CAUGHT_UP,
+                id -> CompletableFuture.completedFuture(
+                        id.equals(Members.id(Members.of(system).self())) && !scope.isOutdated()));
+        calls = Optional.of(next);
+    }
+
     private void changed(Map<String, String> texts) {
         texts.forEach((id, text) -> {
             if (text.isEmpty()) {
-                drop(id);
+                known.remove(id);
             } else {
                 note(id, CutOff.parse(text));
             }
         });
-        forgetOwn();
     }
 
     private void note(String id, CutOff node) {
-        if (!id.startsWith(EDGE_ID) && !Members.of(system).hasOwnRegion()) {
-            endedAtRemoval.computeIfAbsent(id, first -> probe(node.address));
+        if (known.put(id, node) == null && isCore(id) && !Members.of(system).hasOwnRegion()) {
+            watchPort(id);
         }
-        known.put(id, node);
     }
 
-    private void drop(String id) {
-        known.remove(id);
-        endedAtRemoval.remove(id);
-        closedSinceNanos.remove(id);
+    private static boolean isCore(String id) {
+        return !id.startsWith(EDGE_ID) || id.split(" ", 3)[2].startsWith(REPLACED);
     }
 
-    /** This node serves with the cluster's state from now on. If it has returned, the others go on listing it until then. */
-    public void onCaughtUp() {
-        caughtUp = true;
-        forgetOwn();
+    /** Probes the port of a core node for as long as it is closed, and forgets the node if that outlasts a restart. */
+    private void watchPort(String id) {
+        CutOff node = known.get(id);
+        (node == null ? CompletableFuture.completedFuture(false) : probe(node.address)).thenAccept(closed -> {
+            NodeClock clock = NodeScope.clock(system);
+            long now = clock.nanos();
+            if (!closed) {
+                closedSinceNanos.remove(id);
+            } else if (!clock.isMissed(now - closedSinceNanos.computeIfAbsent(id, first -> now) - RESTART.toNanos())) {
+                timer.wake();
+            } else {
+                forgetIds(List.of(id));
+            }
+        });
     }
 
-    private void forgetOwn() {
-        Members members = Members.of(system);
-        if (caughtUp
-                && members.self().hasRole(Members.RETURNING_ROLE)
-                && !NodeScope.of(system).isIsolated()) {
-            entries.forget(known.entrySet().stream()
-                    .filter(node -> node.getValue().name.equals(Members.name(members.self())))
-                    .map(Map.Entry::getKey)
-                    .filter(id -> !id.endsWith(Members.id(members.self())))
-                    .toList());
-        }
+    private void forgetIds(List<String> ids) {
+        ids.forEach(known::remove);
+        ids.forEach(closedSinceNanos::remove);
+        entries.forget(ids);
     }
 
     private void removed(MemberRemoved removed) {
@@ -164,7 +188,7 @@ public final class CutOffNodes implements Extension {
     public void replaced(String name) {
         Map.copyOf(known).forEach((id, node) -> {
             if (node.name.equals(name) && !id.startsWith(EDGE_ID)) {
-                entries.publish(edgeId(id, EDGE_LISTED), node.text());
+                entries.publish(edgeId(REPLACED + id, EDGE_LISTED), node.text());
                 entries.forget(List.of(id));
             }
         });
@@ -187,42 +211,64 @@ public final class CutOffNodes implements Extension {
     /** The sorted node names. Takes up to a second if a node is unreachable. Between regions, a closed port proves nothing. */
     public CompletionStage<List<String>> names() {
         noteRemovedEdges();
-        if (known.isEmpty()) {
-            return CompletableFuture.completedFuture(List.of());
-        }
         Members members = Members.of(system);
         // An edge node is listed just before it is removed.
         List<Member> present = members.expected().stream()
                 .filter(member -> Members.isCore(member) || members.isReachable(member))
                 .toList();
-        Map<String, CompletableFuture<Boolean>> over = new ConcurrentHashMap<>();
-        known.forEach((id, node) -> over.put(
-                id,
-                isExpired(id) || present.stream().anyMatch(member -> isBackAs(member, id, node))
-                        ? CompletableFuture.completedFuture(true)
-                        : members.hasRegions() ? CompletableFuture.completedFuture(false) : isGone(id, node)));
-        return CompletableFuture.allOf(over.values().toArray(CompletableFuture[]::new))
-                .thenApply(done -> left(over));
-    }
-
-    /** A node that goes on while it joins again removes the entries of its earlier members itself, when it has caught up. */
-    private static boolean isBackAs(Member member, String id, CutOff node) {
-        return member.hasRole(Members.RETURNING_ROLE)
-                ? id.endsWith(Members.id(member))
-                : Members.name(member).equals(node.name) || addressOf(member).equals(node.address);
-    }
-
-    private CompletableFuture<Boolean> isGone(String id, CutOff node) {
-        CompletableFuture<Boolean> first = endedAtRemoval.get(id);
-        if (first == null) {
-            return probe(node.address);
-        }
-        return first.thenCombine(probe(node.address), (ended, closed) -> {
-            long now = NodeScope.clock(system).nanos();
-            Long since = closedSinceNanos.compute(
-                    id, (same, before) -> closed ? Objects.requireNonNullElse(before, now) : null);
-            return since != null && (ended || now - since >= RESTART.toNanos());
+        returned.retainAll(Members.ids(members.all()));
+        List<CompletableFuture<?>> checks = new ArrayList<>();
+        present.stream().filter(this::goesOn).forEach(member -> checks.add(askIfCaughtUp(member)));
+        Map.copyOf(known).forEach((id, node) -> {
+            if (!members.hasRegions() && !isOver(id, node, present)) {
+                checks.add(checkPort(id, node));
+            }
         });
+        return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> left(present));
+    }
+
+    private boolean goesOn(Member member) {
+        return member.hasRole(Members.RETURNING_ROLE) && !returned.contains(Members.id(member));
+    }
+
+    private CompletableFuture<?> askIfCaughtUp(Member member) {
+        return calls.map(all -> all.call(Members.name(member), HAS_CAUGHT_UP, Members.id(member), PROBE_BOUND))
+                .orElseGet(() -> CompletableFuture.completedFuture(false))
+                .handle((reply, failure) -> failure == null && reply && returned.add(Members.id(member)))
+                .toCompletableFuture();
+    }
+
+    private CompletableFuture<?> checkPort(String id, CutOff node) {
+        if (isCore(id)) {
+            watchPort(id);
+            return CompletableFuture.completedFuture(null);
+        }
+        return probe(node.address).thenAccept(closed -> forgetIds(closed ? List.of(id) : List.of()));
+    }
+
+    /** The entry of a core node can arrive before its removal. An edge node returns under the same id. */
+    private boolean isOver(String id, CutOff node, List<Member> present) {
+        return isExpired(id)
+                || present.stream()
+                        .filter(member -> !goesOn(member) && !id.equals(Members.id(member)))
+                        .anyMatch(member -> Members.name(member).equals(node.name)
+                                || addressOf(member).equals(node.address));
+    }
+
+    private List<String> left(List<Member> present) {
+        Set<String> names = new TreeSet<>();
+        present.stream().filter(this::goesOn).map(Members::name).forEach(names::add);
+        List<String> over = new ArrayList<>();
+        known.forEach((id, node) -> {
+            if (isOver(id, node, present)) {
+                over.add(id);
+            } else {
+                names.add(node.name);
+            }
+        });
+        forgetIds(over);
+        return List.copyOf(names);
     }
 
     /** Drops nodes of this name that the caller has confirmed as stopped. Returns whether there were any. */
@@ -231,27 +277,8 @@ public final class CutOffNodes implements Extension {
                 .filter(node -> node.getValue().name.equals(name))
                 .map(Map.Entry::getKey)
                 .toList();
-        gone.forEach(this::drop);
-        entries.forget(gone);
+        forgetIds(gone);
         return !gone.isEmpty();
-    }
-
-    private List<String> left(Map<String, CompletableFuture<Boolean>> over) {
-        List<String> names = new ArrayList<>();
-        List<String> gone = new ArrayList<>();
-        over.forEach((id, ended) -> {
-            CutOff node = known.get(id);
-            if (ended.join()) {
-                gone.add(id);
-                drop(id);
-            } else if (node != null) {
-                names.add(node.name);
-            }
-        });
-        if (!gone.isEmpty()) {
-            entries.forget(gone);
-        }
-        return names.stream().distinct().sorted().toList();
     }
 
     static CompletableFuture<Boolean> probe(Member member) {

@@ -56,7 +56,7 @@ public final class Members {
     /** The member has {@code weir.kubernetes.enabled}. */
     public static final String KUBERNETES_ROLE = "kubernetes";
 
-    /** The member has joined again, and served with its last state until it had caught up. */
+    /** The member has joined again, and serves with its last state until it has caught up. */
     public static final String RETURNING_ROLE = "returning";
 
     /** Members without it are core nodes. */

@@ -174,7 +174,16 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
         return rejoining || members.isIsolated() || rejoined && !members.isServing() && !members.isDeparting();
     }
 
-    /** Whether the node went on taking requests when its last actor system became {@link #isObsolete obsolete}. */
+    /** Whether the node is isolated, or its requests still use the state that it had in the cut. */
+    public boolean isOutdated() {
+        return goesOn || isIsolated();
+    }
+
+    public void setGoesOn(boolean next) {
+        goesOn = next;
+    }
+
+    /** Whether the node joins again, and serves with the state of an {@link #isObsolete obsolete} actor system meanwhile. */
     public boolean goesOn() {
         return goesOn;
     }
@@ -188,8 +197,7 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
     }
 
     /** The present actor system ends, and another one will follow. */
-    public void rejoin(boolean takesRequests) {
-        goesOn = takesRequests;
+    public void rejoin() {
         rejoining = true;
     }
 

@@ -227,7 +227,7 @@ final class Joining {
     /** See {@link Membership#join(boolean, Consumer)}. */
     void join(boolean forced, Consumer<String> waiting) {
         contacts.begin();
-        keeper.resignBy(this::onReplaced);
+        keeper.resignBy(() -> becomeEdge(NodeLife.Event.RESIGNS));
         life.join(!forced && Members.of(system).isCore());
         if (!Members.of(system).isCore()) {
             if (!settings.region().isEmpty() && settings.isolated() != NodeSettings.IsolationMode.STOP) {
@@ -247,9 +247,9 @@ final class Joining {
         }
     }
 
-    private void onReplaced() {
+    private void becomeEdge(NodeLife.Event cause) {
         LOG.info("another node has taken this one's place as a core node; it starts again as an edge node");
-        life.on(system, NodeLife.Event.REPLACED);
+        life.on(system, cause);
     }
 
     private List<Address> withReferred(List<Address> seeds) {
@@ -309,7 +309,7 @@ final class Joining {
                     }
                     boolean inTime = checksSeat && role.complete(verdict);
                     if (!verdict.core() && !inTime) {
-                        onReplaced();
+                        becomeEdge(NodeLife.Event.REPLACED);
                     }
                 });
             }

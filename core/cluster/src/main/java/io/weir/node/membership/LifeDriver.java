@@ -134,10 +134,11 @@ public final class LifeDriver {
                 members.isIsolated(),
                 present.log.whenCaughtUp().toCompletableFuture().isDone(),
                 intact && stored.equals(history) && !pauses.isCatchingUp(),
-                members.allAtLeast(Release.V0_6_0));
+                !members.all().stream().allMatch(Release.V0_6_0::isReachedBy));
     }
 
     private void perform(Action action, Attached present) {
+        scope.setGoesOn(life.goesOn());
         if (life.holds() != holds) {
             holds = life.holds();
             onHold.accept(holds);
@@ -172,7 +173,7 @@ public final class LifeDriver {
 
     private void announceRestart(Attached present) {
         if (!scope.hasOneSystem()) {
-            scope.rejoin(life.goesOn());
+            scope.rejoin();
             present.rejoining.complete(null);
         }
     }
@@ -197,11 +198,6 @@ public final class LifeDriver {
     /** See {@link NodeLife#pause}. */
     public synchronized Duration pause() {
         return life.pause();
-    }
-
-    /** See {@link NodeLife#goesOn}. */
-    public synchronized boolean goesOn() {
-        return life.goesOn();
     }
 
     /** See {@link NodeLife#isReadyMeanwhile}. */

@@ -12,7 +12,6 @@ import io.weir.node.cluster.ClusterMembers.MembersLog;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.CoreRole;
-import io.weir.node.cluster.CutOffNodes;
 import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.Members;
@@ -81,7 +80,7 @@ public final class Membership {
         this.life = LifeDriver.of(NodeScope.of(system), settings);
         this.joining = new Joining(system, settings, durable, known, life);
         this.members = new ClusterMembers(system);
-        life.attach(new LifeDriver.Attached(system, ClusterLog.get(system), log, this::leaveInOrder, rejoining));
+        life.attach(new LifeDriver.Attached(system, ClusterLog.get(system), log, this::resign, rejoining));
     }
 
     /**
@@ -115,7 +114,7 @@ public final class Membership {
         Downing downing = new Downing(pekko);
         Config stopping = stopTimeouts(pekko, scope.map(NodeScope::clock).orElse(NodeClock.SYSTEM));
         List<String> roles = new ArrayList<>(pluginRoles);
-        if (scope.filter(own -> LifeDriver.of(own, settings).goesOn()).isPresent()) {
+        if (scope.filter(NodeScope::goesOn).isPresent()) {
             roles.add(Members.RETURNING_ROLE);
         }
         ActorSystem<Void> system = create(
@@ -222,7 +221,6 @@ public final class Membership {
     /** This actor system takes the requests from now on. */
     public void caughtUp() {
         life.on(system, Event.CAUGHT_UP);
-        CutOffNodes.get(system).onCaughtUp();
     }
 
     /** Returns whether the node will join again. Unless it has ended the actor system itself, the others have removed it. */
@@ -368,11 +366,16 @@ public final class Membership {
      */
     public CompletionStage<Done> leave() {
         life.stop();
+        announceStop();
         return leaveInOrder();
     }
 
+    private void resign() {
+        log.stopping();
+        leaveInOrder();
+    }
+
     private CompletionStage<Done> leaveInOrder() {
-        announceStop();
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system.classicSystem());
         Duration bound = LEAVE_TIMEOUT.plusMillis(shutdown.timeout(DRAIN).toMillis());
         CompletableFuture<Void> relieved =
@@ -381,9 +384,11 @@ public final class Membership {
                 .thenCompose(any -> NodeScope.clock(system).orTimeout(shutdown.runAll(Leaving.INSTANCE), bound));
     }
 
-    /** Tells the other voters that this node is about to {@link #leave}. */
+    /** Tells the other voters that this node is about to {@link #leave}. A removed member drains later, and needs its tables for that. */
     public void announceStop() {
-        log.stopping();
+        if (!NodeScope.of(system).isObsolete(system)) {
+            log.stopping();
+        }
     }
 
     /** Runs the task in {@link #awaitEnd}. It may block. */

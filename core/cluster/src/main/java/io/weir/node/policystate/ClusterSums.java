@@ -192,7 +192,7 @@ final class ClusterSums {
         @Override
         public void tick() {
             ledger.setRegions(scope.members().hasRegions());
-            ledger.tick(System.nanoTime(), clock.millis(), !scope.isIsolated());
+            ledger.tick(System.nanoTime(), clock.millis(), !scope.isOutdated());
             if (followsRecalls) {
                 held.set(
                         KIND,
@@ -213,8 +213,9 @@ final class ClusterSums {
         @Override
         public void step(boolean stopping) {
             Members members = scope.members();
-            // The size of the credit depends on the number of members, which only a member has.
-            if (members.isServing() && !members.isIsolated()) {
+            // The size of the credit depends on the number of members, which only a member has, and on the current
+            // limits.
+            if (members.isServing() && !scope.isOutdated()) {
                 ledger.next(members.count(), System.nanoTime()).ifPresent(ClusterSums.this::write);
             }
         }

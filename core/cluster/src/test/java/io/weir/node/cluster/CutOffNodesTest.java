@@ -7,12 +7,15 @@ import io.weir.policy.api.testkit.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.Address;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cluster")
 final class CutOffNodesTest {
@@ -44,9 +47,10 @@ final class CutOffNodesTest {
             assertThat(names(cluster, 0))
                     .as("it may be restarting its actor system")
                     .containsExactly(name);
-            cluster.clock.advance(CutOffNodes.RESTART);
-            assertThat(names(cluster, 0)).isEmpty();
-            Await.until(() -> "the other node knows", () -> names(cluster, 1).isEmpty());
+            Await.until(() -> "both know that it has ended", () -> {
+                cluster.clock.advance(Duration.ofMillis(100));
+                return names(cluster, 0).isEmpty() && names(cluster, 1).isEmpty();
+            });
 
             // Reports still lack its counts, also those of a node that has not seen it go.
             AbsentNodes late = AbsentNodes.get(cluster.grow());
@@ -57,6 +61,33 @@ final class CutOffNodesTest {
             Await.until(
                     () -> "all forget it",
                     () -> AbsentNodes.get(cluster.system(0)).names().isEmpty());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oneLookAtAClosedPortDoesNotEndTheListingOfACoreNode(boolean replaced, @TempDir Path directory)
+            throws Exception {
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory, CutOffNodes::get)) {
+            Address silent = cluster.silence(2);
+            int port = (Integer) silent.port().get();
+            List<String> name = List.of(silent.host().get() + ":" + port);
+            cluster.remove(silent);
+            Await.until(() -> "it is listed", () -> names(cluster, 0).equals(name));
+
+            try (ServerSocket restarted = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
+                restarted.setSoTimeout(Math.toIntExact(TimeUnit.SECONDS.toMillis(Await.SECONDS)));
+                if (replaced) {
+                    CutOffNodes.get(cluster.system(0)).replaced(name.get(0));
+                    ClusterLog.get(cluster.system(0))
+                            .catchUp(ClusterLog.PATIENCE)
+                            .toCompletableFuture()
+                            .join();
+                }
+                assertThat(names(cluster, 0)).isEqualTo(name);
+                restarted.accept().close();
+            }
+            assertThat(names(cluster, 0)).as("in its next restart").isEqualTo(name);
         }
     }
 

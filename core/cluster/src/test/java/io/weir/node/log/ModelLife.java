@@ -259,7 +259,7 @@ final class ModelLife implements LogJoin.Effects {
                 isIsolated(),
                 hasLog,
                 intact && !paused,
-                true);
+                false);
         perform(life.observe(facts, now()));
     }
 

@@ -81,7 +81,8 @@ final class LimitAgent {
     private boolean ticking;
     private long tickNanos;
     private boolean paused;
-    private boolean isolated;
+    /** A core node may reach the others again before it learns of its removal, so it is never reset there. */
+    private boolean wasIsolated;
     /** Set by the actor, which then only forwards. */
     private boolean standsIn;
     /** The stand-in of an earlier member may still own the buckets of the region. */
@@ -343,12 +344,11 @@ final class LimitAgent {
 
     private void setMembers() {
         Members view = Members.of(system);
-        // A member that is down would give up its shares, and the stand-in needs them. Its owners grant nothing without
-        // a majority.
-        if (standsIn || isolated && view.standing() == NodeLife.Standing.OUTSIDE) {
+        // A member that is down would give up the shares that the stand-in needs. Its owners lack a majority.
+        if (standsIn || wasIsolated && view.standing() == NodeLife.Standing.OUTSIDE) {
             return;
         }
-        isolated = view.isIsolated();
+        wasIsolated = view.isIsolated() || wasIsolated && view.isCore();
         outbox.members(view);
         String zone = Members.zone(view.self());
         // Only the side with the majority downs a member. Elsewhere, a firewall may be the cause.

@@ -312,7 +312,7 @@ public final class ClusterQuotas {
 
         private boolean isIsolated(Members members) {
             return isolation.update(
-                    scope.isIsolated(),
+                    scope.isOutdated(),
                     members.hasRegions() && !members.isCore() && !returnsCredit && ledger.hasStandingCredit(),
                     () -> Home.get(scope.system()).isNear(members),
                     System.nanoTime());
@@ -340,8 +340,9 @@ public final class ClusterQuotas {
             Members members = scope.members();
             note(members);
             ledger.nextLookup(local(), System.nanoTime()).ifPresent(ClusterQuotas.this::lookUp);
-            // Whether the others are reachable is only known to a member.
-            if (members.isServing() || stopping) {
+            // Only a member knows whether the others are reachable. A node that goes on may have the limits of an old
+            // revision.
+            if (members.isServing() && !scope.goesOn() || stopping) {
                 ledger.next(local(), members.count(), System.nanoTime(), clock.millis())
                         .ifPresent(step -> take(step)
                                 .whenComplete((result, failure) -> driver.execute(() -> {

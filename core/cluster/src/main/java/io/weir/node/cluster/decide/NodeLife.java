@@ -49,6 +49,7 @@ public final class NodeLife {
             row(Event.REMOVED, RUNNING, JOINING_AGAIN, RESTART),
             row(Event.REPLACED, Set.of(SERVING), CHANGING_ROLE, LEAVE_AND_RESTART),
             row(Event.REPLACED, RUNNING, CHANGING_ROLE, RESTART),
+            row(Event.RESIGNS, RUNNING, CHANGING_ROLE, LEAVE_AND_RESTART),
             row(Event.GIVES_UP, RUNNING, STOPPING, EXIT),
             row(Event.STOP, RUNNING, STOPPING, NONE));
 
@@ -109,6 +110,8 @@ public final class NodeLife {
         REMOVED,
         /** Another node has its seat. */
         REPLACED,
+        /** It is a voter too many. It loses its seat only by an orderly leave. */
+        RESIGNS,
         /** It is isolated or removed, and must not join again. */
         GIVES_UP,
         STOP
@@ -147,7 +150,7 @@ public final class NodeLife {
      * @param isolated see {@code Members.isIsolated}
      * @param hasLog whether the copy of the log has caught up once in this actor system
      * @param trusted false after a pause until the node has caught up, after damage, and if the cluster was formed anew
-     * @param updated whether all members name a node that goes on as missing
+     * @param oldMembers whether a member runs a release that does not name a node that goes on as missing
      */
     public record Facts(
             Contact contact,
@@ -156,7 +159,7 @@ public final class NodeLife {
             boolean isolated,
             boolean hasLog,
             boolean trusted,
-            boolean updated) {}
+            boolean oldMembers) {}
 
     private record Transition(Event event, Set<State> from, State to, Action action) {}
 
@@ -170,7 +173,7 @@ public final class NodeLife {
 
     private boolean goesOn;
     private boolean trusted = true;
-    private boolean updated;
+    private boolean oldMembers;
     private OptionalLong lastCutOff = OptionalLong.empty();
     private OptionalLong majoritySince = OptionalLong.empty();
     private Duration pause = Duration.ZERO;
@@ -238,7 +241,9 @@ public final class NodeLife {
         attempt.isolatedSince = since(facts.isolated, attempt.isolatedSince, now);
         majoritySince =
                 since(returning && (facts.contact == Contact.LEADER || member && !facts.isolated), majoritySince, now);
-        updated = member ? facts.updated : updated;
+        oldMembers = member ? facts.oldMembers : oldMembers;
+        // A node that has started alone has not known the releases of the others.
+        goesOn &= !facts.oldMembers;
         lastCutOff = state == CUT_OFF ? OptionalLong.of(now) : lastCutOff;
         // A follower gets no status while all is well, so the leader was there until the first status without it.
         if (facts.contact == Contact.LEADER || attempt.hadLeader) {
@@ -308,7 +313,7 @@ public final class NodeLife {
     private void restart(Transition row, long now) {
         if (!returning) {
             boolean wasCutOff = state == CUT_OFF || lastCutOff.isPresent() && now - lastCutOff.getAsLong() < RECENT_CUT;
-            goesOn = mode == IsolationMode.SERVE && wasCutOff && trusted && updated;
+            goesOn = mode == IsolationMode.SERVE && wasCutOff && trusted && !oldMembers;
             majoritySince = OptionalLong.empty();
         }
         goesOn &= row.action == RESTART; // an orderly leave ends the voter

@@ -32,12 +32,13 @@ class NodeLifeTest {
 
     /** Before the log has caught up. */
     private Action joining(int second, Contact contact, Standing standing) {
-        return life.observe(new Facts(contact, standing, core, false, false, trusted, updated), nanos(second));
+        return life.observe(new Facts(contact, standing, core, false, false, trusted, !updated), nanos(second));
     }
 
     private Action member(int second, boolean isolated) {
         Contact contact = isolated ? Contact.CUT_OFF : Contact.LEADER;
-        return life.observe(new Facts(contact, Standing.MEMBER, core, isolated, true, trusted, updated), nanos(second));
+        return life.observe(
+                new Facts(contact, Standing.MEMBER, core, isolated, true, trusted, !updated), nanos(second));
     }
 
     private void serve(int second) {
@@ -106,6 +107,21 @@ class NodeLifeTest {
         life.on(Event.CAUGHT_UP, nanos(3));
         assertThat(life.holds()).isFalse();
         assertThat(life.state()).isEqualTo(State.SERVING);
+    }
+
+    @Test
+    void aNodeThatGoesOnHoldsRequestsOnceItFindsAMemberOfThePreviousRelease() {
+        returnFromACut();
+        updated = false;
+        joining(1, Contact.LEADER, Standing.JOINING);
+        assertThat(life.holds()).isTrue();
+    }
+
+    @Test
+    void aVoterResignsInOrderAlsoBeforeItsFirstRevision() {
+        begin(0);
+        member(1, false);
+        assertThat(life.on(Event.RESIGNS, nanos(11))).isEqualTo(Action.LEAVE_AND_RESTART);
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 
 /** Lets requests wait while the node joins again with a state that it cannot trust. Thread-safe. */
-final class HeldRequests {
+final class RejoinHold {
     private static final Duration INTERVAL = Duration.ofMillis(250);
 
     private final Set<StalenessGuard> guards = new CopyOnWriteArraySet<>();
@@ -18,7 +18,7 @@ final class HeldRequests {
     private final OnDemandTask timer;
     private volatile boolean holds;
 
-    HeldRequests(NodeScope scope, boolean hasRegion) {
+    RejoinHold(NodeScope scope, boolean hasRegion) {
         clock = scope.clock();
         maxNanos = hasRegion ? StalenessGuard.MAX_HELD_IN_REGION_NANOS : StalenessGuard.MAX_HELD_NANOS;
         timer = new OnDemandTask(
