@@ -138,7 +138,7 @@ public final class QuotaLedger {
     /** With regions or standing credit, the leader may be far away, or out of reach for long. */
     private void chooseSource(long nowNanos) {
         source = regions || holder.hasStandingAccounts() ? copy : CountSource.LEADER;
-        progress.configure(regions, isolated && source.outlastsCuts(), nowNanos);
+        progress.configure(regions, isolated, nowNanos);
     }
 
     /** @param index at or after that of the recall */
@@ -257,8 +257,9 @@ public final class QuotaLedger {
         }
         boolean betweenSteps = progress.step() == null;
         holder.tick(credit.isFull(), betweenSteps, nowNanos);
-        // A count may have been reset.
+        // A count may have been reset. In a cut, this node's copy may lack its last write for long.
         if (betweenSteps
+                && (!isolated || source.outlastsCuts())
                 && nowNanos - writtenNanos >= 2 * HEARTBEAT_NANOS
                 && view.hasRecent()
                 && source.has(view.recentIndex())) {
