@@ -131,6 +131,7 @@ final class ControlWiring {
         node.provide(ConfigService.class, config);
         CoreRole.onTake(
                 system, () -> EdgeRoster.announce(system, () -> config.live().revision()));
+        ClusterLog.get(system).watchRevision(config::isCurrent);
         config.watchStartFile(settings);
         membership.watch(new PauseDetector(
                 snapshots.freshness(),

@@ -37,6 +37,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
@@ -114,6 +115,7 @@ public final class ClusterLog implements Extension {
         volatile Consumer<String> onSearch = voter -> {};
         volatile Runnable onCaughtUp = () -> {};
         volatile Runnable onDistrust = () -> {};
+        volatile BooleanSupplier runsLoggedRevision = () -> true;
         volatile boolean admitted;
         volatile boolean startsAlone;
         volatile boolean ended;
@@ -224,6 +226,21 @@ public final class ClusterLog implements Extension {
     /** The same for a service of the {@link NodeScope}, whose listener stays. */
     public CompletionStage<Void> subscribeLasting(String set, LogClient.Listener listener) {
         return client.subscribe(set, listener);
+    }
+
+    /** See {@link DeferredLifts}. */
+    LogClient.Listener deferringLifts(LogClient.Listener listener) {
+        return new DeferredLifts(
+                listener,
+                () -> caughtUp()
+                        && !scope.goesOn()
+                        && attachment().runsLoggedRevision.getAsBoolean(),
+                mailbox.scheduler());
+    }
+
+    /** @param isCurrent whether this node runs the revision that its copy of the log has */
+    public void watchRevision(BooleanSupplier isCurrent) {
+        attachment().runsLoggedRevision = isCurrent;
     }
 
     /**

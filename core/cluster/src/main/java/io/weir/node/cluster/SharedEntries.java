@@ -40,6 +40,11 @@ public final class SharedEntries {
         return new SharedEntries(log, set, log.subscribeLasting(set, listener));
     }
 
+    /** The same for entries that keep clients out. Their removals {@linkplain DeferredLifts wait for the current revision}. */
+    public static SharedEntries startRestrictions(ActorSystem<?> system, String set, LogClient.Listener listener) {
+        return startLasting(system, set, ClusterLog.get(system).deferringLifts(listener));
+    }
+
     /** @param rows what this node writes in one command with the change of an entry. It must not block */
     public void writeAlong(Function<Change, List<Rows>> rows) {
         companions = rows;
