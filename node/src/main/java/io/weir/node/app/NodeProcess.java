@@ -2,6 +2,7 @@ package io.weir.node.app;
 
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.parse.Configuration;
+import io.weir.node.admin.HealthStandIn;
 import io.weir.node.app.Main.BuildVersion;
 import io.weir.node.balancing.EndpointPickers;
 import io.weir.node.cluster.NodeScope;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,11 +47,15 @@ final class NodeProcess {
 
     private static final int MAX_LOOP_STOP_SECONDS = 10;
 
+    /** How long a node that goes on still tries to join when it is asked to stop. */
+    private static final Duration JOIN_BEFORE_STOP = Duration.ofSeconds(15);
+
     final NodeSettings settings;
     final NodeScope scope;
     final LifeDriver life;
     final RejoinHold held;
     final WarmUp warmUp;
+    final HealthStandIn health = new HealthStandIn();
     private final long startedNanos;
     final EndpointStatuses statuses = new EndpointStatuses();
 
@@ -58,6 +64,7 @@ final class NodeProcess {
 
     private final Optional<Configuration> document;
     private final boolean forced;
+    private final AtomicBoolean stopping = new AtomicBoolean();
     private final CompletableFuture<Void> stopRequest = new CompletableFuture<>();
     /** Completes when load balancers have had their time to notice the stop. */
     private volatile CompletableFuture<Void> shutdownDelay = CompletableFuture.completedFuture(null);
@@ -135,6 +142,7 @@ final class NodeProcess {
             } finally {
                 warmUp.stop();
                 stopDataPlane();
+                health.close();
             }
         }
     }
@@ -171,12 +179,26 @@ final class NodeProcess {
 
     /** Finishes the running requests, leaves the cluster and makes {@link #run} return. Any thread. */
     void stop() {
-        if (!stopRequest.isDone()) {
-            shutdownDelay = new CompletableFuture<Void>()
-                    .completeOnTimeout(null, settings.shutdownDelay().toMillis(), TimeUnit.MILLISECONDS);
-            dataPlane().ifPresent(DataPlane::announceStop);
+        if (stopping.getAndSet(true)) {
+            return;
         }
-        requestStop().leave(shutdownDelay);
+        shutdownDelay = new CompletableFuture<Void>()
+                .completeOnTimeout(null, settings.shutdownDelay().toMillis(), TimeUnit.MILLISECONDS);
+        dataPlane().ifPresent(DataPlane::announceStop);
+        CompletableFuture<Void> back = life.whenBack();
+        if (back.isDone()) {
+            requestStop().leave(shutdownDelay);
+        } else {
+            LOG.info(
+                    "stopping: not ready from now on. This node first joins, to report its usage and return its credit");
+            scope.clock().completeOnTimeout(back, null, JOIN_BEFORE_STOP).thenRunAsync(() -> requestStop()
+                    .leave(shutdownDelay));
+        }
+    }
+
+    /** Whether the node joins again, and is fit for traffic meanwhile. Any thread. */
+    boolean isReadyMeanwhile() {
+        return !stopping.get() && life.isReadyMeanwhile();
     }
 
     /** Makes {@link #run} return without finishing requests or leaving, for a node that shares its process. Any thread. */

@@ -140,7 +140,7 @@ final class WeirNode {
         AdminListenerSettings listening = adminListening();
         process.telemetry().forgetSources();
         process.dataPlane().ifPresent(running -> lifecycle.watchLoops(running::stall));
-        lifecycle.watchReturn(process.life::isReadyMeanwhile);
+        lifecycle.watchReturn(process::isReadyMeanwhile);
         DurableDataAge durable =
                 DataDirectory.durable(settings.dataDir(), process.scope.clock().instant());
         Membership own = Membership.start(settings, durable, Plugins.roles(), Optional.of(process.scope));
@@ -211,7 +211,7 @@ final class WeirNode {
                 .toCompletableFuture()
                 .join();
         own.whenEnded().thenRun(AdminUrlFile.write(settings.name(), settings.admin(), admin.address()));
-        settings.healthAddress().ifPresent(wanted -> serveHealth(admin, wanted));
+        settings.healthAddress().ifPresent(wanted -> serveHealth(own, admin, wanted));
         SystemdNotifier.ofEnvironment().ifPresent(systemd -> notifySystemd(systemd, own, admin));
         Optional<String> others = discoveryTarget(settings.cluster());
         others.ifPresent(they -> lifecycle.starting("a cluster: this node has not joined " + they + " yet"));
@@ -318,8 +318,10 @@ final class WeirNode {
         }
     }
 
-    private static void serveHealth(AdminServer admin, HostPort wanted) {
+    private void serveHealth(Membership own, AdminServer admin, HostPort wanted) {
+        process.health.close();
         HostPort address = admin.bindHealth(wanted).toCompletableFuture().join();
+        own.afterUnbinding("health-stand-in", () -> process.health.open(address, lifecycle));
         LOG.info("health checks on http://{}", address);
     }
 

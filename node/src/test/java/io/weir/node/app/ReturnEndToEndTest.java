@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Hashes;
@@ -17,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +38,7 @@ class ReturnEndToEndTest {
     private static final String DOCUMENT =
             """
             weir: 1
+            consumers: [ { name: rotated, api-keys: [ { sha256: "@HASH@" } ] } ]
             listeners: [ { name: public, address: "127.0.0.1:@PORT@" } ]
             policies:
               - { name: signed-in, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } }
@@ -53,7 +58,7 @@ class ReturnEndToEndTest {
                             .statusCode())
                     .isEqualTo(202);
 
-            try (CutAtRestart secondCut = new CutAtRestart(cluster, 2)) {
+            try (AtRestart secondCut = new AtRestart(() -> cluster.links.isolate(2))) {
                 cluster.links.heal();
                 Await.until(() -> "the link fails again", secondCut.done::isDone);
             }
@@ -72,6 +77,52 @@ class ReturnEndToEndTest {
             Await.until(() -> "it is no longer listed", () -> cluster.get(0, "/v1/cluster")
                     .contains("\"cutOff\":[]"));
             assertThat(change(cluster, 0, "fourth")).doesNotContain("node-2");
+        }
+    }
+
+    @Test
+    void itLiftsNoRevocationBeforeItHasTheRotatedKey(@TempDir Path folder) throws IOException {
+        try (EmbeddedCluster cluster = start(folder, 3, "weir.health.address=127.0.0.1:0")) {
+            String revocation = cluster.post(
+                            0, "/v1/revocations", "{\"kind\":\"consumer\",\"value\":\"rotated\"}", cluster.token())
+                    .body();
+            Await.until(() -> "it is revoked", () -> get(cluster, 2, "first").status() == 401);
+            cutOff(cluster, 2);
+            change(cluster, 0, "second");
+            String id = new ObjectMapper().readTree(revocation).findValue("id").asText();
+            assertThat(cluster.delete(0, "/v1/revocations/" + id).statusCode()).isBetween(200, 202);
+
+            CompletableFuture<Integer> health = new CompletableFuture<>();
+            try (AtRestart check = new AtRestart(
+                    () -> health.complete(readiness(cluster.node(2).output())))) {
+                cluster.links.heal();
+                Await.until(() -> "the new key works", () -> {
+                    assertThat(get(cluster, 2, "first").status()).isEqualTo(401);
+                    return get(cluster, 2, "second").status() == 200;
+                });
+                assertThat(check.done).isDone();
+                assertThat(health)
+                        .as("the health port between two actor systems")
+                        .isCompletedWithValue(200);
+            }
+        }
+    }
+
+    @Test
+    void aStopDuringTheReturnReportsItsCountsAndReturnsItsCredit(@TempDir Path folder) throws IOException {
+        try (EmbeddedCluster cluster = start(folder, 3)) {
+            cutOff(cluster, 2);
+            IntStream.range(0, 20)
+                    .forEach(i -> assertThat(get(cluster, 2, LEAKED).status()).isEqualTo(200));
+            try (AtRestart restart = new AtRestart(() -> {})) {
+                cluster.links.heal();
+                Await.until(() -> "it joins again", restart.done::isDone);
+            }
+            assertThat(cluster.node(2).terminate()).isZero();
+
+            JsonNode quota = new ObjectMapper().readTree(cluster.get(0, "/v1/limits?policy=monthly&key=" + LEAKED));
+            assertThat(quota.findValue("spent").asLong()).isEqualTo(20);
+            assertThat(quota.findValue("reserved").asLong()).isZero();
         }
     }
 
@@ -104,7 +155,7 @@ class ReturnEndToEndTest {
     }
 
     private static EmbeddedCluster start(Path folder, int size, String... settings) {
-        EmbeddedCluster cluster = EmbeddedCluster.start(folder, size, DOCUMENT.replace("@TEXT@", "first"), settings);
+        EmbeddedCluster cluster = EmbeddedCluster.start(folder, size, document("first"), settings);
         for (String key : List.of(STORED, LEAKED)) {
             String consumer = "{\"api-keys\": [{\"sha256\": \"" + Hashes.sha256(key) + "\"}]}";
             assertThat(cluster.send(0, "PUT", "/v1/consumers/" + key, "application/json", consumer)
@@ -119,6 +170,11 @@ class ReturnEndToEndTest {
             assertThat(get(cluster, one, STORED).status()).isEqualTo(200);
         }
         return cluster;
+    }
+
+    /** The key of the configured consumer is the text of the response. */
+    private static String document(String text) {
+        return DOCUMENT.replace("@TEXT@", text).replace("@HASH@", Hashes.sha256(text));
     }
 
     private static void cutOff(EmbeddedCluster cluster, int node) {
@@ -158,7 +214,7 @@ class ReturnEndToEndTest {
     }
 
     private static String change(EmbeddedCluster cluster, int node, String text) {
-        HttpResponse<String> response = cluster.tryPut(node, DOCUMENT.replace("@TEXT@", text));
+        HttpResponse<String> response = cluster.tryPut(node, document(text));
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         return response.body();
     }
@@ -171,14 +227,26 @@ class ReturnEndToEndTest {
         }
     }
 
-    /** Cuts the node off between two of its actor systems, on the thread that starts the next one. */
-    private static final class CutAtRestart extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+    /** The status of the health port that this log names. */
+    private static int readiness(String log) {
+        Matcher port =
+                Pattern.compile("health checks on http://127.0.0.1:(\\d+)").matcher(log);
+        assertThat(port.find()).isTrue();
+        try (KeepAliveClient client = new KeepAliveClient(Integer.parseInt(port.group(1)))) {
+            return client.get("/health/ready", "").status();
+        } catch (IOException closed) {
+            return 0;
+        }
+    }
+
+    /** Runs a task between two actor systems of a node, on the thread that starts the next one. */
+    private static final class AtRestart extends AppenderBase<ILoggingEvent> implements AutoCloseable {
         final CompletableFuture<Void> done = new CompletableFuture<>();
         private final Logger logger = (Logger) LoggerFactory.getLogger(NodeProcess.class);
-        private final Runnable cut;
+        private final Runnable task;
 
-        CutAtRestart(EmbeddedCluster cluster, int node) {
-            cut = () -> cluster.links.isolate(node);
+        AtRestart(Runnable task) {
+            this.task = task;
             start();
             logger.addAppender(this);
         }
@@ -186,7 +254,7 @@ class ReturnEndToEndTest {
         @Override
         protected void append(ILoggingEvent event) {
             if (event.getMessage().contains("joins again")) {
-                cut.run();
+                task.run();
                 done.complete(null);
             }
         }

@@ -44,6 +44,7 @@ public final class LifeDriver {
 
     private Consumer<Boolean> onHold = holds -> {};
     private boolean holds;
+    private CompletableFuture<Void> back = CompletableFuture.completedFuture(null);
 
     /**
      * @param leave begins an orderly leave
@@ -139,6 +140,11 @@ public final class LifeDriver {
 
     private void perform(Action action, Attached present) {
         scope.setGoesOn(life.goesOn());
+        if (life.goesOn() && back.isDone()) {
+            back = new CompletableFuture<>();
+        } else if (!life.goesOn() && !life.holds()) {
+            back.complete(null);
+        }
         if (life.holds() != holds) {
             holds = life.holds();
             onHold.accept(holds);
@@ -200,8 +206,14 @@ public final class LifeDriver {
         return life.pause();
     }
 
+    /** Completes when a node that {@linkplain NodeLife#goesOn goes on} has caught up; at once for any other. */
+    public synchronized CompletableFuture<Void> whenBack() {
+        return back.copy();
+    }
+
     /** See {@link NodeLife#isReadyMeanwhile}. */
     public synchronized boolean isReadyMeanwhile() {
+        update(); // a health check may see the removal before the listeners do
         return life.isReadyMeanwhile(now());
     }
 

@@ -356,6 +356,17 @@ public final class Membership {
                         .whileStopping(task.get())));
     }
 
+    /** Registers a task that runs when the servers of this actor system have closed their ports, if the node joins again. */
+    public void afterUnbinding(String name, Runnable task) {
+        CoordinatedShutdown.get(system.classicSystem())
+                .addTask(CoordinatedShutdown.PhaseServiceRequestsDone(), name, () -> {
+                    if (beginEnding()) {
+                        task.run();
+                    }
+                    return CompletableFuture.completedFuture(Done.getInstance());
+                });
+    }
+
     private Supplier<CompletionStage<Done>> unlessRejoining(Supplier<CompletionStage<Done>> task) {
         return () -> beginEnding() ? CompletableFuture.completedFuture(Done.getInstance()) : task.get();
     }

@@ -94,9 +94,13 @@ final class HealthResource {
     }
 
     CompletionStage<HttpResponse> ready() {
-        if (lifecycle.isReadyMeanwhile()) {
-            return CompletableFuture.completedFuture(AdminResponses.json(200, new ReadyReport(true, List.of(), true)));
-        }
+        return readyAsMember()
+                .thenApply(response -> response.status().isFailure() && lifecycle.isReadyMeanwhile()
+                        ? AdminResponses.json(200, new ReadyReport(true, List.of(), true))
+                        : response);
+    }
+
+    private CompletionStage<HttpResponse> readyAsMember() {
         AdminServices opened = ports;
         List<String> own = ownMissing(opened);
         if (opened == null || !lifecycle.isServing()) {
