@@ -11,12 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** All nodes begin to use a quota at once, as after an import of upgrades, and race for its credit on a log that is slow. */
-final class FirstUseOfQuotaTest {
+/** Ledgers that take their steps in rounds, on a log that is slow. */
+final class QuotaLedgerTest {
     /** A request gets 503 in its fifth round. */
     private static final long ROUND_NANOS = 900_000_000;
 
@@ -24,17 +26,46 @@ final class FirstUseOfQuotaTest {
     private final List<Long> results = new ArrayList<>();
     private long nowNanos;
 
-    private record Node(QuotaLedger ledger, QuotaAccount account) {}
+    /** The copies of the log end there. */
+    private long copiedIndex = Long.MAX_VALUE;
 
+    private record Node(QuotaLedger ledger, QuotaAccount account) {
+        Node(long uid) {
+            this(
+                    new QuotaLedger(uid, late -> late >= 0),
+                    new QuotaAccount(1, 1_000_000, 1, false, Long.MAX_VALUE / 2, "~quota"));
+        }
+    }
+
+    @Test
+    void aRequestWithoutCreditDoesNotWaitOnAnIsolatedNode() {
+        Node node = new Node(1);
+        node.ledger.onMembers(false, true, nowNanos);
+        node.ledger.await(new QuotaKey(node.account, 0), results::add, counts(), nowNanos);
+        assertThat(results).containsExactly(QuotaCredit.WAIT);
+    }
+
+    @Test
+    void anIsolatedNodeKeepsItsCreditIfItsCopyLacksItsLastWrite() {
+        Node node = new Node(1);
+        node.ledger.await(new QuotaKey(node.account, 0), results::add, counts(), nowNanos);
+        IntStream.range(0, 2).forEach(round -> runRound(List.of(node), Set.of(1L)));
+        assertThat(node.ledger.take(node.account, 0, counts())).isPositive();
+        copiedIndex = log.index;
+        runRound(List.of(node), Set.of(1L));
+        assertThat(log.index).isGreaterThan(copiedIndex);
+
+        node.ledger.onMembers(false, true, nowNanos);
+        IntStream.range(0, 5).forEach(round -> runRound(List.of(node), Set.of(1L)));
+        assertThat(node.ledger.take(node.account, 0, counts())).isPositive();
+    }
+
+    /** All nodes begin to use the quota at once, as after an import of upgrades. */
     @ParameterizedTest
     @ValueSource(ints = {3, 9, 25})
     void noRequestWaitsUntilItsNodeHasWonTheRace(int size) {
         Set<Long> uids = LongStream.rangeClosed(1, size).boxed().collect(Collectors.toSet());
-        List<Node> nodes = uids.stream()
-                .map(uid -> new Node(
-                        new QuotaLedger(uid, late -> late >= 0),
-                        new QuotaAccount(1, 1_000_000, 1, false, Long.MAX_VALUE / 2, "~quota")))
-                .toList();
+        List<Node> nodes = uids.stream().map(Node::new).toList();
         long key = 0;
         for (int round = 0; round < 4 * size + 4; round++) {
             for (Node node : nodes) {
@@ -68,12 +99,12 @@ final class FirstUseOfQuotaTest {
         return new QuotaCredit.Counts() {
             @Override
             public long index() {
-                return log.index;
+                return Math.min(copiedIndex, log.index);
             }
 
             @Override
             public long count(QuotaAccount account, long id) {
-                return log.count(id, log.index);
+                return log.count(id, index());
             }
         };
     }
