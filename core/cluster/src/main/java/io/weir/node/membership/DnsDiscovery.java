@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -31,11 +32,10 @@ final class DnsDiscovery {
     private final HostPort self;
     private final DnsNames names;
     private final Duration formAfter;
-    private final BooleanSupplier knowsCluster;
+    private final Contacts contacts;
 
-    /** @param knowsCluster if so, this node only joins */
-    DnsDiscovery(HostPort self, DnsNames names, Duration formAfter, BooleanSupplier knowsCluster) {
-        this.knowsCluster = knowsCluster;
+    DnsDiscovery(HostPort self, DnsNames names, Duration formAfter, Contacts contacts) {
+        this.contacts = contacts;
         this.self = self;
         this.names = names;
         this.formAfter = formAfter;
@@ -75,9 +75,24 @@ final class DnsDiscovery {
         return text;
     }
 
+    /**
+     * Only core nodes can admit this one, and the cluster may have chosen none of those behind the name.
+     *
+     * @param referred the core nodes that a member has named
+     * @param knowsCluster if so, this node only joins
+     */
+    static List<Address> seeds(HostPort self, List<HostPort> found, List<Address> referred, boolean knowsCluster) {
+        Address own = Membership.addressOf(self);
+        return Stream.concat(
+                        found.stream().map(Membership::addressOf).filter(seed -> !knowsCluster || !seed.equals(own)),
+                        referred.stream().filter(core -> !core.equals(own)))
+                .distinct()
+                .toList();
+    }
+
     /** @param asked the members already being contacted */
     private Behavior<Command> looking(
-            ActorContext<Command> context, TimerScheduler<Command> timers, long sinceNanos, List<HostPort> asked) {
+            ActorContext<Command> context, TimerScheduler<Command> timers, long sinceNanos, List<Address> asked) {
         Cluster cluster = Cluster.get(context.getSystem());
         return Behaviors.receive(Command.class)
                 .onMessage(Command.Look.class, look -> {
@@ -97,16 +112,16 @@ final class DnsDiscovery {
                             .toList();
                     Duration waited = Duration.ofNanos(
                             NodeScope.clock(context.getSystem()).nanos() - sinceNanos);
-                    List<HostPort> seeds = ClusterFormation.seeds(self, nodes, waited, formAfter).stream()
-                            .filter(seed -> !(seed.equals(self) && knowsCluster.getAsBoolean()))
-                            .toList();
+                    List<Address> seeds = seeds(
+                            self,
+                            ClusterFormation.seeds(self, nodes, waited, formAfter),
+                            contacts.referred(),
+                            contacts.knowsCluster());
                     // Contacting the same members again would restart the join attempt.
                     if (seeds.isEmpty() || seeds.equals(asked)) {
                         return Behaviors.same();
                     }
-                    cluster.manager()
-                            .tell(new JoinSeedNodes(
-                                    seeds.stream().map(Membership::addressOf).toList()));
+                    cluster.manager().tell(new JoinSeedNodes(seeds));
                     return looking(context, timers, sinceNanos, seeds);
                 })
                 .build();

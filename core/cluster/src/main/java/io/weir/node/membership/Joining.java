@@ -325,7 +325,7 @@ final class Joining {
                             wanted.discoveryService().orElseThrow(),
                             system.dispatchers().lookup(DispatcherSelector.blocking())),
                     elected.isDone() ? Duration.ZERO : wanted.formAfter(),
-                    contacts::knowsCluster);
+                    contacts);
             system.systemActorOf(discovery.behavior(), "weir-discovery", Props.empty());
         } else if (!forced && forming.isPresent()) {
             forming.get().tell(SeedBootstrap.Command.Own.BEGIN);

@@ -114,9 +114,10 @@ public final class LogJoin {
                 : Contact.UNDECIDED;
     }
 
-    /** Whether a voter that has started is known to have its seat, or hears only nodes that cannot tell. */
+    /** Whether a voter that has started is known to have its seat, or hears all voters and none of them can tell. */
     public static boolean mayKeepSeat(LogStatus status) {
-        return status.votes() && (status.hasLeader() || !status.withSameLog().isEmpty() && !isLed(status));
+        return status.votes()
+                && (status.hasLeader() || status.voters().stream().allMatch(LogStatus.Voting::alive) && !isLed(status));
     }
 
     /** Whether the node has given up its log, and needs a role. */

@@ -58,6 +58,13 @@ class LogJoinTest {
     }
 
     @Test
+    void twoReplacedVotersDoNotTakeEachOtherForProofOfTheirSeats() {
+        LogStatus both = returned(Role.APART, peer(STARTING, Role.APART, Phase.RUNNING));
+        assertThat(LogJoin.mayKeepSeat(withThirdVoter(both, false))).isFalse();
+        assertThat(LogJoin.mayKeepSeat(withThirdVoter(both, true))).isTrue();
+    }
+
+    @Test
     void theSurvivorKeepsItsListenersUntilTheOtherClusterHasOpenedItsOwn() {
         Peer survivor = peer(ALONE, Role.FOLLOWER, Phase.RUNNING);
         Peer leader = peer(JOINED, Role.LEADER, Phase.RUNNING);
@@ -73,6 +80,14 @@ class LogJoinTest {
         Peer silent = peer(new Presence(5, true, false, false), Role.APART, Phase.RUNNING);
         assertThat(LogJoin.givesWay(silent, List.of(peer(JOINED, Role.LEADER, Phase.RUNNING)), 0))
                 .isTrue();
+    }
+
+    private static LogStatus withThirdVoter(LogStatus status, boolean alive) {
+        List<LogStatus.Voting> voters = List.of(
+                new LogStatus.Voting("self", status.self().presence().uid(), true),
+                new LogStatus.Voting("other", 8, true),
+                new LogStatus.Voting("third", 9, alive));
+        return new LogStatus(status.self(), voters, status.alive(), Set.of(), "");
     }
 
     private static LogStatus leaderWith(Peer other) {
