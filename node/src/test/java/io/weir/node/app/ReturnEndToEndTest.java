@@ -40,11 +40,14 @@ class ReturnEndToEndTest {
             weir: 1
             consumers: [ { name: rotated, api-keys: [ { sha256: "@HASH@" } ] } ]
             listeners: [ { name: public, address: "127.0.0.1:@PORT@" } ]
+
             policies:
+              - { name: of-revision, authorize: { groups: ["@TEXT@"] } }
               - { name: signed-in, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } }
               - { name: rate, rate-limit: { key: consumer, rate: 10000/s } }
               - { name: monthly, rate-limit: { key: consumer, quota: { requests: 30000000, per: month, credit: 3% } } }
             routes:
+              - { name: group, match: { path: /group }, policies: [signed-in, of-revision], respond: { status: 200 } }
               - { name: all, policies: [signed-in, rate, monthly], respond: { status: 200, body: "@TEXT@" } }
             """;
 
@@ -81,7 +84,7 @@ class ReturnEndToEndTest {
     }
 
     @Test
-    void itLiftsNoRevocationBeforeItHasTheRotatedKey(@TempDir Path folder) throws IOException {
+    void itNeverMixesTheNewLogWithItsOldRevision(@TempDir Path folder) throws IOException {
         try (EmbeddedCluster cluster = start(folder, 3, "weir.health.address=127.0.0.1:0")) {
             String revocation = cluster.post(
                             0, "/v1/revocations", "{\"kind\":\"consumer\",\"value\":\"rotated\"}", cluster.token())
@@ -89,6 +92,11 @@ class ReturnEndToEndTest {
             Await.until(() -> "it is revoked", () -> get(cluster, 2, "first").status() == 401);
             cutOff(cluster, 2);
             change(cluster, 0, "second");
+            String member =
+                    "{\"groups\": [\"first\"], \"api-keys\": [{\"sha256\": \"" + Hashes.sha256(STORED) + "\"}]}";
+            assertThat(cluster.send(0, "PUT", "/v1/consumers/" + STORED, "application/json", member)
+                            .statusCode())
+                    .isBetween(200, 202);
             String id = new ObjectMapper().readTree(revocation).findValue("id").asText();
             assertThat(cluster.delete(0, "/v1/revocations/" + id).statusCode()).isBetween(200, 202);
 
@@ -98,6 +106,7 @@ class ReturnEndToEndTest {
                 cluster.links.heal();
                 Await.until(() -> "the new key works", () -> {
                     assertThat(get(cluster, 2, "first").status()).isEqualTo(401);
+                    assertThat(get(cluster, 2, "/group", STORED).status()).isEqualTo(403);
                     return get(cluster, 2, "second").status() == 200;
                 });
                 assertThat(check.done).isDone();
@@ -220,8 +229,12 @@ class ReturnEndToEndTest {
     }
 
     private static Answer get(EmbeddedCluster cluster, int node, String key) {
+        return get(cluster, node, "/", key);
+    }
+
+    private static Answer get(EmbeddedCluster cluster, int node, String path, String key) {
         try (KeepAliveClient client = new KeepAliveClient(cluster.dataPort(node))) {
-            return client.get("/", "X-Api-Key: " + key + "\r\n");
+            return client.get(path, "X-Api-Key: " + key + "\r\n");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -4,6 +4,7 @@ import io.weir.config.formation.ControlPlaneConfig;
 import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
 import io.weir.node.cluster.decide.RegionLoss;
 import io.weir.node.log.Command;
+import io.weir.node.log.FixedState;
 import io.weir.node.log.Frame;
 import io.weir.node.log.LogClient;
 import io.weir.node.log.Loop;
@@ -37,8 +38,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -87,6 +90,8 @@ public final class ClusterLog implements Extension {
 
     private final Duration decideWithin;
 
+    private final AtomicReference<@Nullable FrozenTables> frozen = new AtomicReference<>();
+    private final AtomicInteger thaws = new AtomicInteger();
     private final AtomicInteger absences = new AtomicInteger();
 
     /** Set before {@link #get} returns. */
@@ -168,6 +173,7 @@ public final class ClusterLog implements Extension {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        scope.onClose(this::thawTables);
         scope.onClose(copies::close);
         client = new LogClient(new Host(), new MailboxLoop(), network, copies, new SecureRandom());
     }
@@ -229,9 +235,10 @@ public final class ClusterLog implements Extension {
     }
 
     /** See {@link DeferredLifts}. */
-    LogClient.Listener deferringLifts(LogClient.Listener listener) {
+    LogClient.Listener deferringLifts(LogClient.Listener listener, Predicate<String> hasEnded) {
         return new DeferredLifts(
                 listener,
+                hasEnded,
                 () -> caughtUp()
                         && !scope.goesOn()
                         && attachment().runsLoggedRevision.getAsBoolean(),
@@ -271,6 +278,31 @@ public final class ClusterLog implements Extension {
         return client.table(name);
     }
 
+    /** The same for the requests of this actor system. While the node goes on after its end, they get the {@link FrozenTables}. */
+    public Table table(String name, ActorSystem<?> system) {
+        FrozenTables last = frozen.get();
+        return last != null && scope.isObsolete(system) ? last.table(name, table(name)) : table(name);
+    }
+
+    /** Only the first state of a return is kept. */
+    void freezeTables(FixedState state) {
+        if (!frozen.compareAndSet(null, new FrozenTables(state))) {
+            state.close();
+        }
+        if (!scope.goesOn()) {
+            thawTables();
+        }
+    }
+
+    /** Call when the node no longer goes on. */
+    public void thawTables() {
+        FrozenTables last = frozen.getAndSet(null);
+        if (last != null) {
+            thaws.incrementAndGet();
+            last.release();
+        }
+    }
+
     /** The files of an edge node's tables. */
     public TableFiles tableFiles() {
         return copies;
@@ -283,7 +315,7 @@ public final class ClusterLog implements Extension {
 
     /** See {@link LogClient#tableVersion}. */
     public long tableVersion() {
-        return client.tableVersion();
+        return client.tableVersion() + thaws.get();
     }
 
     /** All tables, as far as this node has applied the log. Empty on an edge node. */

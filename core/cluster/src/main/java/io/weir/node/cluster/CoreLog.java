@@ -300,6 +300,13 @@ public final class CoreLog implements Extension {
         }
     }
 
+    /** Keeps the present rows for the requests of a node that goes on. Files of release 0.4.0 cannot be read by several threads. */
+    public void freezeTables() {
+        if (tableFiles().filter(TableFiles::usesChecksums).isPresent()) {
+            tell(server -> server.fix().ifPresent(log::freezeTables));
+        }
+    }
+
     /** Those of the voter. Empty on an edge node. */
     public Optional<TableFiles> tableFiles() {
         return Optional.ofNullable(voter).map(own -> own.disk.tables());

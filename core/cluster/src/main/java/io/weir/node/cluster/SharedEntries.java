@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -40,9 +41,14 @@ public final class SharedEntries {
         return new SharedEntries(log, set, log.subscribeLasting(set, listener));
     }
 
-    /** The same for entries that keep clients out. Their removals {@linkplain DeferredLifts wait for the current revision}. */
-    public static SharedEntries startRestrictions(ActorSystem<?> system, String set, LogClient.Listener listener) {
-        return startLasting(system, set, ClusterLog.get(system).deferringLifts(listener));
+    /**
+     * The same for entries that keep requests out. Their lifts {@linkplain DeferredLifts wait for the current revision}.
+     *
+     * @param hasEnded whether an entry with this text restricts nothing any more
+     */
+    public static SharedEntries startRestrictions(
+            ActorSystem<?> system, String set, LogClient.Listener listener, Predicate<String> hasEnded) {
+        return startLasting(system, set, ClusterLog.get(system).deferringLifts(listener, hasEnded));
     }
 
     /** @param rows what this node writes in one command with the change of an entry. It must not block */

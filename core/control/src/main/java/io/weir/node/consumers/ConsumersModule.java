@@ -13,7 +13,8 @@ public final class ConsumersModule implements NodeModule {
     public void start(NodeContext node) {
         ClusterLog log = ClusterLog.get(node.system());
         StoredConsumers stored = node.provide(
-                StoredConsumers.class, new StoredConsumers(() -> log.table(StoredConsumers.TABLE), log::tableVersion));
+                StoredConsumers.class,
+                new StoredConsumers(() -> log.table(StoredConsumers.TABLE, node.system()), log::tableVersion));
         Supplier<Snapshot> served = node.lasting().snapshot();
         node.provide(
                 ConsumerKeys.class,

@@ -71,6 +71,11 @@ final class Bans {
         writer.onChanged(Set.copyOf(changes.keySet()));
     }
 
+    boolean hasEnded(String text) {
+        Ban ban = read(text);
+        return ban == null || !ban.holdsAt(clock.millis());
+    }
+
     private static @Nullable Ban read(String text) {
         try {
             return RecordTexts.decode(text, Ban.class);

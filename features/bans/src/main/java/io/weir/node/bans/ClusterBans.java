@@ -38,7 +38,7 @@ final class ClusterBans implements BanStore {
                 node.lasting().calls(),
                 NodeScope.of(node.system()).mailbox("weir-bans").scheduler(),
                 node.clock());
-        entries = SharedEntries.startLasting(node.system(), SET, bans::changed);
+        entries = SharedEntries.startRestrictions(node.system(), SET, bans::changed, bans::hasEnded);
     }
 
     static Bans start(NodeContext node) {

@@ -48,7 +48,8 @@ public final class ClusterRevocations implements RevocationService {
     private static Lasting follow(ActorSystem<?> system) {
         RevocationIndex index = new RevocationIndex();
         index.consumers = ClusterLog.get(system)::tableVersion;
-        return new Lasting(index, SharedEntries.startRestrictions(system, SET, texts -> changed(index, texts)));
+        return new Lasting(
+                index, SharedEntries.startRestrictions(system, SET, texts -> changed(index, texts), text -> false));
     }
 
     /** Call before the node joins. */
