@@ -140,7 +140,7 @@ final class WeirNode {
         AdminListenerSettings listening = adminListening();
         process.telemetry().forgetSources();
         process.dataPlane().ifPresent(running -> lifecycle.watchLoops(running::stall));
-        lifecycle.watchReturn(process::isReadyMeanwhile);
+        lifecycle.watchReturn(process::isReadyMeanwhile, process.life::returnsWithRegion);
         DurableDataAge durable =
                 DataDirectory.durable(settings.dataDir(), process.scope.clock().instant());
         Membership own = Membership.start(settings, durable, Plugins.roles(), Optional.of(process.scope));

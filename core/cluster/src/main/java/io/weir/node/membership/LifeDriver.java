@@ -219,6 +219,12 @@ public final class LifeDriver {
         return life.isReadyMeanwhile(now());
     }
 
+    /** See {@link NodeLife#returnsWithRegion}. */
+    public synchronized boolean returnsWithRegion() {
+        update();
+        return life.returnsWithRegion(now());
+    }
+
     synchronized boolean searches() {
         return life.searches();
     }

@@ -2,12 +2,14 @@ package io.weir.node.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.cluster.decide.NodeLife.Standing;
 import io.weir.node.cluster.decide.NodeLife.State;
 import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -50,24 +52,37 @@ class LifeSimulationTest {
     void aRegionServesThroughASecondCutAtAnyMomentOfItsReturn() {
         LongStream.iterate(0, millis -> millis < 9_000, millis -> millis + Scale.of(700, 100))
                 .parallel()
-                .forEach(millis -> {
-                    World world = world(Seeds.orReplayed(millis), true);
-                    Machine core = world.machines.get(0);
-                    Machine edge = world.machines.get(3);
-                    world.isolate(List.of(core, edge));
-                    world.run(REMOVAL_MILLIS);
-                    world.cut.clear();
-                    world.run(millis);
+                .forEach(millis -> cutTwice(world(Seeds.orReplayed(millis), true), world -> world.run(millis)));
+    }
 
-                    world.isolate(List.of(core, edge));
-                    world.run(RECOVERY_IN_REGIONS_MILLIS);
-                    world.require(
-                            ModelLife.of(core).life.state() == State.CUT_OFF && core.equals(edge.run().home),
-                            "the region is not together after " + millis);
-                    world.require(world.checks.writes(world.machines.get(1), 2_000), "the others cannot write");
-                    recover(world);
-                    assertThat(ModelLife.of(core).heldMillis).isZero();
-                });
+    /** That moment is too short for the steps above. */
+    @Test
+    void aRegionServesThroughASecondCutJustAfterItsCoreNodeWasAdmitted() {
+        cutTwice(world(Seeds.ofCommit(), true), world -> {
+            ModelLife core = ModelLife.of(world.machines.get(0));
+            world.require(
+                    world.runUntil(
+                            RECOVERY_IN_REGIONS_MILLIS,
+                            () -> core.starts == 2 && core.system.standing() != Standing.OUTSIDE),
+                    "it is not admitted");
+        });
+    }
+
+    private static void cutTwice(World world, Consumer<World> between) {
+        Machine core = world.machines.get(0);
+        Machine edge = world.machines.get(3);
+        world.isolate(List.of(core, edge));
+        world.run(REMOVAL_MILLIS);
+        world.cut.clear();
+        between.accept(world);
+        world.isolate(List.of(core, edge));
+        world.run(RECOVERY_IN_REGIONS_MILLIS);
+        world.require(
+                ModelLife.of(core).life.state() == State.CUT_OFF && core.equals(edge.run().home),
+                "the region is not together");
+        world.require(world.checks.writes(world.machines.get(1), 2_000), "the others cannot write");
+        recover(world);
+        assertThat(ModelLife.of(core).heldMillis).isZero();
     }
 
     @Test

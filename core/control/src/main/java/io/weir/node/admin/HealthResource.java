@@ -148,7 +148,7 @@ final class HealthResource {
         addConfiguration(opened, missing);
         // An isolated node cannot synchronize, so it serves with the revocations and tokens it has.
         boolean lacksRevocations =
-                !opened.caughtUp().getAsBoolean() && !opened.cluster().isolated();
+                !opened.caughtUp().getAsBoolean() && !opened.cluster().isolated() && !lifecycle.returnsWithRegion();
         if (opened.tokenFreshness().isStale(System.nanoTime())) {
             String failure = opened.config().failure();
             missing.add(failure.isEmpty() ? "the changes since this node was away" : failure);

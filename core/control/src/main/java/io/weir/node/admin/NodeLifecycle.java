@@ -15,6 +15,7 @@ public final class NodeLifecycle {
     private volatile Supplier<Optional<String>> repair = Optional::empty;
     private volatile BooleanSupplier warmingUp = () -> false;
     private volatile BooleanSupplier readyMeanwhile = () -> false;
+    private volatile BooleanSupplier returnsWithRegion = () -> false;
 
     /** @param reason shown by {@code /health/ready} until the node has started */
     public void starting(String reason) {
@@ -51,9 +52,17 @@ public final class NodeLifecycle {
         warmingUp = holding;
     }
 
-    /** @param ready true while the node joins again, and is fit for traffic with its last state */
-    public void watchReturn(BooleanSupplier ready) {
+    /**
+     * @param ready true while the node joins again, and is fit for traffic with its last state
+     * @param withRegion true while its log may be behind, because its region returns
+     */
+    public void watchReturn(BooleanSupplier ready, BooleanSupplier withRegion) {
         readyMeanwhile = ready;
+        returnsWithRegion = withRegion;
+    }
+
+    boolean returnsWithRegion() {
+        return returnsWithRegion.getAsBoolean();
     }
 
     boolean isReadyMeanwhile() {

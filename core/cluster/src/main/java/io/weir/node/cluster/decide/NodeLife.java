@@ -363,6 +363,14 @@ public final class NodeLife {
         return returning && !goesOn;
     }
 
+    /** Whether the node has served with its region in a recent cut. It is then fit for traffic although its log has not caught up. */
+    public boolean returnsWithRegion(long now) {
+        return hasRegion
+                && mode == IsolationMode.SERVE
+                && lastCutOff.isPresent()
+                && now - lastCutOff.getAsLong() < MAX_CATCH_UP;
+    }
+
     /** Whether the node {@link #goesOn}, and is fit for traffic. */
     public boolean isReadyMeanwhile(long now) {
         return goesOn && now - majoritySince.orElse(now) < MAX_CATCH_UP;

@@ -117,6 +117,18 @@ class NodeLifeTest {
         assertThat(life.holds()).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 59, true", "true, 60, false", "false, 0, false"})
+    void anEdgeNodeReturnsWithItsRegionForAMinute(boolean hasRegion, int seconds, boolean returns) {
+        life = new NodeLife(IsolationMode.SERVE, hasRegion);
+        core = false;
+        serve(0);
+        assertThat(life.returnsWithRegion(nanos(1))).isFalse();
+        member(10, true);
+        member(100, false);
+        assertThat(life.returnsWithRegion(nanos(100 + seconds))).isEqualTo(returns);
+    }
+
     @Test
     void aVoterResignsInOrderAlsoBeforeItsFirstRevision() {
         begin(0);
