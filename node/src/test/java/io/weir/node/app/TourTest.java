@@ -53,7 +53,7 @@ class TourTest {
                 demo.terminate();
                 assertThat(new String(log.readAllBytes(), StandardCharsets.UTF_8))
                         .as("an orderly stop")
-                        .endsWith("WeirNode ended\n");
+                        .endsWith("NodeProcess ended\n");
             }
         }
         assertThat(Path.of(demoFolder)).as("what the demo leaves behind").doesNotExist();
