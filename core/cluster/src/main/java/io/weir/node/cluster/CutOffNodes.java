@@ -247,11 +247,16 @@ public final class CutOffNodes implements Extension {
         return probe(node.address).thenAccept(closed -> forgetIds(closed ? List.of(id) : List.of()));
     }
 
-    /** The entry of a core node can arrive before its removal. An edge node returns under the same id. */
+    /**
+     * The entry of a core node can arrive before its removal. But it can also be a member again under the same id, if those that have removed it have restarted and joined it.
+     */
     private boolean isOver(String id, CutOff node, List<Member> present) {
+        Members members = Members.of(system);
         return isExpired(id)
                 || present.stream()
-                        .filter(member -> !goesOn(member) && !id.equals(Members.id(member)))
+                        .filter(member -> !goesOn(member))
+                        .filter(member ->
+                                !id.equals(Members.id(member)) || members.isReachable(member) && !members.isIsolated())
                         .anyMatch(member -> Members.name(member).equals(node.name)
                                 || addressOf(member).equals(node.address));
     }

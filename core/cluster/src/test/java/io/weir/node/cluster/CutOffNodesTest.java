@@ -64,6 +64,15 @@ final class CutOffNodesTest {
         }
     }
 
+    /** Those that have removed it have crashed since, and joined it. */
+    @Test
+    void aRemovedNodeThatIsStillAMemberIsNotMissing(@TempDir Path directory) {
+        try (InProcessCluster cluster = InProcessCluster.of(2, directory, CutOffNodes::get)) {
+            CutOffNodes.get(cluster.system(0)).add(Members.of(cluster.system(1)).self());
+            Await.until(() -> "it is not listed", () -> names(cluster, 0).isEmpty());
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void oneLookAtAClosedPortDoesNotEndTheListingOfACoreNode(boolean replaced, @TempDir Path directory)
