@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class HealthResource {
     static final String LIVE = "/health/live";
     static final String READY = "/health/ready";
+    static final String NO_MEMBER = "a cluster: this node is no member";
 
     private final ActorSystem<?> system;
     private final HealthChecks checks;
@@ -109,7 +110,7 @@ final class HealthResource {
         return checks.readyResult().thenApply(result -> {
             List<String> missing = missing(result);
             if (missing.isEmpty() && !opened.cluster().up()) {
-                missing.add("a cluster: this node is no member");
+                missing.add(NO_MEMBER);
             }
             missing.addAll(own);
             return response(missing);

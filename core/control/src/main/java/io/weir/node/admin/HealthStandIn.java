@@ -42,7 +42,7 @@ public final class HealthStandIn implements AutoCloseable {
             }
             List<String> missing = live || lifecycle.isReadyMeanwhile()
                     ? lifecycle.stalled().stream().toList()
-                    : List.of("a cluster: this node is no member");
+                    : List.of(HealthResource.NO_MEMBER);
             byte[] body = AdminResponses.write(new ReadyReport(missing.isEmpty(), missing, true))
                     .getBytes(StandardCharsets.UTF_8);
             boolean head = exchange.getRequestMethod().equals("HEAD");

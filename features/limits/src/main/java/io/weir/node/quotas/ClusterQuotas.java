@@ -310,6 +310,7 @@ public final class ClusterQuotas {
             }
         }
 
+        /** That includes a node that goes on, which may have the limits of an old revision. The ledger then begins no step. */
         private boolean isIsolated(Members members) {
             return isolation.update(
                     scope.isOutdated(),
@@ -340,9 +341,8 @@ public final class ClusterQuotas {
             Members members = scope.members();
             note(members);
             ledger.nextLookup(local(), System.nanoTime()).ifPresent(ClusterQuotas.this::lookUp);
-            // Only a member knows whether the others are reachable. A node that goes on may have the limits of an old
-            // revision.
-            if (members.isServing() && !scope.goesOn() || stopping) {
+            // Whether the others are reachable is only known to a member.
+            if (members.isServing() || stopping) {
                 ledger.next(local(), members.count(), System.nanoTime(), clock.millis())
                         .ifPresent(step -> take(step)
                                 .whenComplete((result, failure) -> driver.execute(() -> {

@@ -312,7 +312,7 @@ public final class NodeLife {
 
     private void restart(Transition row, long now) {
         if (!returning) {
-            boolean wasCutOff = state == CUT_OFF || lastCutOff.isPresent() && now - lastCutOff.getAsLong() < RECENT_CUT;
+            boolean wasCutOff = state == CUT_OFF || wasCutOffWithin(RECENT_CUT, now);
             goesOn = mode == IsolationMode.SERVE && wasCutOff && trusted && !oldMembers;
             majoritySince = OptionalLong.empty();
         }
@@ -321,6 +321,10 @@ public final class NodeLife {
         stranded = row.event == Event.NO_LEADER_AS_MEMBER;
         // Between regions, removals in a row come from the link.
         pause = row.event == Event.REMOVED && !goesOn && !hasRegion ? pauseAfterRemoval(now) : Duration.ZERO;
+    }
+
+    private boolean wasCutOffWithin(long nanos, long now) {
+        return lastCutOff.isPresent() && now - lastCutOff.getAsLong() < nanos;
     }
 
     /** A start takes CPU from the other nodes, and its lack is the usual reason for one removal after the other. */
@@ -365,10 +369,7 @@ public final class NodeLife {
 
     /** Whether the node has served with its region in a recent cut. It is then fit for traffic although its log has not caught up. */
     public boolean returnsWithRegion(long now) {
-        return hasRegion
-                && mode == IsolationMode.SERVE
-                && lastCutOff.isPresent()
-                && now - lastCutOff.getAsLong() < MAX_CATCH_UP;
+        return hasRegion && mode == IsolationMode.SERVE && wasCutOffWithin(MAX_CATCH_UP, now);
     }
 
     /** Whether the node {@link #goesOn}, and is fit for traffic. */
