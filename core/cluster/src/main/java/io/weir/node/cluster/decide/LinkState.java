@@ -1,5 +1,6 @@
 package io.weir.node.cluster.decide;
 
+import io.weir.node.state.decide.Patience;
 import io.weir.protocol.cluster.EdgeMessage;
 import io.weir.protocol.cluster.EdgeMessage.Node;
 import java.time.Duration;
@@ -36,6 +37,9 @@ public final class LinkState {
 
     /** Shorter than the silence after which changes no longer wait for an edge node. */
     private static final long AWAY_NANOS = Duration.ofMillis(2500).toNanos();
+
+    /** The most by which late heartbeats extend the time until a node is unreachable. */
+    static final Duration MAX_PATIENCE = Duration.ofSeconds(24);
 
     /** A starved node waits no longer for its turn: the others may be on other machines, with a low limit on CPU. */
     private static final long MAX_STARVED_NANOS = Duration.ofSeconds(75).toNanos();
@@ -104,7 +108,7 @@ public final class LinkState {
     private final long begunNanos;
 
     private final Set<String> logged = new HashSet<>();
-    private final Patience patience = new Patience();
+    private final Patience patience = new Patience(MAX_PATIENCE);
     private final RepairSchedule repairs = new RepairSchedule();
 
     /** Gets the heartbeats. It is the home once it has replied with a view. */

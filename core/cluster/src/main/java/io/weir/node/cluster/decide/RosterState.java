@@ -1,5 +1,6 @@
 package io.weir.node.cluster.decide;
 
+import io.weir.node.state.decide.Patience;
 import io.weir.protocol.cluster.EdgeMessage;
 import io.weir.protocol.cluster.EdgeMessage.Node;
 import java.time.Duration;
@@ -123,7 +124,7 @@ public final class RosterState {
     private final Set<Id> registering = new HashSet<>();
 
     private final Set<Id> probing = new HashSet<>();
-    private final Patience patience = new Patience();
+    private final Patience patience = new Patience(LinkState.MAX_PATIENCE);
     private final Map<Id, Entry> entries = new LinkedHashMap<>();
     private Cores cores;
     private List<Node> nodes = List.of();

@@ -1,5 +1,6 @@
 package io.weir.node.concurrency.decide;
 
+import io.weir.node.state.decide.Patience;
 import io.weir.protocol.cluster.SlotMessage;
 import io.weir.protocol.cluster.SlotMessage.Candidacy;
 import io.weir.protocol.cluster.SlotMessage.Handover;
@@ -26,6 +27,7 @@ final class CoordinatorTerm {
     private final String self;
     private final BiConsumer<String, SlotMessage> network;
     private final Runnable onOtherTerm;
+    private final Patience patience;
     /** The newest of each voter, with {@code otherAgeNanos} replaced by a time. */
     private final Map<String, Vote> votes = new HashMap<>();
 
@@ -43,6 +45,10 @@ final class CoordinatorTerm {
     private long withdrawnNanos;
 
     private long endNanos;
+
+    /** Whether nodes may still have requests in flight under the leases of another coordinator, and when those end. */
+    private boolean otherLeases;
+
     private long otherLeasesEndNanos;
 
     /** The last one received, and the one with which this term has begun. */
@@ -55,17 +61,22 @@ final class CoordinatorTerm {
     private record Vote(long sentNanos, String other, long otherUntilNanos) {}
 
     /** @param onOtherTerm runs when a term begins, if another node may have been the coordinator since the last one */
-    CoordinatorTerm(String self, BiConsumer<String, SlotMessage> network, Runnable onOtherTerm, long nowNanos) {
+    CoordinatorTerm(
+            String self,
+            BiConsumer<String, SlotMessage> network,
+            Runnable onOtherTerm,
+            Patience patience,
+            long nowNanos) {
         this.self = self;
         this.network = network;
         this.onOtherTerm = onOtherTerm;
+        this.patience = patience;
         promisedUntilNanos = nowNanos - SlotTimes.LEASE * 2;
         otherUntilNanos = promisedUntilNanos;
         neededUntilNanos = nowNanos;
         sentNanos = nowNanos - RENEW;
         withdrawnNanos = sentNanos;
         endNanos = promisedUntilNanos;
-        otherLeasesEndNanos = nowNanos;
     }
 
     void members(List<String> allCores) {
@@ -87,11 +98,12 @@ final class CoordinatorTerm {
      * @param hasClaimed whether a node has sent all its keys
      */
     boolean mayGrant(Predicate<String> hasClaimed, long nowNanos) {
-        if (inherited != null && inherited.holders().stream().allMatch(hasClaimed)) {
-            inherited = null;
-            otherLeasesEndNanos = nowNanos;
+        if (otherLeases
+                && (nowNanos - otherLeasesEndNanos >= patience.extraNanos(nowNanos)
+                        || inherited != null && inherited.holders().stream().allMatch(hasClaimed))) {
+            otherLeases = false;
         }
-        return isElected(nowNanos) && nowNanos - otherLeasesEndNanos >= 0;
+        return isElected(nowNanos) && !otherLeases;
     }
 
     /** The other node that has this one's promise, or else its successor; empty if there is none. */
@@ -167,6 +179,7 @@ final class CoordinatorTerm {
     }
 
     void onPromise(Promise promise, long nowNanos) {
+        patience.late(nowNanos - promise.sentNanos() - roundTripNanos, nowNanos);
         if (promise.sentNanos() - withdrawnNanos <= 0 || !cores.contains(promise.from())) {
             return;
         }
@@ -195,6 +208,7 @@ final class CoordinatorTerm {
                 .reduce(SlotTimes::later)
                 .orElseThrow();
         if (otherTermEndNanos - endNanos > 0) {
+            otherLeases = true;
             otherLeasesEndNanos = otherTermEndNanos + SlotTimes.RECLAIM;
             // A term in between would have had the promise of one of these voters.
             boolean follows = !handover.from().isEmpty()

@@ -1,6 +1,7 @@
 package io.weir.node.concurrency.decide;
 
 import io.weir.node.concurrency.decide.SlotPool.Holder;
+import io.weir.node.state.decide.Patience;
 import io.weir.protocol.cluster.SlotMessage;
 import io.weir.protocol.cluster.SlotMessage.Claim;
 import io.weir.protocol.cluster.SlotMessage.Claims;
@@ -26,6 +27,7 @@ final class SlotLedger {
 
     private final String self;
     private final BiConsumer<String, SlotMessage> network;
+    private final Patience patience;
     private final Map<String, Lease> leases = new LinkedHashMap<>();
     private final Map<SlotKey, SlotPool> pools = new HashMap<>();
     private final Set<Lease> due = new LinkedHashSet<>();
@@ -41,7 +43,7 @@ final class SlotLedger {
 
         long sequence;
         long number;
-        long endNanos;
+        long claimedNanos;
         boolean needsReply;
         boolean complete;
 
@@ -50,8 +52,9 @@ final class SlotLedger {
         }
     }
 
-    SlotLedger(String self, BiConsumer<String, SlotMessage> network) {
+    SlotLedger(String self, BiConsumer<String, SlotMessage> network, Patience patience) {
         this.self = self;
+        this.patience = patience;
         this.network = network;
     }
 
@@ -87,10 +90,10 @@ final class SlotLedger {
         }
     }
 
-    /** Frees the slots of silent nodes. */
+    /** Frees the slots of silent nodes. One that is only slow no longer uses them, but may still have requests in flight. */
     void tick(long nowNanos) {
         for (Lease lease : List.copyOf(leases.values())) {
-            if (nowNanos - lease.endNanos >= 0) {
+            if (nowNanos - lease.claimedNanos >= SlotTimes.RECLAIM + patience.extraNanos(nowNanos)) {
                 List.copyOf(lease.holders.keySet()).forEach(key -> remove(lease, key, nowNanos));
                 leases.remove(lease.node);
                 due.remove(lease);
@@ -108,7 +111,10 @@ final class SlotLedger {
             return;
         }
         lease.sequence = claims.sequence();
-        lease.endNanos = nowNanos + SlotTimes.RECLAIM;
+        if (!lease.holders.isEmpty()) {
+            patience.late(nowNanos - lease.claimedNanos - SlotTimes.RENEW, nowNanos);
+        }
+        lease.claimedNanos = nowNanos;
         lease.needsReply = true;
         lease.complete = claims.complete();
         due.add(lease);

@@ -1,6 +1,7 @@
 package io.weir.node.concurrency.decide;
 
 import io.weir.config.model.Concurrency;
+import io.weir.node.state.decide.Patience;
 import io.weir.protocol.cluster.SlotMessage;
 import io.weir.protocol.cluster.SlotMessage.Candidacy;
 import io.weir.protocol.cluster.SlotMessage.Claims;
@@ -43,6 +44,7 @@ public final class SlotNode {
     private final BiConsumer<String, SlotMessage> network;
     private final Queue<SlotMessage> local = new ArrayDeque<>();
     private final SlotClient client;
+    private final Patience patience = new Patience(SlotTimes.MAX_PATIENCE);
     private SlotLedger ledger;
     private CoordinatorTerm term;
     /** The last claims of each node, while this one is a candidate. */
@@ -58,8 +60,8 @@ public final class SlotNode {
         this.inbox = inbox;
         this.network = network;
         this.client = new SlotClient(self, inbox, this::send, nowNanos);
-        this.ledger = new SlotLedger(self, this::send);
-        this.term = new CoordinatorTerm(self, this::send, ledger::clear, nowNanos);
+        this.ledger = new SlotLedger(self, this::send, patience);
+        this.term = new CoordinatorTerm(self, this::send, ledger::clear, patience, nowNanos);
         this.tickedNanos = nowNanos;
     }
 
@@ -72,8 +74,8 @@ public final class SlotNode {
         self = member;
         local.clear();
         deferred.clear();
-        ledger = new SlotLedger(member, this::send);
-        term = new CoordinatorTerm(member, this::send, ledger::clear, nowNanos);
+        ledger = new SlotLedger(member, this::send, patience);
+        term = new CoordinatorTerm(member, this::send, ledger::clear, patience, nowNanos);
         client.continueAs(member, nowNanos);
     }
 

@@ -1,6 +1,8 @@
 package io.weir.node.concurrency.decide;
 
-/** The durations of the protocol, in nanoseconds. The slots of a failed node return after {@link #PROMISE} and {@link #RECLAIM} at most. */
+import java.time.Duration;
+
+/** The durations of the protocol, in nanoseconds. The slots of a failed node return after {@link #PROMISE} and {@link #RECLAIM} at most, unless messages are late. */
 final class SlotTimes {
     static final long MILLISECOND = 1_000_000;
 
@@ -17,6 +19,9 @@ final class SlotTimes {
 
     /** How long a node reports each change of a key whose slots are scarce. */
     static final long WATCH = 1000 * MILLISECOND;
+
+    /** The most by which late messages extend {@link #RECLAIM}. */
+    static final Duration MAX_PATIENCE = Duration.ofSeconds(5);
 
     private SlotTimes() {}
 

@@ -222,6 +222,28 @@ class SlotSimulationTest {
         });
     }
 
+    /** As after a start of all nodes on few processors: each node stalls again and again, and ever longer. */
+    @Test
+    void requestsInFlightCountWhileNodesAreTooSlowToRenewTheirSlots() {
+        Seeds.fixed(Scale.of(30, 1_000)).forEach(seed -> {
+            SlotWorld world = new SlotWorld(seed, 3, 2, limit(4, 10));
+            world.nodes.forEach(node -> node.logic.majority(true, node.nanos()));
+            world.serviceMillis = () -> 3000;
+            world.load(0, 50_000, 10);
+            for (Node node : world.nodes) {
+                for (double at = 1000; at < 20_000; ) {
+                    double until = at + Math.min(at / 4, 2500) * world.random.nextDouble();
+                    world.after(at, () -> node.frozenUntil = until);
+                    at = until + 1000 * world.random.nextDouble();
+                }
+            }
+            world.runUntil(60_000);
+
+            assertThat(world.peak).isEqualTo(4);
+            assertThat(world.inUse(30_000, 44_000)).isGreaterThan(3.5);
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
     void theRunningRequestsOfANodeThatJoinsAgainCountAgain(int removed) {

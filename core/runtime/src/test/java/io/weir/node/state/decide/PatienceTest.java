@@ -1,7 +1,8 @@
-package io.weir.node.cluster.decide;
+package io.weir.node.state.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -9,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class PatienceTest {
     private static final long MILLI = 1_000_000;
 
-    private final Patience patience = new Patience();
+    private final Patience patience = new Patience(Duration.ofSeconds(24));
 
     @ParameterizedTest
     @CsvSource({"-900, 0", "300, 0", "500, 2000", "1300, 10000", "60000, 24000"})
