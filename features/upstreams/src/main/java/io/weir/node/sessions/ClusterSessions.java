@@ -37,6 +37,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -83,6 +84,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     private final NodeCalls calls;
     private final ToLongFunction<String> idleMillis;
     private final SessionCache cache;
+    private final ReplyDeadlines deadlines;
     private final SessionCopies copies;
     private final SessionArbiter arbiter;
     private final OwnedSessions owned;
@@ -127,9 +129,10 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         supplying = Periodic.onDemand(system, "session-supply", SUPPLY_AGAIN, this::supply);
         cache = new SessionCache(capacity, Periodic.onDemand(system, "session-use", REPORT_USE, this::onUse)::wake);
         owned = new OwnedSessions(expiring::wake);
-        copies = new SessionCopies(calls, cache, file, region, this::roundTrip);
+        deadlines = new ReplyDeadlines(calls.clock(), this::roundTrip);
+        copies = new SessionCopies(calls, cache, file, region, deadlines);
         copies.onSupplied = Periodic.onDemandBlocking(system, "session-file-supplied", SAVE_SUPPLIED, saveOnce)::wake;
-        arbiter = new SessionArbiter(system, () -> agents, this::roundTrip);
+        arbiter = new SessionArbiter(system, () -> agents, deadlines);
 
         IntFunction<Behavior<SessionPartitionCommand>> partition =
                 number -> SessionPartition.create(number, owned, copies, arbiter, () -> agents);
@@ -400,7 +403,8 @@ public final class ClusterSessions implements SessionService, SessionQuery {
                 });
             }
         });
-        return calls.clock().orTimeout(first, withTrips(MAX_WAIT));
+        deadlines.unlessDone(first, withTrips(MAX_WAIT), () -> first.completeExceptionally(new TimeoutException()));
+        return first;
     }
 
     /** Falls back to the local cache, or else keeps the proposal there. */

@@ -26,10 +26,10 @@ final class SessionArbiter {
 
     private final ActorSystem<?> system;
     private final Supplier<SessionNodes> agents;
-    private final Supplier<Duration> roundTrip;
+    private final ReplyDeadlines deadlines;
 
-    SessionArbiter(ActorSystem<?> system, Supplier<SessionNodes> agents, Supplier<Duration> roundTrip) {
-        this.roundTrip = roundTrip;
+    SessionArbiter(ActorSystem<?> system, Supplier<SessionNodes> agents, ReplyDeadlines deadlines) {
+        this.deadlines = deadlines;
         this.system = system;
         this.agents = agents;
     }
@@ -57,12 +57,11 @@ final class SessionArbiter {
         if (cores.isEmpty() || chosen.isDone()) {
             return;
         }
-        propose(cores.get(0), proposal).thenAccept(assigned -> chosen.complete(assigned.endpoint()));
-        Runnable cancel = NodeScope.clock(system)
-                .onDeadline(
-                        NEXT_CORE_AFTER.plus(roundTrip.get()),
-                        () -> askInOrder(cores.subList(1, cores.size()), proposal, chosen));
-        chosen.whenComplete((endpoint, failure) -> cancel.run());
+        deadlines.timed(propose(cores.get(0), proposal)).thenAccept(assigned -> chosen.complete(assigned.endpoint()));
+        deadlines.unlessDone(
+                chosen,
+                NEXT_CORE_AFTER.plus(deadlines.roundTrip()),
+                () -> askInOrder(cores.subList(1, cores.size()), proposal, chosen));
     }
 
     private CompletionStage<Assigned> propose(ActorRef<SessionDeskMessage> core, Session session) {

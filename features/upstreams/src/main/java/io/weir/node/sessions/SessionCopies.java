@@ -20,7 +20,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -78,10 +77,10 @@ final class SessionCopies {
     private final NodeCalls.Topic<Request, Reply> findTopic;
     private final NodeCalls.Topic<Supply, Boolean> supplyTopic;
     private final @Nullable SessionRegion region;
-    private final Supplier<Duration> roundTrip;
+    private final ReplyDeadlines deadlines;
 
     SessionCopies(NodeCalls calls, SessionCache cache, SessionFile file) {
-        this(calls, cache, file, null, () -> Duration.ZERO);
+        this(calls, cache, file, null, new ReplyDeadlines(calls.clock(), () -> Duration.ZERO));
     }
 
     /** @param region chooses the nodes that stand in for the core nodes; null for the whole gateway */
@@ -90,9 +89,9 @@ final class SessionCopies {
             SessionCache cache,
             SessionFile file,
             @Nullable SessionRegion region,
-            Supplier<Duration> roundTrip) {
+            ReplyDeadlines deadlines) {
         this.region = region;
-        this.roundTrip = roundTrip;
+        this.deadlines = deadlines;
         this.findTopic = scoped(FIND);
         this.supplyTopic = scoped(SUPPLY);
         this.calls = calls;
@@ -121,7 +120,7 @@ final class SessionCopies {
 
     /** The longest between the nodes that have these sessions. */
     Duration roundTrip() {
-        return roundTrip.get();
+        return deadlines.roundTrip();
     }
 
     /** Sends the cached sessions to each core node that is new. After {@code onFailure}, the next call tries again. */
@@ -221,7 +220,8 @@ final class SessionCopies {
                 .toList();
         Queue<Reply> replies = new ConcurrentLinkedQueue<>();
         CompletableFuture<Void> enough = new CompletableFuture<>();
-        calls.gather(reachable, core -> calls.call(core, findTopic, request, TIMEOUT)
+        calls.gather(reachable, core -> deadlines
+                        .timed(calls.call(core, findTopic, request, TIMEOUT))
                         .thenApply(reply -> {
                             replies.add(reply);
                             if (replies.size() * 2 > cores.size()) {

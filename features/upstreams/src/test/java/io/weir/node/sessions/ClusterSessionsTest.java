@@ -12,6 +12,7 @@ import io.weir.node.state.decide.KeyCapacity;
 import io.weir.node.support.SealedFile;
 import io.weir.node.testkit.DamageTrials;
 import io.weir.node.testkit.InProcessCluster;
+import io.weir.node.testkit.TestClock;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.cluster.SessionMessage;
 import java.io.IOException;
@@ -212,7 +213,7 @@ class ClusterSessionsTest {
             assign(nodes.get(0), neighbour, "a:1", null);
             Await.until(() -> "the owner runs", () -> count(nodes.get(0)) == 1);
 
-            new SessionArbiter(cluster.system(0), () -> agents.get(0), () -> Duration.ZERO)
+            new SessionArbiter(cluster.system(0), () -> agents.get(0), deadlines())
                     .choose(new SessionMessage.Session("u", "k", "first:1", 60_000))
                     .toCompletableFuture()
                     .join();
@@ -235,7 +236,7 @@ class ClusterSessionsTest {
                     .filter(agent -> agent.path().address().hasLocalScope())
                     .forEach(agent -> itself.complete(new SessionNodes(List.of(agent), List.of()))));
 
-            assertThat(new SessionArbiter(system, itself::join, () -> Duration.ZERO)
+            assertThat(new SessionArbiter(system, itself::join, deadlines())
                             .choose(new SessionMessage.Session("u", "k", "second:1", 600_000))
                             .toCompletableFuture()
                             .join())
@@ -248,6 +249,10 @@ class ClusterSessionsTest {
                 return copy != null && copy.endpoint().equals("first:1");
             });
         }
+    }
+
+    private static ReplyDeadlines deadlines() {
+        return new ReplyDeadlines(new TestClock(), () -> Duration.ZERO);
     }
 
     @Test
