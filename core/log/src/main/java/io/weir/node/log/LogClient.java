@@ -97,6 +97,9 @@ public final class LogClient {
         /** The nodes that get their changes from this one. */
         Collection<String> followers();
 
+        /** The copy may be about to change. */
+        default void moving() {}
+
         /** The copy has a new position, and the listeners have run. */
         default void moved(Position position) {}
     }
@@ -466,6 +469,7 @@ public final class LogClient {
                 || !whole && wanted == Wanted.WHOLE_ONLY) {
             return;
         }
+        host.moving();
         if (!whole && !position.equals(new Position(to.history(), update.from())) || !tables.apply(update)) {
             addWaiter(to, GAP_MILLIS, new CompletableFuture<>());
             syncIfDue();
