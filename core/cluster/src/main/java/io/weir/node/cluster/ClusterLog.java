@@ -67,7 +67,6 @@ public final class ClusterLog implements Extension {
 
     private static final int NEVER = -1;
     private static final Duration FILL_INTERVAL = Duration.ofMillis(200);
-    private static final Duration REVISION_INTERVAL = Duration.ofMillis(20);
     private static final ExtensionId<ClusterLog> ID = new ExtensionId<>() {
         @Override
         public ClusterLog createExtension(ActorSystem<?> system) {
@@ -121,7 +120,6 @@ public final class ClusterLog implements Extension {
         volatile Consumer<String> onSearch = voter -> {};
         volatile Runnable onCaughtUp = () -> {};
         volatile Runnable onDistrust = () -> {};
-        volatile Consumer<CompletableFuture<Void>> onMissedChanges = revision -> {};
         volatile BooleanSupplier runsLoggedRevision = () -> true;
         volatile boolean admitted;
         volatile boolean startsAlone;
@@ -536,14 +534,6 @@ public final class ClusterLog implements Extension {
         attachment().onDistrust = listener;
     }
 
-    /**
-     * The listener runs before a node that has served on its own gets the changes that it has missed. It must hold requests until their
-     * revision is live, which completes its argument. New stored consumers under old access rules would be a state that the gateway has never had.
-     */
-    public void onMissedChanges(Consumer<CompletableFuture<Void>> listener) {
-        attachment().onMissedChanges = listener;
-    }
-
     void distrust() {
         client.distrust();
         attachment().onDistrust.run();
@@ -636,26 +626,6 @@ public final class ClusterLog implements Extension {
 
     /** A node that is being promoted uses its home until it votes. The voter of a region has counts for its edge nodes while it is no home. */
     private final class Host implements LogClient.Host {
-        private CompletableFuture<Void> revision = CompletableFuture.completedFuture(null);
-
-        @Override
-        public void moving() {
-            Attachment present = attachment();
-            if (revision.isDone() && !caughtUp() && present.first.isDone() && !scope.goesOn()) {
-                revision = new CompletableFuture<>();
-                present.onMissedChanges.accept(revision);
-                mailbox.execute(() -> awaitRevision(present));
-            }
-        }
-
-        private void awaitRevision(Attachment present) {
-            if (present.ended || present.runsLoggedRevision.getAsBoolean()) {
-                revision.complete(null);
-            } else {
-                mailbox.scheduler().schedule(() -> awaitRevision(present), REVISION_INTERVAL);
-            }
-        }
-
         @Override
         public Optional<String> server() {
             Optional<String> home = Home.get(system()).address().map(Address::toString);

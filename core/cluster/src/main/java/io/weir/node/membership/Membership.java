@@ -263,7 +263,6 @@ public final class Membership {
     public void join(boolean forced, Consumer<String> waiting) {
         EdgeLink.onReconnect(system, life.pauses::reconnected);
         ClusterLog.get(system).onDistrust(life.pauses::reconnected);
-        ClusterLog.get(system).onMissedChanges(life.pauses::awaitRevision);
         joining.join(forced, waiting);
     }
 

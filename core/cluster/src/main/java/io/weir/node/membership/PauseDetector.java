@@ -3,7 +3,6 @@ package io.weir.node.membership;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.support.NodeClock;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,9 +28,6 @@ public final class PauseDetector {
     /** After a lost connection, requests wait this long for a comparison that has shown no difference so far. */
     private static final long COMPARE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** Requests wait no longer for the revision of missed changes. With the next tick, that is within a second. */
-    private static final long REVISION_NANOS = Duration.ofMillis(500).toNanos();
-
     private final StalenessGuard configuration;
     private final NodeClock clock;
     private final StalenessGuard credentials;
@@ -49,9 +45,6 @@ public final class PauseDetector {
 
     /** Credentials were being rejected, and revocations from that period are not yet synchronized. */
     private boolean wasCutOff;
-
-    private CompletableFuture<Void> revision = CompletableFuture.completedFuture(null);
-    private long revisionDueNanos;
 
     /** Resynchronization with the other nodes. Never blocks. */
     public interface Resync {
@@ -127,8 +120,7 @@ public final class PauseDetector {
                 && nowNanos - wokeNanos > COMPARE_NANOS
                 && clock.isMissed(nowNanos - wokeNanos - COMPARE_NANOS)
                 && !cluster.isBehind();
-        boolean awaitsRevision = !revision.isDone() && !clock.isMissed(nowNanos - revisionDueNanos);
-        apply(configuration, (configurationSynced || presumed) && !awaitsRevision, nowNanos);
+        apply(configuration, configurationSynced || presumed, nowNanos);
         apply(operators, entriesSynced || presumed, nowNanos);
         wasCutOff = alone && rejectsWhenIsolated || wasCutOff && !cluster.areEntriesSynced();
         if (alone && rejectsWhenIsolated) {
@@ -149,13 +141,6 @@ public final class PauseDetector {
         credentials.expire(nowNanos);
         operators.expire(nowNanos);
         cluster.wasAway();
-    }
-
-    /** Holds requests for a moment, but leaves the node ready. */
-    void awaitRevision(CompletableFuture<Void> live, long nowNanos) {
-        revision = live;
-        revisionDueNanos = nowNanos + REVISION_NANOS;
-        configuration.expire(nowNanos);
     }
 
     boolean isCatchingUp() {

@@ -3,7 +3,6 @@ package io.weir.node.membership;
 import io.weir.node.support.NodeClock;
 import io.weir.node.support.OnDemandTask;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The one timer by which a node notices that it was held up. It also runs between two actor systems. Thread-safe. */
@@ -52,13 +51,6 @@ final class PauseTimer {
             isCatchingUp();
             detector.reconnected(System.nanoTime());
             catchUp.wake();
-        }
-    }
-
-    synchronized void awaitRevision(CompletableFuture<Void> live) {
-        if (detector != null) {
-            detector.awaitRevision(live, System.nanoTime());
-            live.thenRun(this::isCatchingUp);
         }
     }
 

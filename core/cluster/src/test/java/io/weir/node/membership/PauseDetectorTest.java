@@ -6,7 +6,6 @@ import io.weir.node.state.StalenessGuard;
 import io.weir.node.support.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -223,24 +222,6 @@ final class PauseDetectorTest {
         watch.reconnected(now());
         pass(3_000);
         assertThat(isStale(configuration)).isTrue();
-    }
-
-    @Test
-    void requestsWaitForTheRevisionOfMissedChangesButLessThanASecond() {
-        CompletableFuture<Void> live = new CompletableFuture<>();
-        watch.awaitRevision(live, now());
-        configuration.await(now(), Runnable::run, current -> goneOn.add("first"));
-        pass(300);
-        assertThat(goneOn).isEmpty();
-        assertThat(watch.isCatchingUp()).isFalse();
-        live.complete(null);
-        tick();
-        assertThat(goneOn).containsExactly("first");
-
-        watch.awaitRevision(new CompletableFuture<>(), now());
-        assertThat(isStale(configuration)).isTrue();
-        pass(600);
-        assertThat(isStale(configuration)).isFalse();
     }
 
     @Test

@@ -25,7 +25,7 @@ public final class SumAccount {
     private static final int MARGIN_DIVISOR = 25;
 
     /** A part of such a ceiling that is lost in a crash would exceed any limit that the key gets later. */
-    private static final long NO_REAL_CEILING = 1_000_000_000_000_000_000L;
+    static final long NO_REAL_CEILING = 1_000_000_000_000_000_000L;
 
     private static final int STANDING_IN_RESERVATIONS = 4_096;
 

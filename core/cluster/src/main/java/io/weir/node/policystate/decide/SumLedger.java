@@ -21,7 +21,7 @@ import java.util.function.LongPredicate;
 
 /**
  * A node's side of all shared sums. The log has three counts for each: what nodes have <b>taken</b>, which it keeps below the ceiling, what
- * they have <b>settled</b> of that, and what was <b>added</b> to the ceiling. Nothing is reserved before the log has counted it as
+ * they have <b>settled</b> of that, and what was <b>added</b> to the ceiling. Below a ceiling, nothing is reserved before the log has counted it as
  * taken, and nothing is given back twice. So any failure can only leave the count too high.
  *
  * <p><b>Standing</b> credit is larger and is kept for longer, so that a node can serve while it is cut off. Near the end of a sum, a
@@ -91,6 +91,7 @@ public final class SumLedger {
     }
 
     static final class Waiter {
+        final SumAccount account;
         final long amount;
         final long ceiling;
         final long sinceNanos;
@@ -101,7 +102,8 @@ public final class SumLedger {
 
         boolean decided;
 
-        Waiter(long amount, long ceiling, long sinceNanos, Consumer<Decision> callback) {
+        Waiter(SumAccount account, long amount, long ceiling, long sinceNanos, Consumer<Decision> callback) {
+            this.account = account;
             this.amount = amount;
             this.ceiling = ceiling;
             this.sinceNanos = sinceNanos;
@@ -194,7 +196,7 @@ public final class SumLedger {
         account.usedNanos = nowNanos;
         account.terms = terms;
         hadStanding |= account.isStanding();
-        Waiter waiter = new Waiter(amount, ceiling, nowNanos, callback);
+        Waiter waiter = new Waiter(account, amount, ceiling, nowNanos, callback);
         // They would pile up while the node is cut off.
         while (!account.waiters.isEmpty() && account.waiters.element().decided) {
             account.waiters.remove();
@@ -266,11 +268,22 @@ public final class SumLedger {
                 && (!connected
                         || byAge.element().decided
                         || isMissed.test(nowNanos - byAge.element().sinceNanos - maxWaitNanos))) {
-            byAge.remove().decide(Decision.UNKNOWN);
+            decideWithoutLog(byAge.remove());
         }
         if (Math.abs(nowNanos - sweptNanos) >= HOLD_NANOS / 10) {
             sweptNanos = nowNanos;
             sweep(nowNanos, nowMillis, connected);
+        }
+    }
+
+    /** A sum without a ceiling only counts, so it must not fail a request. The amount is a debt until the log has it. */
+    private void decideWithoutLog(Waiter waiter) {
+        if (waiter.ceiling < SumAccount.NO_REAL_CEILING) {
+            waiter.decide(Decision.UNKNOWN);
+        } else if (!waiter.decided) {
+            waiter.account.credit.addAndGet(-waiter.amount);
+            note(waiter.account);
+            waiter.decide(Decision.RESERVED);
         }
     }
 
@@ -455,7 +468,7 @@ public final class SumLedger {
         for (Item item : writing) {
             item.account.target = item.account.isStanding() ? item.account.target : 0;
             item.account.credit.addAndGet(-item.debt);
-            item.waiters.forEach(waiter -> waiter.decide(Decision.UNKNOWN));
+            item.waiters.forEach(this::decideWithoutLog);
             item.flushes.forEach(flush -> flush.accept(false));
             pending.add(item.account);
         }

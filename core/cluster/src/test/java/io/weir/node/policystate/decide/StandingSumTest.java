@@ -26,6 +26,29 @@ class StandingSumTest {
     }
 
     @Test
+    void aKeyWithoutALimitIsServedInACutAndCountedAfterwards() {
+        long unlimited = 1_000_000_000_000_000_000L;
+        reserve(unlimited, SumTerms.DEFAULT);
+        ledger.trySettle(KEY, 1, 1);
+        for (int request = 1; request < 1_000; request++) {
+            if (!ledger.tryReserve(KEY, 1, unlimited, SumTerms.DEFAULT, 0)) {
+                ledger.reserve(KEY, 1, unlimited, SumTerms.DEFAULT, 0, decisions::add);
+                ledger.tick(0, 0, false);
+            }
+            assertThat(ledger.trySettle(KEY, 1, 1)).isTrue();
+        }
+        assertThat(decisions).containsOnly(SumLedger.Decision.RESERVED);
+
+        ledger.reserve(KEY, 1, 5_000, SumTerms.DEFAULT, 0, decisions::add);
+        ledger.tick(0, 0, false);
+        assertThat(decisions).endsWith(SumLedger.Decision.UNKNOWN);
+
+        ledger.stop();
+        ledger.next(3, 0).ifPresent(this::write);
+        assertThat(counts).containsEntry(SumLedger.Count.TAKEN, 1_000L).containsEntry(SumLedger.Count.SETTLED, 1_000L);
+    }
+
+    @Test
     void aKeyThatMovesToTermsWithoutCreditRecallsThatOfOtherNodes() {
         counts.put(SumLedger.Count.TAKEN, 66L);
         reserve(1_000, STANDING);
