@@ -132,6 +132,7 @@ final class ControlWiring {
         CoreRole.onTake(
                 system, () -> EdgeRoster.announce(system, () -> config.live().revision()));
         ClusterLog.get(system).watchRevision(config::isCurrent);
+        config.onActivate(ClusterLog.get(system)::activated);
         config.watchStartFile(settings);
         membership.watch(new PauseDetector(
                 snapshots.freshness(),

@@ -92,11 +92,7 @@ class ReturnEndToEndTest {
             Await.until(() -> "it is revoked", () -> get(cluster, 2, "first").status() == 401);
             cutOff(cluster, 2);
             change(cluster, 0, "second");
-            String member =
-                    "{\"groups\": [\"first\"], \"api-keys\": [{\"sha256\": \"" + Hashes.sha256(STORED) + "\"}]}";
-            assertThat(cluster.send(0, "PUT", "/v1/consumers/" + STORED, "application/json", member)
-                            .statusCode())
-                    .isBetween(200, 202);
+            putMemberOfFirstGroup(cluster);
             String id = new ObjectMapper().readTree(revocation).findValue("id").asText();
             assertThat(cluster.delete(0, "/v1/revocations/" + id).statusCode()).isBetween(200, 202);
 
@@ -115,6 +111,54 @@ class ReturnEndToEndTest {
                         .isCompletedWithValue(200);
             }
         }
+    }
+
+    /** The edge node cannot compile the revision while a file is missing. */
+    @Test
+    void aRegionsEdgeNodeKeepsItsStoredConsumersUntilItRunsTheirRevision(@TempDir Path folder) throws IOException {
+        try (EmbeddedCluster cluster = start(
+                folder,
+                4,
+                "0:weir.node.region=eu",
+                "1:weir.node.region=us",
+                "2:weir.node.region=ap",
+                "3:weir.node.region=ap",
+                "3:weir.node.role=edge")) {
+            cluster.links.cut((from, to) -> from >= 2 != to >= 2);
+            Await.until(() -> "the region is removed", () -> cluster.get(0, "/v1/cluster")
+                    .contains("\"cutOff\":[\"node-2\",\"node-3\"]"));
+            Path list = Files.writeString(folder.resolve("deny.txt"), "192.0.2.1\n");
+            cluster.put(
+                    0,
+                    cluster.document(document("second")
+                            .replace("[signed-in, of-revision]", "[list, signed-in, of-revision]")
+                            .replace(
+                                    "policies:\n",
+                                    "policies:\n  - { name: list, address: { deny: [\"file:deny.txt\"] } }\n")));
+            Files.delete(list);
+            putMemberOfFirstGroup(cluster);
+            cluster.post(0, "/v1/revocations", "{\"kind\":\"consumer\",\"value\":\"" + LEAKED + "\"}", cluster.token());
+
+            cluster.links.heal();
+            Await.until(
+                    () -> "its log has caught up", () -> get(cluster, 3, LEAKED).status() == 401);
+            assertThat(get(cluster, 3, "/group", STORED).status()).isEqualTo(403);
+            assertThat(cluster.delete(0, "/v1/consumers/" + STORED).body()).contains("node-3");
+
+            Files.writeString(list, "192.0.2.1\n");
+            Await.until(
+                    () -> "it runs the revision",
+                    () -> get(cluster, 3, "second").status() == 200);
+            Await.until(
+                    () -> "it has its consumers", () -> get(cluster, 3, STORED).status() == 401);
+        }
+    }
+
+    private static void putMemberOfFirstGroup(EmbeddedCluster cluster) {
+        String member = "{\"groups\": [\"first\"], \"api-keys\": [{\"sha256\": \"" + Hashes.sha256(STORED) + "\"}]}";
+        assertThat(cluster.send(0, "PUT", "/v1/consumers/" + STORED, "application/json", member)
+                        .statusCode())
+                .isBetween(200, 202);
     }
 
     @Test

@@ -101,6 +101,9 @@ public final class ClusterLog implements Extension {
     private volatile int covered = NEVER;
 
     private volatile CompletableFuture<Void> writable = CompletableFuture.completedFuture(null);
+    /** Not done while an edge node has the changes that it has missed, but still runs its former revision with {@link #frozen} tables. */
+    private volatile CompletableFuture<Void> revision = CompletableFuture.completedFuture(null);
+
     /** This node's voter; null on an edge node. */
     private volatile @Nullable Server server;
     /** The core node of an edge node's region, also while that is no member. */
@@ -198,6 +201,7 @@ public final class ClusterLog implements Extension {
     void detach() {
         Attachment last = attachment();
         last.ended = true;
+        revision.complete(null);
         last.subscriptions.forEach(Subscription::end);
         wasAway();
     }
@@ -278,10 +282,12 @@ public final class ClusterLog implements Extension {
         return client.table(name);
     }
 
-    /** The same for the requests of this actor system. While the node goes on after its end, they get the {@link FrozenTables}. */
+    /** The same for the requests of this actor system. They get the {@link FrozenTables} while they use a revision from before a cut. */
     public Table table(String name, ActorSystem<?> system) {
         FrozenTables last = frozen.get();
-        return last != null && scope.isObsolete(system) ? last.table(name, table(name)) : table(name);
+        return last != null && (scope.isObsolete(system) || !revision.isDone())
+                ? last.table(name, table(name))
+                : table(name);
     }
 
     /** Only the first state of a return is kept. */
@@ -291,6 +297,15 @@ public final class ClusterLog implements Extension {
         }
         if (!scope.goesOn()) {
             thawTables();
+        }
+    }
+
+    /** Call after each activation of a revision. */
+    public void activated() {
+        CompletableFuture<Void> awaited = revision;
+        if (!awaited.isDone() && attachment().runsLoggedRevision.getAsBoolean()) {
+            thawTables();
+            awaited.complete(null);
         }
     }
 
@@ -626,6 +641,28 @@ public final class ClusterLog implements Extension {
 
     /** A node that is being promoted uses its home until it votes. The voter of a region has counts for its edge nodes while it is no home. */
     private final class Host implements LogClient.Host {
+        /** The edge nodes of a region serve while they catch up. Files of release 0.4.0 cannot be read by several threads. */
+        @Override
+        public void moving() {
+            boolean hasServed = attachment().first.isDone()
+                    && !scope.goesOn()
+                    && scope.members().hasRegions();
+            if (revision.isDone() && !caughtUp() && hasServed && !isCore() && copies.usesChecksums()) {
+                client.fixTables().ifPresent(state -> {
+                    revision = new CompletableFuture<>();
+                    if (!frozen.compareAndSet(null, new FrozenTables(state))) {
+                        state.close();
+                    }
+                    mailbox.execute(ClusterLog.this::activated); // the revision may be the same
+                });
+            }
+        }
+
+        @Override
+        public CompletionStage<Void> whenInEffect() {
+            return revision;
+        }
+
         @Override
         public Optional<String> server() {
             Optional<String> home = Home.get(system()).address().map(Address::toString);

@@ -49,6 +49,11 @@ public final class CutOffNodes implements Extension {
     /** Follows the time in the id of a replaced core node. */
     private static final String REPLACED = "replaced ";
 
+    /** Ends the id under which an edge node stays listed on this node, for so long after another node has dropped its entry. */
+    private static final String RETURN = " returns";
+
+    private static final Duration EDGE_RETURN = Duration.ofSeconds(2);
+
     /** The request is the id of a member. */
     private static final NodeCalls.Topic<String, Boolean> HAS_CAUGHT_UP =
             new NodeCalls.Topic<>("has-caught-up", String.class, Boolean.class);
@@ -130,7 +135,14 @@ public final class CutOffNodes implements Extension {
     private void changed(Map<String, String> texts) {
         texts.forEach((id, text) -> {
             if (text.isEmpty()) {
-                known.remove(id);
+                CutOff gone = known.remove(id);
+                // Another region may see the return of an edge node before this node has it among the members.
+                if (gone != null
+                        && !isCore(id)
+                        && !id.endsWith(RETURN)
+                        && Members.of(system).hasRegions()) {
+                    known.put(edgeId(id + RETURN, EDGE_RETURN), gone);
+                }
             } else {
                 note(id, CutOff.parse(text));
             }

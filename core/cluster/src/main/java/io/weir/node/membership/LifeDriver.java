@@ -143,7 +143,7 @@ public final class LifeDriver {
         if (life.goesOn() && back.isDone()) {
             back = new CompletableFuture<>();
             present.voter.freezeTables();
-        } else if (!life.goesOn() && !life.holds()) {
+        } else if (!life.goesOn() && !life.holds() && !back.isDone()) {
             present.log.thawTables();
             back.complete(null);
         }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -100,6 +101,11 @@ public final class LogClient {
         /** The copy may be about to change. */
         default void moving() {}
 
+        /** Completes when requests see the copy as it is. */
+        default CompletionStage<Void> whenInEffect() {
+            return CompletableFuture.completedFuture(null);
+        }
+
         /** The copy has a new position, and the listeners have run. */
         default void moved(Position position) {}
     }
@@ -167,6 +173,11 @@ public final class LogClient {
     /** A followed table with all changes up to {@link #position}. Do not keep it. */
     public Table table(String name) {
         return tables.tables().table(name);
+    }
+
+    /** On the loop. The present tables of an edge node; empty if it reads those of a voter, or they are damaged. */
+    public Optional<FixedState> fixTables() {
+        return tables.fix();
     }
 
     /** Rises after each change of a followed table that is no {@link Table#ARCHIVE}. */
@@ -365,6 +376,7 @@ public final class LogClient {
                 onReply(applied.id(), applied);
             } else if (frame instanceof Frame.Await await) {
                 addWaiter(await.position(), MAX_SYNC_PAUSE_MILLIS, new CompletableFuture<>())
+                        .thenCompose(reached -> host.whenInEffect())
                         .thenRun(() -> network.send(await.origin(), new Frame.Applied(await.id())));
             }
         });

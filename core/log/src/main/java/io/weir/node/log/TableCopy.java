@@ -1,6 +1,8 @@
 package io.weir.node.log;
 
+import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,14 @@ final class TableCopy {
 
     Tables tables() {
         return tables;
+    }
+
+    Optional<FixedState> fix() {
+        try {
+            return owner == Owner.COPY ? Optional.of(new FixedState(List.of(), tables)) : Optional.empty();
+        } catch (UncheckedIOException damaged) {
+            return Optional.empty();
+        }
     }
 
     /** Lets go of the tables of a former voter, if this node's present one has come so far. Returns whether they are others now. */
