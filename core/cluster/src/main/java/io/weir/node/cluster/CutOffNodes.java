@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -66,6 +67,8 @@ public final class CutOffNodes implements Extension {
     private final Map<String, CutOff> known = new ConcurrentHashMap<>();
     /** For core nodes, by id: since when each probe has found the port closed. */
     private final Map<String, Long> closedSinceNanos = new ConcurrentHashMap<>();
+    /** For shared entries, by id: when this node first had them. */
+    private final Map<String, Long> notedNanos = new ConcurrentHashMap<>();
     /** The ids of returning members that have caught up. */
     private final Set<String> returned = ConcurrentHashMap.newKeySet();
 
@@ -136,6 +139,7 @@ public final class CutOffNodes implements Extension {
         texts.forEach((id, text) -> {
             if (text.isEmpty()) {
                 CutOff gone = known.remove(id);
+                notedNanos.remove(id);
                 // Another region may see the return of an edge node before this node has it among the members.
                 if (gone != null
                         && !isCore(id)
@@ -150,6 +154,7 @@ public final class CutOffNodes implements Extension {
     }
 
     private void note(String id, CutOff node) {
+        notedNanos.putIfAbsent(id, NodeScope.clock(system).nanos());
         if (known.put(id, node) == null && isCore(id) && !Members.of(system).hasOwnRegion()) {
             watchPort(id);
         }
@@ -178,6 +183,7 @@ public final class CutOffNodes implements Extension {
     private void forgetIds(List<String> ids) {
         ids.forEach(known::remove);
         ids.forEach(closedSinceNanos::remove);
+        ids.forEach(notedNanos::remove);
         entries.forget(ids);
     }
 
@@ -210,9 +216,13 @@ public final class CutOffNodes implements Extension {
         return EDGE_ID + (NodeScope.clock(system).millis() + listed.toMillis()) + ' ' + id;
     }
 
+    /** The clock of the node that wrote the time may be behind, or this one ahead. So the time must also have passed on this node. */
     private boolean isExpired(String id) {
+        NodeClock clock = NodeScope.clock(system);
+        Long noted = notedNanos.get(id);
         return id.startsWith(EDGE_ID)
-                && Long.parseLong(id.split(" ", 3)[1]) < NodeScope.clock(system).millis();
+                && Long.parseLong(id.split(" ", 3)[1]) < clock.millis()
+                && (noted == null || clock.nanos() - noted > EDGE_LISTED.toNanos());
     }
 
     private static HostPort addressOf(Member member) {
@@ -224,20 +234,21 @@ public final class CutOffNodes implements Extension {
     public CompletionStage<List<String>> names() {
         noteRemovedEdges();
         Members members = Members.of(system);
-        // An edge node is listed just before it is removed.
-        List<Member> present = members.expected().stream()
-                .filter(member -> Members.isCore(member) || members.isReachable(member))
-                .toList();
         returned.retainAll(Members.ids(members.all()));
         List<CompletableFuture<?>> checks = new ArrayList<>();
-        present.stream().filter(this::goesOn).forEach(member -> checks.add(askIfCaughtUp(member)));
+        present(members).filter(this::goesOn).forEach(member -> checks.add(askIfCaughtUp(member)));
         Map.copyOf(known).forEach((id, node) -> {
-            if (!members.hasRegions() && !isOver(id, node, present)) {
+            if (!members.hasRegions() && !isOver(id, node, members)) {
                 checks.add(checkPort(id, node));
             }
         });
         return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> left(present));
+                .thenApply(done -> left(Members.of(system)));
+    }
+
+    /** An edge node is listed just before it is removed. */
+    private static Stream<Member> present(Members members) {
+        return members.expected().stream().filter(member -> Members.isCore(member) || members.isReachable(member));
     }
 
     private boolean goesOn(Member member) {
@@ -259,26 +270,30 @@ public final class CutOffNodes implements Extension {
         return probe(node.address).thenAccept(closed -> forgetIds(closed ? List.of(id) : List.of()));
     }
 
-    /**
-     * The entry of a core node can arrive before its removal. But it can also be a member again under the same id, if those that have removed it have restarted and joined it.
-     */
-    private boolean isOver(String id, CutOff node, List<Member> present) {
-        Members members = Members.of(system);
+    private boolean isOver(String id, CutOff node, Members members) {
         return isExpired(id)
-                || present.stream()
+                || present(members)
                         .filter(member -> !goesOn(member))
-                        .filter(member ->
-                                !id.equals(Members.id(member)) || members.isReachable(member) && !members.isIsolated())
+                        .filter(member -> !id.equals(Members.id(member)) || isStillAMember(member, members))
                         .anyMatch(member -> Members.name(member).equals(node.name)
                                 || addressOf(member).equals(node.address));
     }
 
-    private List<String> left(List<Member> present) {
+    /**
+     * The entry of a core node can arrive before its removal, on an edge node even before it is unreachable. But it can also be a member
+     * again under the same id, if those that have removed it have restarted and joined it.
+     */
+    private static boolean isStillAMember(Member member, Members members) {
+        return Members.isCore(members.self()) && members.isReachable(member) && !members.isIsolated();
+    }
+
+    /** @param members one view for all decisions, because a later one takes a removed member for reachable */
+    private List<String> left(Members members) {
         Set<String> names = new TreeSet<>();
-        present.stream().filter(this::goesOn).map(Members::name).forEach(names::add);
+        present(members).filter(this::goesOn).map(Members::name).forEach(names::add);
         List<String> over = new ArrayList<>();
         known.forEach((id, node) -> {
-            if (isOver(id, node, present)) {
+            if (isOver(id, node, members)) {
                 over.add(id);
             } else {
                 names.add(node.name);

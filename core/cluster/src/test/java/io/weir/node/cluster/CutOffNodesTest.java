@@ -9,6 +9,8 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.Address;
 import org.junit.jupiter.api.Tag;
@@ -70,6 +72,43 @@ final class CutOffNodesTest {
         try (InProcessCluster cluster = InProcessCluster.of(2, directory, CutOffNodes::get)) {
             CutOffNodes.get(cluster.system(0)).add(Members.of(cluster.system(1)).self());
             Await.until(() -> "it is not listed", () -> names(cluster, 0).isEmpty());
+        }
+    }
+
+    @Test
+    void anEdgeNodeStaysMissingIfTheClockOfItsHomeIsBehind(@TempDir Path directory) throws Exception {
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory, CutOffNodes::get);
+                ServerSocket edge = new ServerSocket(0, 1000, InetAddress.getLoopbackAddress())) {
+            long expiry = cluster.clock.millis() - Duration.ofMinutes(50).toMillis();
+            SharedEntries.start(cluster.system(0), "cut-off", changed -> {})
+                    .store(Map.of("edge " + expiry + " 7", "e1 " + edge.getLocalPort() + " 127.0.0.1"));
+            Await.until(() -> "it is listed", () -> names(cluster, 0).equals(List.of("e1")));
+
+            cluster.clock.advance(CutOffNodes.EDGE_LISTED.plusSeconds(1));
+            assertThat(names(cluster, 0)).isEmpty();
+        }
+    }
+
+    /** A listener whose queue is full does not reply, so each call waits for its probe while the core node is removed. */
+    @Test
+    void aRemovalDuringTheProbeOfAnotherNodeIsNotTakenForAReturn(@TempDir Path directory) throws Exception {
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory, CutOffNodes::get);
+                ServerSocket edge = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            SharedEntries.start(cluster.system(0), "cut-off", changed -> {})
+                    .store(Map.of("edge " + Long.MAX_VALUE + " 7", "e1 " + edge.getLocalPort() + " 127.0.0.1"));
+            Await.until(() -> "it is listed", () -> names(cluster, 0).contains("e1"));
+            Address silent = cluster.silence(2);
+            int port = (Integer) silent.port().get();
+            try (ServerSocket process = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                names(cluster, 0);
+                CompletableFuture<List<String>> during =
+                        CutOffNodes.get(cluster.system(0)).names().toCompletableFuture();
+                cluster.remove(silent);
+                during.join();
+
+                String name = silent.host().get() + ":" + process.getLocalPort();
+                Await.until(() -> "both are listed", () -> names(cluster, 0).equals(List.of(name, "e1")));
+            }
         }
     }
 
