@@ -191,10 +191,10 @@ routes:
       - { upstream: demo, weight: 90 }
       - { upstream: demo-next, weight: 10 }
 
-  # The backend sees /shop as /.
+  # The backend sees /shop as /store. Without that prefix, /shop/private would get around the route private.
   - name: shop
     match: { path: /shop/** }
-    path-rewrite: { strip-prefix: /shop }
+    path-rewrite: { prefix: /shop, replacement: /store }
     request-headers: { set: { X-Shop: weir } }
     to: demo
 

@@ -241,6 +241,19 @@ POST /v1/config/revisions/{id}/restore:
     200: {description: restores a revision, application/json: ConfigChange}
   problems: [400, 404, 409, 412, 422, 503]
 
+POST /v1/config/reload:
+  id: reloadConfig
+  query:
+    dry-run: 'true: check on all nodes, without a change'
+    no-new-access:
+      description: fails with 409 if anyone gains access to a route
+      schema: {type: boolean}
+    confirm: roll back unless confirmed within this time, such as 5m
+  header: {X-Weir-Message: 'the reason, for the history', If-Match: 'the ETag of the revision, part or object'}
+  responses:
+    200: {description: applies the configuration file of this node, application/json: ConfigChange}
+  problems: [400, 409, 412, 422, 503]
+
 GET /v1/config/confirm:
   id: getConfirmation
   responses:

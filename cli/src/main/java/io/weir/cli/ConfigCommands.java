@@ -47,6 +47,18 @@ final class ConfigCommands {
                         call -> ofFiles(call).reviewAndApply(),
                         Change.options(PART, ENV, Command.YES, AccessCommand.NO_NEW_ACCESS)),
                 new Command(
+                        "reload",
+                        "",
+                        "Applies the file or the folder with which the node was started, on all nodes or on none. Asks as apply does.",
+                        call -> new Change(
+                                        call,
+                                        "POST",
+                                        "/v1/config/reload",
+                                        Map.of("If-Match", etag(call.api().get(PARTS))),
+                                        "")
+                                .reviewAndApply(),
+                        Change.options(Command.YES, AccessCommand.NO_NEW_ACCESS)),
+                new Command(
                         "edit",
                         "",
                         "Opens the configuration in $VISUAL or $EDITOR, and applies the result.",

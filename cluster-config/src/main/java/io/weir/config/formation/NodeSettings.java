@@ -381,6 +381,8 @@ public record NodeSettings(
     public enum DocumentMode {
         /** While the cluster has no configuration. */
         START,
+        /** Also at a start, if the file has changed since it was last in force on this node. */
+        RESTART,
         /** Also whenever the file has changed. */
         ALWAYS
     }

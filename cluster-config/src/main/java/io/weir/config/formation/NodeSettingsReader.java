@@ -48,12 +48,13 @@ public final class NodeSettingsReader {
                     "The [data directory](reference/data-directory.md), which one node uses at a time. At each start, the node removes"
                             + " the permissions of other users from it.");
     private static final Setting<Path> DOCUMENT = SETTINGS.value("node.document", FILE)
-            .about("A configuration file, which is applied while the cluster has no configuration.");
+            .about(
+                    "A configuration file, or a folder of parts. It is applied while the cluster has no configuration, and by `weir reload`.");
     private static final Setting<DocumentMode> DOCUMENT_MODE = SETTINGS.value(
                     "node.document-mode", constants(DocumentMode.values()))
             .byDefault("start")
             .about(
-                    "With `always`, that file is also [applied whenever it has changed](reference/files.md#the-configuration-file).");
+                    "When a [change of that file](reference/files.md#the-configuration-file) is applied by itself: never with `start`, at the next start with `restart`, and at once with `always`.");
     private static final Setting<Integer> PORT_OFFSET = SETTINGS.value("node.port-offset", ValueType.integer(0, 60_000))
             .byDefault("0")
             .about(

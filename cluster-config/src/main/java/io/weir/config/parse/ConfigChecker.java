@@ -6,6 +6,7 @@ import io.weir.config.parse.ParseResult.Mistake;
 import io.weir.config.size.HeapGuard.HeapFullException;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,9 @@ public final class ConfigChecker {
             BiFunction<GatewayConfig, Path, Findings> files) {
         PartFiles parts;
         try {
-            parts = PartFiles.read(paths, fill);
+            parts = PartFiles.read(
+                    paths.size() == 1 && Files.isDirectory(paths.get(0)) ? PartFiles.inFolder(paths.get(0)) : paths,
+                    fill);
         } catch (IllegalArgumentException e) {
             out.println(e.getMessage());
             return 1;

@@ -2,16 +2,22 @@ package io.weir.config.parse;
 
 import io.weir.config.parse.ParseResult.Mistake;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Files as the parts of one configuration, named as by {@code weir apply}. */
 public final class PartFiles {
+    private static final Pattern IN_FOLDER = Pattern.compile("[^.#].*\\.(?:ya?ml|json)");
+
     private final Map<String, Path> files = new LinkedHashMap<>();
     private final Map<String, String> texts = new LinkedHashMap<>();
 
@@ -43,6 +49,39 @@ public final class PartFiles {
         return parts;
     }
 
+    /**
+     * The YAML and JSON files directly in a folder, without hidden ones such as the copies of editors.
+     *
+     * @throws IOException also if none is the part {@code main}: the volume of a folder that is empty may not be mounted
+     */
+    public static List<Path> inFolder(Path folder) throws IOException {
+        List<Path> files;
+        try (Stream<Path> entries = Files.list(folder)) {
+            files = entries.filter(file -> IN_FOLDER
+                            .matcher(String.valueOf(file.getFileName()))
+                            .matches())
+                    .filter(file -> !Files.isDirectory(file))
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw new IOException(NamedFiles.unreadable(folder, e), e);
+        }
+        if (files.stream().map(PartFiles::partName).noneMatch(Parts.MAIN::equals)) {
+            throw new IOException(folder + ": has no part main (expected a file weir.yaml or main.yaml in the folder)");
+        }
+        return files;
+    }
+
+    /** By part. */
+    public Map<String, String> texts() {
+        return Collections.unmodifiableMap(texts);
+    }
+
+    /** One line for each mistake, with the names of these files in place of those of their parts. */
+    public List<String> describe(List<Mistake> mistakes) {
+        return inFiles(mistakes).mistakes().stream().map(Mistake::toString).toList();
+    }
+
     private static String partName(Path file) {
         String name = String.valueOf(file.getFileName()).replaceFirst("\\.[^.]*$", "");
         return name.equals("weir") ? Parts.MAIN : name;
@@ -52,8 +91,10 @@ public final class PartFiles {
         return Objects.requireNonNull(files.get(Parts.MAIN));
     }
 
+    /** A part that has none of these files keeps its name. */
     String fileOf(String part) {
-        return files.getOrDefault(part, main()).toString();
+        Path file = files.get(part.isEmpty() ? Parts.MAIN : part);
+        return file == null ? part : file.toString();
     }
 
     String names() {

@@ -180,6 +180,17 @@ public record Parts(
         return new Parts(next, pending, fallback, rollouts);
     }
 
+    /** Replaces several parts. An empty text deletes its part, unless that is {@code main}. */
+    public Parts with(Map<String, String> others) {
+        Parts next = this;
+        for (Map.Entry<String, String> part : others.entrySet()) {
+            next = part.getValue().isEmpty() && !part.getKey().equals(MAIN)
+                    ? next.without(part.getKey())
+                    : next.with(part.getKey(), part.getValue());
+        }
+        return next;
+    }
+
     public Parts without(String name) {
         Map<String, String> next = new HashMap<>(texts);
         next.remove(name);

@@ -73,6 +73,7 @@ public final class Warnings {
         RouteWarnings.of(document)
                 .forEach(lines -> all.addAll(bounded(
                         lines.stream().map(line -> new Warning("", line)).toList())));
+        all.addAll(bounded(ofUnusedPolicies(document)));
         all.addAll(bounded(hosts(document)));
         all.addAll(bounded(LoginWarnings.of(document)));
         all.addAll(bounded(AmbiguityWarnings.of(document)));
@@ -82,6 +83,25 @@ public final class Warnings {
         all.addAll(bounded(ofStickyCookies(document)));
         all.addAll(bounded(UnknownNames.warnings(document, isStored)));
         return all;
+    }
+
+    /** In Kong, a plugin without a route applies to all. One that a scope offers to a team is meant to wait. */
+    private static List<Warning> ofUnusedPolicies(GatewayConfig document) {
+        Set<String> used = new HashSet<>();
+        document.listeners().forEach(listener -> used.addAll(listener.policies()));
+        document.routes().forEach(route -> used.addAll(route.policies()));
+        for (Api api : document.apis()) {
+            used.addAll(api.policies());
+            api.versions().forEach(version -> used.addAll(version.policies()));
+        }
+        document.defaults().parts().values().forEach(scope -> used.addAll(scope.policies()));
+        return document.policies().stream()
+                .map(Policy::name)
+                .filter(name -> !used.contains(name) && !Policy.isImplied(name))
+                .map(name -> new Warning(
+                        name,
+                        "policy \"" + name + "\" has no effect; add it to `policies` of a route, an API or a listener"))
+                .toList();
     }
 
     /** Finds patterns that mean something else in other proxies, and expressions whose order is left to the file. */

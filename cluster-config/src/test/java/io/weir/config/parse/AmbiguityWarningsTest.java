@@ -18,6 +18,7 @@ class AmbiguityWarningsTest {
     private static String tokens(String jwt, String consumer) {
         return """
                 policies: [{ name: in, authenticate: { any-of: [{ jwt: { issuer: "https://id"%s } }] } }]
+                routes: [{ name: r, policies: [in], respond: { status: 200 } }]
                 consumers: [{ name: acme, %s }]
                 """
                 .formatted(jwt, consumer);
@@ -67,7 +68,7 @@ class AmbiguityWarningsTest {
     void warnsOfCredentialsThatAreOnlyPlaceholders() {
         assertThat(
                         warnings(
-                                "policies: [{ name: h, headers: { request: { set: { Authorization: 'Bearer env:T' }, add: { X-Key: hidden, X-Mode: hidden } } } }]"))
+                                "routes: [{ name: r, policies: [h], respond: { status: 200 } }]\npolicies: [{ name: h, headers: { request: { set: { Authorization: 'Bearer env:T' }, add: { X-Key: hidden, X-Mode: hidden } } } }]"))
                 .satisfiesExactly(
                         first -> assertThat(first).contains("Authorization is sent literally", "{ from: "),
                         second -> assertThat(second).contains("X-Key", "viewer's copy"));

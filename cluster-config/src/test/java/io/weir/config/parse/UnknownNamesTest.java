@@ -21,6 +21,8 @@ class UnknownNamesTest {
                 policies:
                   - { name: tier, rate-limit: { key: consumer, rate: 1/s, plans: [{ name: gold, rate: 9/s }] } }
                   - { name: staff, authorize: { group: admins } }
+                  - { name: keys, authenticate: { any-of: [{ api-key: { header: K } }] } }
+                routes: [{ name: r, policies: [keys, tier, staff], respond: { status: 200 } }]
                 alerts: [{ name: watch, when: "%s > 1", to: [] }]
                 """
                                 .formatted(consumer, when))

@@ -40,6 +40,7 @@ import picocli.CommandLine.Parameters;
         versionProvider = Main.BuildVersion.class,
         subcommands = {
             NodeCommand.class,
+            ProxyCommand.class,
             PrepareCommand.class,
             Main.CheckCommand.class,
             Main.SchemaCommand.class,
@@ -128,7 +129,7 @@ public final class Main {
         @Parameters(
                 paramLabel = "FILE",
                 arity = "1..*",
-                description = "The configuration file, YAML or JSON, or one for each part.")
+                description = "The configuration file, YAML or JSON; one for each part; or their folder.")
         private List<Path> parts = new ArrayList<>();
 
         @Option(names = "--env", description = "Replace $${NAME} and $${NAME:-default} from the environment.")

@@ -5,6 +5,7 @@ import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
 import io.weir.config.parse.Configuration;
+import io.weir.config.parse.NamedFiles;
 import io.weir.node.configuration.StartFile;
 import io.weir.node.plugins.Plugins;
 import io.weir.node.support.EssentialThreads;
@@ -20,10 +21,12 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code weir node}. */
 @Command(name = "node", description = "Runs one node of the gateway.", mixinStandardHelpOptions = true)
@@ -31,6 +34,19 @@ final class NodeCommand implements Callable<Integer> {
     private static final int FAILED = 1;
     private static final int CALLED_WRONGLY = 2;
     private static final int ENDED_BY_FORCE = 130;
+
+    /** The first line of a configuration that counts. No file of settings has it. */
+    private static final Pattern CONFIGURATION = Pattern.compile("(?m)^(?:weir|\\{?\\s*\"weir\")\\s*:\\s*1\\b");
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description =
+                    "The configuration, such as weir.yaml, or a folder of parts. A change is applied by weir reload, and at the next start.")
+    private @Nullable Path file;
+
+    @Option(names = "--watch", description = "Applies the configuration whenever it has changed.")
+    private boolean watch;
 
     @Option(
             names = "--config",
@@ -100,8 +116,7 @@ final class NodeCommand implements Callable<Integer> {
      */
     int run(Consumer<String> errors, Consumer<NodeProcess> beforeStart) {
         try {
-            NodeSettings settings = NodeSettingsReader.read(
-                    SettingSources.of(Optional.ofNullable(config), sets, environment.variables()));
+            NodeSettings settings = settings();
             if (formCluster && settings.role() == NodeSettings.Role.EDGE) {
                 errors.accept(
                         "weir: --form-cluster: an edge node cannot form a cluster (expected weir.node.role = auto or core)");
@@ -121,10 +136,40 @@ final class NodeCommand implements Callable<Integer> {
             return CALLED_WRONGLY;
         } catch (StartFile.InvalidConfigException e) {
             e.lines.forEach(errors);
+            if (file != null && file.toString().matches(".*\\.(?:conf|cfg)")) {
+                errors.accept(
+                        "weir: settings of the node go after --config. For a file of nginx or HAProxy, see weir import --help");
+            }
             return CALLED_WRONGLY;
         } catch (IOException | RuntimeException e) {
             errors.accept("weir: the node cannot start: " + reason(e));
             return FAILED;
+        }
+    }
+
+    /** Other gateways take their configuration with {@code --config}, so that works too. */
+    private NodeSettings settings() throws SettingsException {
+        Optional<Path> named = Optional.ofNullable(config);
+        Optional<Path> document = Optional.ofNullable(file).or(() -> named.filter(NodeCommand::isConfiguration));
+        Optional<Path> settingsFile = file == null && document.isPresent() ? Optional.empty() : named;
+        List<String> all = new ArrayList<>(sets);
+        document.ifPresent(path -> all.add("weir.node.document=" + path));
+        if (watch) {
+            all.add("weir.node.document-mode=always");
+        }
+        NodeSettings settings = NodeSettingsReader.read(SettingSources.of(settingsFile, all, environment.variables()));
+        if (document.isEmpty() || settings.documentMode() != NodeSettings.DocumentMode.START) {
+            return settings;
+        }
+        all.add(0, "weir.node.document-mode=restart");
+        return NodeSettingsReader.read(SettingSources.of(settingsFile, all, environment.variables()));
+    }
+
+    private static boolean isConfiguration(Path path) {
+        try {
+            return CONFIGURATION.matcher(NamedFiles.read(path)).find();
+        } catch (IOException e) {
+            return false; // reading the settings reports it
         }
     }
 

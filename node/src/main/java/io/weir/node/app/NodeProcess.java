@@ -69,6 +69,7 @@ final class NodeProcess {
     /** Completes when load balancers have had their time to notice the stop. */
     private volatile CompletableFuture<Void> shutdownDelay = CompletableFuture.completedFuture(null);
 
+    private volatile String failure = "";
     private volatile WeirNode current;
 
     private volatile @Nullable Telemetry telemetry;
@@ -166,7 +167,10 @@ final class NodeProcess {
         }
     }
 
-    private int exitStatus() {
+    private int exitStatus() throws IOException {
+        if (!failure.isEmpty()) {
+            throw new IOException(failure);
+        }
         if (stopRequest.isDone()) {
             LOG.info("ended");
             return 0;
@@ -194,6 +198,12 @@ final class NodeProcess {
             scope.clock().completeOnTimeout(back, null, JOIN_BEFORE_STOP).thenRunAsync(() -> requestStop()
                     .leave(shutdownDelay));
         }
+    }
+
+    /** Stops, and makes {@link #run} throw an exception with this reason. Any thread. */
+    void fail(String reason) {
+        failure = reason;
+        stop();
     }
 
     /** Whether the node joins again, and is fit for traffic meanwhile. Any thread. */

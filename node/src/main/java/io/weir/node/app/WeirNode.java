@@ -22,6 +22,8 @@ import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.configuration.ConfigControl;
+import io.weir.node.configuration.StartFile;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.accept.SystemdNotifier;
@@ -436,6 +438,9 @@ final class WeirNode {
         lifecycle.starting("the cluster's revocations");
         awaitRevocations(control, own);
         control.open(stager, admin, document);
+        if (StartFile.isAlone(settings.cluster())) { // otherwise another node may still bring a configuration
+            node.get(ConfigControl.class).whenInitialRefused().thenAcceptAsync(process::fail, blocking);
+        }
         LOG.info(
                 "transport {}, {} loops",
                 dataPlane.transport(),

@@ -46,6 +46,7 @@ class RolesTest {
         "GET /v1/config/schema: viewer",
         "GET /v1/config/revisions: viewer",
         "GET /v1/config/revisions/{id}: viewer",
+        "POST /v1/config/reload: admin",
         "GET /v1/config/parts: viewer",
         "PATCH /v1/config/parts: admin",
         "GET /v1/config/parts/{name}: viewer",

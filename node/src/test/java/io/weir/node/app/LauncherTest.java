@@ -98,11 +98,33 @@ class LauncherTest {
         assertThat(outcome.output()).contains("there is no command 'dance'");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "-s reload, weir reload",
+        "-t, weir check",
+        "-c a.conf -t, weir check",
+        "validate a.yaml, weir check",
+        "config parse a.yml, weir check",
+        "start, weir node",
+        "run --config a, weir node",
+        "--configFile=a.yml, weir node",
+        "weir.yaml, weir node",
+        "reverse-proxy --to :80, weir proxy",
+        "gateway sync, weir apply",
+        "healthcheck, weir status",
+        "stop, SIGTERM"
+    })
+    void aCommandOfAnotherGatewayLeadsToWeirs(String line, String advice) throws Exception {
+        Outcome outcome = run(distribution(), Map.of(), line.split(" "));
+        assertThat(outcome.status()).isEqualTo(2);
+        assertThat(outcome.output()).contains(advice).doesNotContain("usage:");
+    }
+
     @Test
     void whatNeedsSourcesIsRefusedInADistribution() throws Exception {
         Outcome outcome = run(distribution(), Map.of(), "test");
         assertThat(outcome.status()).isEqualTo(1);
-        assertThat(outcome.output()).contains("'test' works in a checkout of the sources");
+        assertThat(outcome.output()).contains("'test' works in a checkout of the sources", "weir check FILE");
     }
 
     @Test

@@ -46,17 +46,22 @@ public final class ConfigControl implements ConfigService {
     private final ConfigFollower follower;
     private final ConfigProposer proposer;
     private final RevisionWarnings warnings = new RevisionWarnings();
+    private final Map<String, String> initialHashes;
     private final AtomicBoolean proposingInitial = new AtomicBoolean();
+    private final AtomicBoolean reportedNone = new AtomicBoolean();
+    private final CompletableFuture<String> initialRefusal = new CompletableFuture<>();
     private volatile String initialObstacle = "";
     private volatile Optional<StartFile> startFile = Optional.empty();
 
     private ConfigControl(
-            ActorSystem<?> system, NodeCalls calls, RevisionStore store, Stager stager, boolean hasInitial)
+            ActorSystem<?> system, NodeCalls calls, RevisionStore store, Stager stager, Optional<Configuration> initial)
             throws IOException {
         this.system = system;
+        initialHashes =
+                initial.map(first -> StartFile.hashes(first.parts().texts())).orElse(Map.of());
         this.calls = calls;
         blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        liveState = new LiveConfigState(hasInitial);
+        liveState = new LiveConfigState(initial.isPresent());
         staging = new RevisionStaging(system, store, stager, liveState);
         ConfigMark stored = store.live().map(RevisionStore.Stored::mark).orElse(ConfigMark.NONE);
         follower = new ConfigFollower(system, calls, staging, liveState, stored);
@@ -74,10 +79,17 @@ public final class ConfigControl implements ConfigService {
     public static ConfigControl start(
             ActorSystem<?> system, NodeCalls calls, Path dataDir, Stager stager, Optional<Configuration> initial)
             throws IOException {
-        ConfigControl control = new ConfigControl(
-                system, calls, RevisionStore.open(dataDir.resolve(FOLDER)), stager, initial.isPresent());
-        control.follower.start(() -> initial.ifPresent(control::proposeInitial));
+        ConfigControl control =
+                new ConfigControl(system, calls, RevisionStore.open(dataDir.resolve(FOLDER)), stager, initial);
+        control.follower.start(() -> initial.ifPresentOrElse(control::proposeInitial, control::reportNoConfiguration));
         return control;
+    }
+
+    private void reportNoConfiguration() {
+        if (!reportedNone.getAndSet(true)) {
+            LOG.info(
+                    "the cluster has no configuration, so this node is not ready. Start it as weir node FILE, or send one with weir apply FILE");
+        }
     }
 
     /** The first proposal in the cluster wins. */
@@ -88,6 +100,7 @@ public final class ConfigControl implements ConfigService {
                     String reason = "weir.node.document cannot be used on " + refused.node() + ": " + refused.reason();
                     LOG.error(reason);
                     liveState.initialRefused(reason);
+                    initialRefusal.complete(refused.reason());
                 } else if (outcome instanceof Outcome.Unavailable unavailable
                         && !unavailable.reason().equals(initialObstacle)) {
                     initialObstacle = unavailable.reason();
@@ -138,6 +151,26 @@ public final class ConfigControl implements ConfigService {
         return warnings.of(document, isStored);
     }
 
+    /** Whether {@code weir.node.document} has changed and is not in force, for {@code weir status}. */
+    Optional<String> startFileWarning() {
+        return startFile.flatMap(StartFile::warning);
+    }
+
+    @Override
+    public Map<String, String> startFileTexts() throws IOException {
+        Optional<StartFile> file = startFile;
+        try {
+            return file.isPresent() ? file.get().texts() : Map.of();
+        } catch (StartFile.InvalidConfigException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Completes with the reason if a node cannot use the first configuration of the cluster. */
+    public CompletionStage<String> whenInitialRefused() {
+        return initialRefusal.minimalCompletionStage();
+    }
+
     /** Runs the listener now and after each activation. It must not block. */
     public void onActivate(Runnable listener) {
         liveState.onActivate(listener);
@@ -145,7 +178,7 @@ public final class ConfigControl implements ConfigService {
 
     /** Follows {@code weir.node.document}, if it is set. */
     public void watchStartFile(NodeSettings settings) {
-        startFile = settings.document().map(file -> new StartFile(file, settings, this));
+        startFile = settings.document().map(file -> new StartFile(file, initialHashes, settings, this));
         startFile.ifPresent(file -> Periodic.startBlocking(system, "start-file", WatchedFiles.INTERVAL, file::poll));
     }
 
@@ -175,7 +208,7 @@ public final class ConfigControl implements ConfigService {
     /** Reads the files of a stopped node. Blocks. */
     public static void verify(Path dataDir, FileCheck check) throws IOException {
         RevisionStore.verify(dataDir.resolve(FOLDER), check);
-        StartFile.verify(dataDir, check);
+        new AppliedParts(dataDir).verify(check);
     }
 
     /** Reads this node's files, and gets the content of damaged ones again. Blocks. */

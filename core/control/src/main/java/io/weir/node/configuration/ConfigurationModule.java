@@ -17,6 +17,7 @@ public final class ConfigurationModule implements NodeModule {
     @Override
     public void open(NodeContext node) {
         node.get(ConfigControl.class).watch(node.get(ClusterUsage.class), node.get(Rollbacks.class));
+        node.addWarning(node.get(ConfigControl.class)::startFileWarning);
         node.get(ConfigControl.class).logWarnings(node.get(StoredConsumers.class)::has);
     }
 

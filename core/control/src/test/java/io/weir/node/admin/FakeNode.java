@@ -112,6 +112,11 @@ public final class FakeNode implements ClusterView, ConfigService {
         ServiceLoader.load(Feature.class).forEach(feature -> feature.addTo(this));
     }
 
+    @Override
+    public Map<String, String> startFileTexts() {
+        return Map.of();
+    }
+
     public <T> T get(Class<T> type) {
         return services.get(type);
     }

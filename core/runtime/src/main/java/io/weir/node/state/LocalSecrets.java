@@ -80,7 +80,7 @@ public final class LocalSecrets implements Secrets {
     public static Path folder(NodeSettings settings) {
         Path parent = settings.document()
                 .map(Path::toAbsolutePath)
-                .map(Path::getParent)
+                .map(path -> Files.isDirectory(path) ? path : path.getParent())
                 .orElse(null);
         return parent == null ? settings.dataDir().toAbsolutePath() : parent;
     }

@@ -108,8 +108,9 @@ final class BanReader {
                     .anyMatch(listener -> listener.policies().contains(policy.name()));
             boolean listenerCounts = onListener && policy.countsOnListener();
             if (!onRoute && !onListener) {
-                warnings.add(start + "no listener and no route has it, so it bans nobody");
-            } else if (!onRoute && !listenerCounts && !policy.on().isEmpty()) {
+                continue; // reported like any policy that nothing uses
+            }
+            if (!onRoute && !listenerCounts && !policy.on().isEmpty()) {
                 warnings.add(start + "it counts nothing, because no route has it and count-on-listener is false");
             } else if (!listenerCounts && policy.on().contains(BanPolicy.NO_ROUTE)) {
                 warnings.add(start + "no-route counts only on a listener");

@@ -50,6 +50,11 @@ final class SampleNode implements ClusterView, ConfigService, HealthService {
     }
 
     @Override
+    public Map<String, String> startFileTexts() {
+        return Map.of();
+    }
+
+    @Override
     public String failure() {
         return "";
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.parse.ConfigReader;
+import io.weir.config.parse.Warnings;
 import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.Repository;
 import java.io.IOException;
@@ -71,5 +72,13 @@ class DemoPlanTest {
         assertThat(plan.region(4)).isEqualTo("eu");
         assertThatThrownBy(() -> new DemoPlan(2, 8080, true))
                 .hasMessage("--nodes must be 3 to 9 with --regions, not 2");
+    }
+
+    @Test
+    void theExampleHasNoWarning() throws IOException {
+        String example = Files.readString(Repository.path("examples/weir.yaml"));
+        assertThat(Warnings.of(
+                        ConfigReader.read(example, "weir.yaml").document().orElseThrow()))
+                .isEmpty();
     }
 }

@@ -77,11 +77,13 @@ final class AcmeAccounts {
             ExternalAccount bound = terms.account().get();
             bind(builder, bound);
         }
-        String agreed =
-                session.getMetadata().getTermsOfService().map(Object::toString).orElse("(none given)");
+        LOG.info(
+                "an account is created at {}, which accepts its terms of service: {}",
+                terms.directory(),
+                session.getMetadata().getTermsOfService().map(Object::toString).orElse("(none given)"));
         Login login = builder.createLogin(session);
         OrderAttempt.await(clock, vault.put(id(terms), new AccountRecord(keys, login.getAccountLocation()).bytes()));
-        LOG.info("ACME account {} was created; terms of service: {}", login.getAccountLocation(), agreed);
+        LOG.info("ACME account {} was created", login.getAccountLocation());
         return login;
     }
 

@@ -1,0 +1,122 @@
+package io.weir.node.configuration;
+
+import io.weir.config.parse.Parts;
+import io.weir.node.support.DamagedException;
+import io.weir.node.support.FileCheck;
+import io.weir.node.support.Quarantine;
+import io.weir.node.support.SealedFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The hashes that the files of {@code weir.node.document} had when they were last in force, by part. With them, a restart does not undo
+ * later changes over the admin API. Thread-safe; blocks.
+ */
+final class AppliedParts {
+    private static final Logger LOG = LoggerFactory.getLogger(AppliedParts.class);
+
+    /** Only the hash, as earlier releases read it. */
+    private final SealedFile main;
+
+    /** A line with the name and the hash of each other part. */
+    private final SealedFile others;
+
+    private @Nullable Map<String, String> hashes;
+
+    AppliedParts(Path dataDir) {
+        main = SealedFile.ofText(dataDir.resolve("applied-document"), text -> text.matches("\\p{XDigit}{64}"));
+        others = SealedFile.ofText(dataDir.resolve("applied-parts"), text -> false);
+    }
+
+    /** @param present the hashes of the files. After damage they count as applied, because applying them again could undo later changes */
+    synchronized Map<String, String> read(Map<String, String> present) throws IOException {
+        if (hashes != null) {
+            return hashes;
+        }
+        Map<String, String> found = new TreeMap<>();
+        try {
+            main.read().ifPresent(hash -> found.put(Parts.MAIN, text(hash)));
+        } catch (DamagedException e) {
+            setAside(main, e);
+            found.put(Parts.MAIN, present.getOrDefault(Parts.MAIN, ""));
+        }
+        try {
+            others.read().ifPresent(lines -> text(lines)
+                    .lines()
+                    .map(line -> line.split(" ", 2))
+                    .forEach(line -> found.put(line[0], line[1])));
+        } catch (DamagedException e) {
+            setAside(others, e);
+            present.forEach((part, hash) -> {
+                if (!part.equals(Parts.MAIN)) {
+                    found.put(part, hash);
+                }
+            });
+        }
+        hashes = found;
+        if (!found.isEmpty()) {
+            store(found); // seals the file of an earlier release, or replaces a damaged one
+        }
+        return found;
+    }
+
+    private static void setAside(SealedFile file, DamagedException damage) throws IOException {
+        Quarantine.beside(file.path())
+                .setAside(
+                        file.path(),
+                        damage.getMessage() + "; weir.node.document is applied only after its next change");
+    }
+
+    private static String text(byte[] bytes) {
+        return new String(bytes, StandardCharsets.US_ASCII);
+    }
+
+    synchronized void remember(Map<String, String> next) {
+        if (!next.equals(hashes)) {
+            hashes = Map.copyOf(next);
+            store(next);
+        }
+    }
+
+    private void store(Map<String, String> all) {
+        try {
+            write(all);
+        } catch (IOException e) {
+            LOG.warn("{} cannot be written: {}", main.path(), e.toString());
+        }
+    }
+
+    private void write(Map<String, String> all) throws IOException {
+        String hash = all.get(Parts.MAIN);
+        if (hash != null) {
+            main.write(hash.getBytes(StandardCharsets.US_ASCII));
+        }
+        String lines = new TreeMap<>(all)
+                .entrySet().stream()
+                        .filter(part -> !part.getKey().equals(Parts.MAIN))
+                        .map(part -> part.getKey() + " " + part.getValue() + "\n")
+                        .collect(Collectors.joining());
+        if (lines.isEmpty()) {
+            Files.deleteIfExists(others.path());
+        } else {
+            others.write(lines.getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+
+    /** Writes damaged files again, if they have been read before. */
+    synchronized void verify(FileCheck check) throws IOException {
+        boolean mainIsIntact = check.read(main.path(), main::read);
+        boolean othersAreIntact = check.read(others.path(), others::read);
+        if (hashes != null && !(mainIsIntact && othersAreIntact)) {
+            write(hashes);
+        }
+    }
+}

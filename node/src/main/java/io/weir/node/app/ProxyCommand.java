@@ -1,0 +1,196 @@
+package io.weir.node.app;
+
+import io.weir.config.formation.NodeSettings;
+import io.weir.config.formation.NodeSettingsReader;
+import io.weir.config.formation.NodeSettingsReader.SettingSources;
+import io.weir.config.formation.NodeSettingsReader.SettingsException;
+import io.weir.config.parse.ConfigReader;
+import io.weir.config.parse.ParseResult;
+import io.weir.node.configuration.ConfigControl;
+import io.weir.node.support.NodeEnvironment;
+import io.weir.node.support.PrivateFiles;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code weir proxy}: writes a configuration, and runs {@code weir node} with it. */
+@Command(
+        name = "proxy",
+        description = "Runs one node in front of these backends, with health checks, and prints its configuration.",
+        mixinStandardHelpOptions = true)
+final class ProxyCommand implements Callable<Integer> {
+    private static final String LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory";
+    private static final int CALLED_WRONGLY = 2;
+
+    @Parameters(arity = "1..*", paramLabel = "BACKEND", description = "PORT, HOST:PORT, or a URL without a path.")
+    private List<String> backends = new ArrayList<>();
+
+    @Option(
+            names = "--host",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Serves this name over HTTPS, with a certificate by ACME. It can be repeated.")
+    private List<String> hosts = new ArrayList<>();
+
+    @Option(
+            names = "--listen",
+            paramLabel = "HOST:PORT",
+            description = "For HTTP. Default: 127.0.0.1:8080; with --host, 0.0.0.0:80.")
+    private @Nullable String listen;
+
+    @Option(names = "--listen-tls", paramLabel = "HOST:PORT", description = "For HTTPS. Default: 0.0.0.0:443.")
+    private @Nullable String listenTls;
+
+    @Option(
+            names = "--health-path",
+            paramLabel = "PATH",
+            description = "Probes request this path. Default: they only connect.")
+    private @Nullable String healthPath;
+
+    @Option(
+            names = "--acme-directory",
+            paramLabel = "URL",
+            description = "The certificate authority. Default: Let's Encrypt.")
+    private @Nullable String directory;
+
+    @Option(names = "--acme-trust", paramLabel = "FILE", description = "Verifies a private ACME server, in PEM.")
+    private @Nullable Path trust;
+
+    @Option(names = "--email", paramLabel = "ADDRESS", description = "Where the authority sends its messages.")
+    private @Nullable String email;
+
+    @Option(names = "--print", description = "Only prints the configuration.")
+    private boolean printsOnly;
+
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "One node setting, as for weir node.")
+    private List<String> sets = new ArrayList<>();
+
+    private final NodeEnvironment environment;
+
+    ProxyCommand() {
+        this(NodeEnvironment.ofProcess());
+    }
+
+    ProxyCommand(NodeEnvironment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() {
+        try {
+            List<String> arguments = prepare(System.out, System.err);
+            return arguments.isEmpty()
+                    ? 0
+                    : CommandLine.populateCommand(new NodeCommand(environment), arguments.toArray(String[]::new))
+                            .call();
+        } catch (SettingsException e) {
+            e.problems().forEach(System.err::println);
+            return CALLED_WRONGLY;
+        } catch (IllegalArgumentException e) {
+            System.err.println("weir: " + e.getMessage());
+            return CALLED_WRONGLY;
+        } catch (IOException e) {
+            System.err.println("weir: the node cannot start: " + e.getMessage());
+            return 1;
+        }
+    }
+
+    /** Prints and writes the configuration. Returns the arguments of {@code weir node}; none with {@code --print}. */
+    List<String> prepare(PrintStream out, PrintStream notes) throws IOException, SettingsException {
+        String text = configuration();
+        out.print(text);
+        if (printsOnly) {
+            return List.of();
+        }
+        List<String> all = new ArrayList<>(sets);
+        if (!environment.variables().containsKey("WEIR_NODE_DATA_DIR")) {
+            all.add(0, "weir.node.data-dir=" + Path.of("weir-data", "proxy")); // apart from the data of weir node
+        }
+        NodeSettings settings =
+                NodeSettingsReader.read(SettingSources.of(Optional.empty(), all, environment.variables()));
+        Path file = write(settings.dataDir(), text);
+        if (!hosts.isEmpty() && settings.cluster().secretFile().isEmpty()) {
+            all.add("weir.cluster.secret-file=" + secret(settings.dataDir()));
+        }
+        List<String> arguments = new ArrayList<>(List.of(file.toString()));
+        all.forEach(set -> arguments.addAll(List.of("--set", set)));
+        notes.println("\nTo change this configuration, copy the file, and start with it: weir node "
+                + String.join(" ", arguments));
+        if (!hosts.isEmpty()) {
+            notes.println("The certificate is ordered from " + (directory == null ? "Let's Encrypt" : directory)
+                    + ". That accepts its terms of service"
+                    + (directory == null ? ": https://letsencrypt.org/repository/" : ", which the log names first."));
+        }
+        return arguments;
+    }
+
+    private String configuration() {
+        if (hosts.isEmpty() && (listenTls != null || directory != null || trust != null || email != null)) {
+            throw new IllegalArgumentException("the options for HTTPS have no effect (expected --host NAME)");
+        }
+        for (String host : hosts) {
+            if (directory == null
+                    && (!host.contains(".") || host.matches("(?i).*\\.(?:localhost|local|test|internal)|[\\d.]+"))) {
+                throw new IllegalArgumentException("--host " + host
+                        + ": Let's Encrypt has no certificate for it (expected a public name, or --acme-directory)."
+                        + " Without --host, there is plain HTTP; weir cert local makes a local certificate");
+            }
+        }
+        String text = new ProxyConfiguration(
+                        backends,
+                        hosts,
+                        Optional.ofNullable(listen),
+                        Optional.ofNullable(listenTls).orElse("0.0.0.0:443"),
+                        Optional.ofNullable(healthPath),
+                        Optional.ofNullable(directory).orElse(LETS_ENCRYPT),
+                        Optional.ofNullable(trust)
+                                .map(path -> path.toAbsolutePath().toString()),
+                        Optional.ofNullable(email))
+                .text();
+        List<ParseResult.Mistake> mistakes = ConfigReader.read(text, "proxy").mistakes();
+        if (!mistakes.isEmpty()) {
+            ParseResult.Mistake first = mistakes.get(0);
+            throw new IllegalArgumentException(
+                    first.path() + " " + first.message() + " (expected " + first.expected() + ")");
+        }
+        return text;
+    }
+
+    /** Holds the data directory meanwhile, so that it does not change the file of a node that runs. */
+    private static Path write(Path dataDir, String text) throws IOException {
+        Path file = dataDir.resolve("proxy.yaml");
+        if (Files.notExists(file) && ConfigControl.hasStoredRevision(dataDir)) {
+            throw new IOException(
+                    dataDir + " has the configuration of another node (expected another weir.node.data-dir)");
+        }
+        DataDirectory held = DataDirectory.open(dataDir);
+        try (held) {
+            PrivateFiles.replace(file, StandardCharsets.UTF_8.encode(text));
+        }
+        return file;
+    }
+
+    private static Path secret(Path dataDir) throws IOException {
+        Path file = dataDir.resolve("cluster-secret");
+        if (Files.notExists(file)) {
+            byte[] random = new byte[32];
+            new SecureRandom().nextBytes(random);
+            PrivateFiles.replace(
+                    file, StandardCharsets.US_ASCII.encode(Base64.getEncoder().encodeToString(random) + "\n"));
+        }
+        return file;
+    }
+}

@@ -1,0 +1,207 @@
+package io.weir.node.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.weir.cli.Cli;
+import io.weir.cli.Terminal;
+import io.weir.node.support.NodeEnvironment;
+import io.weir.node.testkit.KeepAliveClient;
+import io.weir.node.testkit.Pebble;
+import io.weir.node.testkit.Ports;
+import io.weir.node.testkit.TestClock;
+import io.weir.policy.api.testkit.Await;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** The ways in which a newcomer starts and reloads one node. */
+@Tag("cluster")
+class FirstStartTest {
+    private final List<Integer> ports = Ports.lasting(4);
+    private final int port = ports.get(0);
+
+    @TempDir
+    private Path folder;
+
+    private String main(String body) {
+        return """
+                weir: 1
+                listeners: [{ name: public, address: "127.0.0.1:%d" }]
+                routes: [{ name: all, respond: { body: %s } }]
+                """
+                .formatted(port, body);
+    }
+
+    private static String part(String name) {
+        return "weir: 1\nroutes: [{ name: %s, match: { path: /%<s }, respond: { body: %<s } }]\n".formatted(name);
+    }
+
+    @Test
+    void anEditIsReportedAndAppliedByReloadOrByARestart() throws IOException {
+        Path file = Files.writeString(folder.resolve("weir.yaml"), main("first"));
+        try (EmbeddedNode node = start(file.toString())) {
+            awaitBody("/", "first");
+            assertThat(cli("reload")).contains("No changes.");
+            Files.writeString(file, main("second"));
+            Await.until(() -> cli("status"), () -> cli("status").contains("has changed, and is not in force"));
+            assertThat(body("/")).isEqualTo("first");
+
+            assertThat(cli("reload")).contains("route all: changed", "Revision 2 is live.");
+            assertThat(body("/")).isEqualTo("second");
+            Await.until(() -> cli("status"), () -> !cli("status").contains("has changed"));
+
+            Files.writeString(file, main("third") + "routs: []\n");
+            assertThat(cli("reload")).contains(":4:1", "did you mean routes?");
+            assertThat(node.terminate()).isZero();
+        }
+        Files.writeString(file, main("third"));
+        try (EmbeddedNode node = start("--config", file.toString())) {
+            awaitBody("/", "third");
+            Files.delete(file);
+            assertThat(cli("reload")).contains("weir.yaml does not exist");
+            assertThat(node.isAlive()).isTrue();
+        }
+    }
+
+    @Test
+    void aWatchedFolderAddsAndDeletesItsOwnPartsOnly() throws IOException {
+        Path parts = Files.createDirectory(folder.resolve("conf"));
+        Files.writeString(parts.resolve("weir.yaml"), main("first"));
+        Path shop = Files.writeString(parts.resolve("shop.yaml"), part("shop"));
+        Files.writeString(folder.resolve("team.yaml"), part("team"));
+        try (EmbeddedNode node = start(parts.toString(), "--watch")) {
+            awaitBody("/shop", "shop");
+            assertThat(cli("apply team.yaml --part team")).contains("is live");
+            Files.writeString(parts.resolve("blog.yaml"), part("blog"));
+            awaitBody("/blog", "blog");
+            Files.delete(parts.resolve("blog.yaml"));
+            awaitBody("/blog", "first");
+            assertThat(node.terminate()).isZero();
+        }
+        Files.delete(shop);
+        try (EmbeddedNode node = start(parts.toString(), "--watch")) {
+            awaitBody("/shop", "first");
+            assertThat(body("/team")).as(node.output()).isEqualTo("team");
+        }
+    }
+
+    @Test
+    void aSingleNodeEndsIfItsPortIsInUse() throws IOException {
+        Path file = Files.writeString(folder.resolve("weir.yaml"), main("first"));
+        try (ServerSocket other = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+                EmbeddedNode node = start(file.toString())) {
+            assertThat(node.awaitEnd()).isEqualTo(1);
+            assertThat(node.output())
+                    .containsPattern("weir: the node cannot start: .*" + other.getLocalPort() + ".* in use");
+        }
+    }
+
+    @Test
+    @Tag("process")
+    void aProxyNamesTheTermsAndThenServesWithAnOrderedCertificate() throws Exception {
+        HttpServer backend = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        backend.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(204, -1);
+            exchange.close();
+        });
+        backend.start();
+        int secure = ports.get(1);
+        try (Pebble authority = new Pebble(folder).start(port, secure, false)) {
+            ByteArrayOutputStream printed = new ByteArrayOutputStream();
+            PrintStream out = new PrintStream(printed, true, UTF_8);
+            String line =
+                    "%d --host shop.example.com --listen 127.0.0.1:%d --listen-tls 127.0.0.1:%d --acme-directory %s --acme-trust %s"
+                            .formatted(
+                                    backend.getAddress().getPort(),
+                                    port,
+                                    secure,
+                                    authority.directory(),
+                                    folder.resolve("acme-ca.pem"));
+            List<String> arguments = CommandLine.populateCommand(
+                            new ProxyCommand(new NodeEnvironment(new TestClock(), variables(), status -> {})),
+                            line.split(" "))
+                    .prepare(out, out);
+            assertThat(printed.toString(UTF_8))
+                    .startsWith("weir: 1\n")
+                    .contains("ordered from " + authority.directory());
+
+            try (EmbeddedNode node = start(arguments.toArray(String[]::new))) {
+                Await.until(node::output, () -> statusLine(authority, secure).startsWith("HTTP/1.1 204"));
+                assertThat(node.output()).containsSubsequence("its terms of service: data:text/plain", "was created");
+            }
+        } finally {
+            backend.stop(0);
+        }
+    }
+
+    private static String statusLine(Pebble authority, int secure) {
+        try (SSLSocket socket =
+                (SSLSocket) authority.trusting().getSocketFactory().createSocket("127.0.0.1", secure)) {
+            SSLParameters parameters = socket.getSSLParameters();
+            parameters.setServerNames(List.of(new SNIHostName("shop.example.com")));
+            socket.setSSLParameters(parameters);
+            socket.getOutputStream()
+                    .write("GET / HTTP/1.1\r\nHost: shop.example.com\r\nConnection: close\r\n\r\n".getBytes(UTF_8));
+            return new String(socket.getInputStream().readNBytes(12), UTF_8);
+        } catch (IOException notYet) {
+            return "";
+        }
+    }
+
+    private Map<String, String> variables() {
+        return Map.of("WEIR_NODE_DATA_DIR", folder.resolve("data").toString());
+    }
+
+    private EmbeddedNode start(String... options) {
+        List<String> all = new ArrayList<>(List.of(options));
+        for (String setting :
+                List.of("admin.port=" + ports.get(2), "cluster.port=" + ports.get(3), "node.warm-up=never")) {
+            all.addAll(List.of("--set", "weir." + setting));
+        }
+        return EmbeddedNode.start(all, variables(), new TestClock(), folder.resolve("node.log"), () -> {});
+    }
+
+    private void awaitBody(String path, String expected) {
+        Await.result(found -> expected + " instead of " + found, () -> body(path), expected::equals);
+    }
+
+    private String body(String path) {
+        try (KeepAliveClient client = new KeepAliveClient(port)) {
+            return client.get(path, "").body();
+        } catch (IOException e) {
+            return e.toString();
+        }
+    }
+
+    private String cli(String line) {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(output, true, UTF_8);
+        Map<String, String> environment = Map.of(
+                "WEIR_SERVER",
+                "http://127.0.0.1:" + ports.get(2),
+                "WEIR_TOKEN_FILE",
+                folder.resolve("data/admin-token").toString());
+        Cli.run(
+                new Terminal(InputStream.nullInputStream(), out, out, environment, folder, false, false),
+                line.split(" "));
+        return output.toString(UTF_8);
+    }
+}
