@@ -211,7 +211,7 @@ public final class Access {
     }
 
     private Grant ofGuard(Policy policy) {
-        if (policy instanceof AddressPolicy address) {
+        if (policy instanceof AddressPolicy address && address.except().isEmpty()) {
             return Grant.ANYONE.with(Stream.of(
                             Condition.of(
                                     Kind.ADDRESS,

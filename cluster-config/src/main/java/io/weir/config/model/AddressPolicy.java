@@ -12,26 +12,29 @@ import java.util.stream.Stream;
  *
  * @param allow networks (CIDR), {@code country:CODE}, {@code asn:NUMBER}, or lists: {@code file:PATH}, a URL, or {@code env:NAME} of a URL
  * @param deny in the same format
+ * @param except the clients to which {@code deny} does not apply
  * @param refresh the time between downloads of a list
  */
-public record AddressPolicy(String name, List<String> allow, List<String> deny, Duration refresh) implements Policy {
+public record AddressPolicy(String name, List<String> allow, List<String> deny, List<String> except, Duration refresh)
+        implements Policy {
     public static final Duration REFRESH = Duration.ofHours(1);
 
     /** The names of all fields of the configuration that take lists of networks. */
-    public static final Set<String> FIELDS = Set.of("allow", "deny", "trusted", "address");
+    public static final Set<String> FIELDS = Set.of("allow", "deny", "except", "trusted", "address");
 
     public AddressPolicy(String name, List<String> allow, List<String> deny) {
-        this(name, allow, deny, REFRESH);
+        this(name, allow, deny, List.of(), REFRESH);
     }
 
     public AddressPolicy {
         allow = List.copyOf(allow);
         deny = List.copyOf(deny);
+        except = List.copyOf(except);
     }
 
     @Override
     public List<String> networks() {
-        return Stream.concat(allow.stream(), deny.stream()).toList();
+        return Stream.of(allow, deny, except).flatMap(List::stream).toList();
     }
 
     public static boolean isUrl(String entry) {

@@ -39,14 +39,21 @@ public final class AddressPolicyReader {
                 .words("allow", CLIENTS);
         List<String> deny = fields.about("Clients in these networks get 403. The policy needs `allow`, `deny` or both.")
                 .words("deny", CLIENTS);
+        List<String> except = fields.about(
+                        "`deny` does not apply to these networks, such as your own if a published list has the private ones.")
+                .words("except", CLIENTS);
+        if (fields.has("except") && !fields.has("deny")) {
+            fields.mistake("except", "has no effect without deny", "deny as well");
+        }
         Duration refresh = fields.about("How often the lists that have a URL are downloaded.")
                 .duration("refresh", AddressPolicy.REFRESH, Duration.ofSeconds(1));
         if (fields.has("refresh")
-                && Stream.concat(allow.stream(), deny.stream()).noneMatch(AddressPolicy::isDownloaded)) {
+                && Stream.of(allow, deny, except).flatMap(List::stream).noneMatch(AddressPolicy::isDownloaded)) {
             fields.mistake("refresh", "has no effect without a URL", "no refresh: files are read when they change");
         }
         GeoReader.checkEntries(fields, "allow", allow);
         GeoReader.checkEntries(fields, "deny", deny);
+        GeoReader.checkEntries(fields, "except", except);
         fields.end();
         if (!fields.has("allow") && !fields.has("deny")) {
             fields.mistakes().add(fields.place(), "has neither allow nor deny", "at least one of them");
@@ -57,7 +64,7 @@ public final class AddressPolicyReader {
                 fields.mistake(field, "is empty", "at least one network, or omit the field");
             }
         }
-        return new AddressPolicy(name, allow, deny, refresh);
+        return new AddressPolicy(name, allow, deny, except, refresh);
     }
 
     private static Optional<String> networksOrUrl(String text) {

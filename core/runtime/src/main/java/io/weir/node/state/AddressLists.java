@@ -65,7 +65,8 @@ public record AddressLists(Map<String, Source> byEntry) implements ParsedRequest
             return isListed(head.clientAddress()) || inline.contains(head);
         }
 
-        private boolean isListed(byte[] address) {
+        /** Only by the files and URLs. */
+        public boolean isListed(byte[] address) {
             for (Source list : lists) {
                 if (list.networks().contains(address)) {
                     return true;

@@ -13,27 +13,50 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.IpAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Rejects client addresses on the deny list and, if there is an allow list, those not on it. */
 public final class AddressFilter implements Filter {
+    private static final Logger LOG = LoggerFactory.getLogger(AddressFilter.class);
+
+    /** Lists such as FireHOL's level 1 have them, because they never occur on the internet. */
+    private static final List<String> PRIVATE = List.of("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "127.0.0.0/8");
+
     private static final Problem DENIED = Problem.of(403, "address-denied", "Address not allowed");
 
     private final Networks deny;
+    private final Networks except;
     private final Networks allow;
     private final boolean everybody;
 
     public AddressFilter(AddressPolicy policy, CoreModule.CoreGateway gateway) {
         deny = open(policy.deny(), policy.refresh(), gateway);
         allow = open(policy.allow(), policy.refresh(), gateway);
+        except = open(policy.except(), policy.refresh(), gateway);
         everybody = policy.allow().isEmpty();
+        for (String network : PRIVATE) {
+            byte[] address = Objects.requireNonNull(IpAddress.parse(network.substring(0, network.indexOf('/'))));
+            if (policy.except().isEmpty() && deny.isListed(address)) {
+                LOG.warn(
+                        "policy {}: a list in deny has the private network {}; to serve your own clients, name them in except",
+                        policy.name(),
+                        network);
+                break;
+            }
+        }
     }
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
         RequestHead head = exchange.head();
-        return !deny.contains(head) && (everybody || allow.contains(head)) ? Outcome.CONTINUE : exchange.deny(DENIED);
+        return (!deny.contains(head) || except.contains(head)) && (everybody || allow.contains(head))
+                ? Outcome.CONTINUE
+                : exchange.deny(DENIED);
     }
 
     private static Networks open(List<String> entries, Duration refresh, CoreModule.CoreGateway gateway) {

@@ -48,6 +48,9 @@ final class AddressPolicyTest {
             11.0.0.1           | { allow: [10.0.0.0/8] }                      | 403 | only what is allowed is
             11.0.0.1           | { deny: [10.0.0.0/8] }                       | 200 | where nothing is allowed, what is not denied is
             10.0.0.1           | { deny: [10.0.0.0/8] }                       | 403 | it is denied
+            10.0.0.1           | { deny: [10.0.0.0/8], except: [10.0.0.1] }   | 200 | it is excepted
+            10.0.0.2           | { deny: [10.0.0.0/8], except: [10.0.0.1] }   | 403 | another one is excepted
+            10.0.0.1           | { deny: [10.0.0.1], except: [10.0.0.1], allow: [11.0.0.1] } | 403 | an exception allows nobody
             ::ffff:10.0.0.1    | { deny: [10.0.0.0/8] }                       | 403 | a mapped address is what it is mapped from
             10.0.0.1           | { deny: ["::ffff:10.0.0.0/104"] }            | 403 | so is a mapped network
             2001:db8::5        | { allow: ["2001:db8::/64"] }                 | 200 | IPv6
