@@ -22,6 +22,7 @@ import io.weir.node.log.RowNames;
 import io.weir.protocol.admin.ConsumerReports;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.value.Unicode;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -111,7 +112,8 @@ public final class ConsumerResource implements AdminExtension {
         Optional<String> plan = call.query("plan");
         Optional<String> group = call.query("group");
         ConsumerSearch search = new ConsumerSearch(call.query("search").orElse(""));
-        Predicate<Consumer> wanted = consumer -> search.matches(consumer)
+        Set<String> byMember = search.isEmpty() ? Set.of() : consumers.withTeam(search::matchesAMember);
+        Predicate<Consumer> wanted = consumer -> (byMember.contains(consumer.name()) || search.matches(consumer))
                 && consumer.name().startsWith(prefix)
                 && plan.map(consumer.plan().orElse("")::equals).orElse(true)
                 && group.map(consumer.groups()::contains).orElse(true);
@@ -126,13 +128,17 @@ public final class ConsumerResource implements AdminExtension {
         String word = plan.or(() -> group).orElse("");
         boolean all = search.isEmpty() && plan.isEmpty() && group.isEmpty() && prefix.equals(RowNames.start(prefix));
         Predicate<String> likely = json -> json.contains(word) && search.mayMatch(json);
+        Set<ByteBuffer> keys = byMember.stream()
+                .map(name -> ByteBuffer.wrap(StoredConsumers.key(name)))
+                .collect(Collectors.toSet());
         return consumers.page(
                 prefix,
                 after,
                 limit,
-                json -> all
-                        || likely.test(new String(json, StandardCharsets.UTF_8))
-                                && wanted.test(ConsumerJson.read(json)));
+                row -> all
+                        || (keys.contains(ByteBuffer.wrap(row.key()))
+                                        || likely.test(new String(row.value(), StandardCharsets.UTF_8)))
+                                && wanted.test(ConsumerJson.read(row.value())));
     }
 
     /** The hash of a password allows offline guessing. */

@@ -1,7 +1,12 @@
 package io.weir.node.consumers;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Contact;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.List;
 import java.util.Locale;
@@ -9,10 +14,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds consumers by parts of their name, {@link Contact} and {@code external-id}. Each word must occur, whatever its case and accents.
- * There is no index, which every change would pay for: a search reads all rows, and parses only those that may match.
+ * Finds consumers by parts of their name, {@link Contact} and {@code external-id}, or by a member of their team. Each word must occur,
+ * whatever its case and accents. There is no index, which every change would pay for: a search reads all rows, and parses only those that may match.
  */
 public final class ConsumerSearch {
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern ACCENTS = Pattern.compile("[\\u0300-\\u036f]");
     private static final List<String> FIELDS = List.of("name\":\"", "mail\":\"", "external-id\":\"");
 
@@ -36,6 +42,23 @@ public final class ConsumerSearch {
                 contact.name(),
                 contact.email(),
                 consumer.externalId().orElse(""));
+    }
+
+    /** @param team a row of {@link PortalRows#team} */
+    boolean matchesAMember(byte[] team) {
+        if (!mayMatch(new String(team, StandardCharsets.UTF_8))) {
+            return false;
+        }
+        try {
+            for (JsonNode member : JSON.readTree(team).path("members")) {
+                if (matches(member.path("name").asText(), member.path("email").asText())) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public boolean matches(String... texts) {

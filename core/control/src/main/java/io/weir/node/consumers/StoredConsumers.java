@@ -146,8 +146,8 @@ public final class StoredConsumers {
                         prefix,
                         after,
                         limit,
-                        json -> new String(json, StandardCharsets.ISO_8859_1).contains(word)
-                                && wanted.test(ConsumerJson.read(json)))
+                        row -> new String(row.value(), StandardCharsets.ISO_8859_1).contains(word)
+                                && wanted.test(ConsumerJson.read(row.value())))
                 .stream()
                 .map(ConsumerJson::read)
                 .toList();
@@ -161,16 +161,29 @@ public final class StoredConsumers {
     }
 
     /** The rows of the next consumers that are wanted, by name. May take seconds. */
-    List<byte[]> page(String prefix, String after, int limit, Predicate<byte[]> wanted) {
+    List<byte[]> page(String prefix, String after, int limit, Predicate<Row> wanted) {
         byte[] start = (PREFIX + RowNames.start(prefix)).getBytes(StandardCharsets.UTF_8);
         byte[] next = new Row(key(after), Row.NONE).nextKey();
-        byte[] from = Arrays.compareUnsigned(start, next) > 0 ? start : next;
-        List<byte[]> found = new ArrayList<>();
-        for (int size = limit; ; size = SCAN_ROWS) {
+        return scan(start, Arrays.compareUnsigned(start, next) > 0 ? start : next, limit, wanted).stream()
+                .map(Row::value)
+                .toList();
+    }
+
+    /** The names of the consumers whose row of a team is wanted. */
+    Set<String> withTeam(Predicate<byte[]> wanted) {
+        byte[] start = PortalRows.teamKey("");
+        return scan(start, start, Integer.MAX_VALUE, row -> wanted.test(row.value())).stream()
+                .flatMap(row -> PortalRows.ownerOfTeam(row.key()).stream())
+                .collect(Collectors.toSet());
+    }
+
+    private List<Row> scan(byte[] start, byte[] first, int limit, Predicate<Row> wanted) {
+        List<Row> found = new ArrayList<>();
+        byte[] from = first;
+        for (int size = Math.min(limit, SCAN_ROWS); ; size = SCAN_ROWS) {
             List<Row> rows = table().scan(from, size);
             for (Row row : rows) {
-                if (!row.startsWith(start)
-                        || wanted.test(row.value()) && found.add(row.value()) && found.size() == limit) {
+                if (!row.startsWith(start) || wanted.test(row) && found.add(row) && found.size() == limit) {
                     return found;
                 }
             }

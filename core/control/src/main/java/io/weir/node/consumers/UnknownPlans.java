@@ -76,8 +76,8 @@ final class UnknownPlans {
         AtomicInteger rows = new AtomicInteger();
         Map<String, Long> found = new TreeMap<>();
         try {
-            stored.page("", "", 1, json -> {
-                Consumer consumer = ConsumerJson.read(json);
+            stored.page("", "", 1, row -> {
+                Consumer consumer = ConsumerJson.read(row.value());
                 found.merge(consumer.disabled() ? "" : consumer.plan().orElse(""), 1L, Long::sum);
                 if (rows.incrementAndGet() == MAX_AWAITED) {
                     reports.complete(false);

@@ -144,6 +144,7 @@ public final class FakeNode implements ClusterView, ConfigService {
                 () -> false);
         ConsumerStore consumers = new TestConsumers(get(ConsumerStore.KeyCheck.class))
                 .store(() -> config.live().document().consumers());
+        provide(ConsumerStore.class, consumers);
         NodeServices all = services.with(Snapshots.class, new Snapshots())
                 .with(NodeCalls.class, logCalls)
                 .with(PolicyStates.class, states)
@@ -152,7 +153,6 @@ public final class FakeNode implements ClusterView, ConfigService {
                 .with(ConsumerKeys.class, new ConsumerKeys(consumers.consumers(), () -> config.live()
                         .document()
                         .consumers()))
-                .with(ConsumerStore.class, consumers)
                 .with(StoredConsumers.class, consumers.consumers());
         return new AdminServices(
                 facts,

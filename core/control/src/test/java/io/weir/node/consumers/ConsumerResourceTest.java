@@ -30,7 +30,8 @@ class ConsumerResourceTest {
     private static final String PASSWORD =
             "$argon2id$v=19$m=256,t=2,p=1$c29tZXNhbHQ$nf65EOgLrQMR/uIPnA4rEsF5h7TKyQwu9U1bMCHGi/4";
 
-    private final AdminClient admin = AdminClient.of(new FakeNode());
+    private final FakeNode node = new FakeNode();
+    private final AdminClient admin = AdminClient.of(node);
 
     @AfterEach
     void stop() {
@@ -187,6 +188,26 @@ class ConsumerResourceTest {
                     .isEqualTo(search.getValue());
         }
         assertThat(names("search=example&plan=gold")).containsExactly("a1");
+    }
+
+    @Test
+    void aConsumerIsFoundByOneMemberOfItsTeam() throws Exception {
+        send("PUT", "/portal-1", JSON, "{}");
+        send("PUT", "/portal-2", JSON, "{}");
+        String team =
+                """
+                {"members":[{"name":"Ann Lee","email":"ann@a.test"},{"name":"Bo","email":"bo@a.test"}],"invitations":[{"email":"cy@a.test"}]}""";
+        node.get(ConsumerStore.class)
+                .change(1, edits -> {
+                    edits.putTeam("portal-2", team.getBytes(StandardCharsets.UTF_8));
+                    return true;
+                })
+                .toCompletableFuture()
+                .join();
+
+        assertThat(names("search=" + encode("lee ann@"))).containsExactly("portal-2");
+        assertThat(names("search=" + encode("lee bo@"))).isEmpty();
+        assertThat(names("search=cy@")).isEmpty();
     }
 
     private List<String> names(String query) throws Exception {
