@@ -698,19 +698,24 @@ class PortalTest {
 
     @Test
     void theCheckNamesTheCorsPolicyThatTheReferenceNeeds() {
-        String hosted = document().replace("{ path: /** }", "{ hosts: [dev.example.com], path: /** }");
+        String shadowing = document().replace("{ path: /** }", "{ hosts: [dev.example.com], path: /** }");
+        assertThat(warnings(shadowing)).contains("its examples call orders on the portal's own host");
+        String hosted =
+                shadowing.replace("[dev.example.com], path: /** }", "[dev.example.com], path: /**, priority: -1 }");
         String policy =
                 "{ name: portal-cors, cors: { origins: [\"https://dev.example.com\"], methods: \"*\", headers: \"*\", expose: \"*\" } }";
         String mended = hosted.replace("policies:\n", "policies:\n  - " + policy + "\n")
                 .replace("[keys], versioning", "[keys, portal-cors], versioning");
 
         assertThat(warnings(hosted)).contains(policy).endsWith("to the policies of stock");
+        assertThat(warnings(hosted.replace("dev.example.com", "dev.localhost")))
+                .contains("origins: [\"http://dev.localhost:");
         assertThat(warnings(mended)).isEmpty();
         assertThat(warnings(mended.replace("headers: \"*\"", "headers: Accept")))
                 .contains("let the cors policy \"portal-cors\" allow");
         assertThat(warnings(mended.replace("email, name, ", ""))).contains("claims: [email, email_verified, name]");
         assertThat(warnings(mended.replace("org] }", "org] }\n        - anonymous: {}")
-                        .replace("path: /** }", "path: /p/** }")))
+                        .replace("path: /**, priority", "path: /p/**, priority")))
                 .contains("login: /p/login");
         assertThat(call("yan", "GET plans/gold/outlines", "", 200)
                         .at("/apis/1/cors")
