@@ -20,6 +20,8 @@
         <dependency><groupId>io.weir</groupId><artifactId>weir-core-control</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.weir</groupId><artifactId>weir-feature-http</artifactId><version>${project.version}</version><scope>test</scope></dependency>
         <dependency><groupId>io.weir</groupId><artifactId>weir-feature-http</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-auth</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-feature-auth</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

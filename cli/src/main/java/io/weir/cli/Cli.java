@@ -44,6 +44,7 @@ public final class Cli {
         all.addAll(TrafficCommands.all());
         all.addAll(RuntimeCommands.all());
         all.addAll(BanCommands.all());
+        all.add(WafCommand.COMMAND);
         all.addAll(BudgetCommands.all());
         all.add(BillCommand.COMMAND);
         all.addAll(RolloutCommands.all());

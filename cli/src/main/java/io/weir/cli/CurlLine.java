@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Reads a pasted curl command as a request for {@code POST /v1/explain}. Nothing is run or expanded. */
 final class CurlLine {
@@ -18,6 +19,7 @@ final class CurlLine {
             Map.entry('X', "--request"),
             Map.entry('H', "--header"),
             Map.entry('d', "--data"),
+            Map.entry('F', "--form"),
             Map.entry('u', "--user"),
             Map.entry('A', "--user-agent"),
             Map.entry('b', "--cookie"),
@@ -31,11 +33,14 @@ final class CurlLine {
             "-[sSivkLfgNO46#]|--(silent|show-error|include|verbose|insecure|location|fail|fail-with-body|globoff"
                     + "|no-buffer|path-as-is|http1\\.[01]|http2|http2-prior-knowledge)";
 
+    private static final String BOUNDARY = "------------------------5c1e0d7a9b3f4862";
+
     private final Terminal terminal;
     private final Deque<String> rest;
     private final Map<String, String> implied = new HashMap<>();
     private final List<String> headers = new ArrayList<>();
     private final List<String> data = new ArrayList<>();
+    private final List<String> form = new ArrayList<>();
     private final List<String> urls = new ArrayList<>();
     private String method = "";
     private boolean dataInQuery;
@@ -89,11 +94,9 @@ final class CurlLine {
                 String value = value(name);
                 data.add(value.startsWith("@") ? content(value).replaceAll("[\r\n]", "") : value);
             }
-            case "--data-urlencode" -> {
-                String value = value(name);
-                int start = value.indexOf('=') + 1;
-                data.add((start > 1 ? value.substring(0, start) : "") + Api.encode(value.substring(start)));
-            }
+            case "--data-urlencode" -> data.add(encoded(value(name)));
+            case "--form" -> form.add(part(value(name), true));
+            case "--form-string" -> form.add(part(value(name), false));
             case "--json" -> {
                 data.add(content(value(name)));
                 implied.put("content-type", Api.JSON);
@@ -128,13 +131,51 @@ final class CurlLine {
         return value.startsWith("@") ? terminal.read(value.substring(1)) : value;
     }
 
+    /** {@code [name]=text}, {@code [name]@file} or {@code text}. */
+    private String encoded(String value) {
+        int end = value.indexOf(value.contains("=") ? '=' : '@');
+        String text = value.substring(end + 1);
+        return (end > 0 ? value.substring(0, end) + "=" : "")
+                + Api.encode(end >= 0 && value.charAt(end) == '@' ? terminal.read(text) : text);
+    }
+
+    /** {@code name=text}, {@code name=<file}, or an upload: {@code name=@file;type=TYPE;filename=NAME}. Rules do not read the content of uploads. */
+    private String part(String value, boolean hasSyntax) {
+        String[] field = value.split("=", 2);
+        if (field.length < 2) {
+            throw new CliException("curl's option --form expects NAME=VALUE");
+        }
+        String[] words = hasSyntax ? field[1].split(";(?=type=|filename=)", -1) : new String[] {field[1]};
+        Map<String, String> options = new HashMap<>();
+        Stream.of(words).skip(1).map(word -> word.split("=", 2)).forEach(pair -> options.put(pair[0], pair[1]));
+        String text = words[0];
+        if (hasSyntax && text.startsWith("@")) {
+            options.putIfAbsent("filename", text.substring(Math.max(1, text.lastIndexOf('/') + 1)));
+            options.putIfAbsent("type", "application/octet-stream");
+            text = terminal.readAsAscii(text.substring(1));
+        } else if (hasSyntax && text.startsWith("<")) {
+            text = terminal.read(text.substring(1));
+        }
+        return "--" + BOUNDARY + "\r\nContent-Disposition: form-data; name=\"" + field[0].replace("\"", "%22") + "\""
+                + (options.containsKey("filename")
+                        ? "; filename=\"" + options.get("filename").replace("\"", "%22") + "\""
+                        : "")
+                + (options.containsKey("type") ? "\r\nContent-Type: " + options.get("type") : "")
+                + "\r\n\r\n" + text + "\r\n";
+    }
+
     private ObjectNode toJson() {
         if (urls.size() != 1) {
             throw new CliException("expected one URL, found " + urls.size());
         }
         String url = urls.get(0).matches("(?s)(/|[a-zA-Z]+://).*") ? urls.get(0) : "http://" + urls.get(0);
         ObjectNode request = Json.object();
-        if (!data.isEmpty() && dataInQuery) {
+        if (!form.isEmpty() && !data.isEmpty()) {
+            throw new CliException("curl takes either --form or --data");
+        } else if (!form.isEmpty()) {
+            request.put("body", String.join("", form) + "--" + BOUNDARY + "--\r\n");
+            implied.put("content-type", "multipart/form-data; boundary=" + BOUNDARY);
+        } else if (!data.isEmpty() && dataInQuery) {
             url += (url.contains("?") ? "&" : "?") + String.join("&", data);
         } else if (!data.isEmpty()) {
             request.put("body", String.join("&", data));

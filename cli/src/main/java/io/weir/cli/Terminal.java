@@ -122,7 +122,7 @@ public record Terminal(
 
     /** A file in UTF-8, or in UTF-16 with its byte-order mark; {@code -} is the standard input. */
     String read(String file) {
-        try (InputStream content = file.equals("-") ? in : Files.newInputStream(folder.resolve(file))) {
+        try (InputStream content = open(file)) {
             byte[] bytes = content.readAllBytes();
             boolean marked = bytes.length > 1 && (bytes[0] == -1 && bytes[1] == -2 || bytes[0] == -2 && bytes[1] == -1);
             return (marked ? StandardCharsets.UTF_16 : UTF_8)
@@ -134,6 +134,19 @@ public record Terminal(
         } catch (IOException e) {
             throw new CliException("cannot read " + file, e);
         }
+    }
+
+    /** A file of any kind at its own size, with a dot for each byte that is not text. */
+    String readAsAscii(String file) {
+        try (InputStream content = open(file)) {
+            return new String(content.readAllBytes(), StandardCharsets.ISO_8859_1).replaceAll("[^ -~\\r\\n]", ".");
+        } catch (IOException e) {
+            throw new CliException("cannot read " + file, e);
+        }
+    }
+
+    private InputStream open(String file) throws IOException {
+        return file.equals("-") ? in : Files.newInputStream(folder.resolve(file));
     }
 
     /** A secret, without the byte-order mark and the line breaks that editors add. */

@@ -6,6 +6,7 @@ import io.weir.cli.Command.Option;
 import java.math.BigDecimal;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -328,6 +329,17 @@ final class TrafficCommands {
         return by.replaceAll("([^,]+),?", "$1=key/$1 ");
     }
 
+    private static void printMatches(Invocation call, JsonNode groups) {
+        List<JsonNode> rows = new ArrayList<>();
+        groups.forEach(group -> group.path("matches")
+                .forEach(match -> rows.add(match.<ObjectNode>deepCopy().put("id", Json.text(group, "id")))));
+        if (!rows.isEmpty()) {
+            call.terminal().print("");
+            call.terminal().print("Matches of the firewall. weir waf tune proposes exclusions for false alarms.");
+            new Table("id rule field message").print(call, rows);
+        }
+    }
+
     private static int errors(Invocation call) {
         JsonNode report = call.api()
                 .get(call.withQuery(
@@ -345,6 +357,9 @@ final class TrafficCommands {
                 if (group.has("countOfConsumer")) {
                     ((ObjectNode) group).set("last", group.at("/consumers/0/last"));
                 }
+                if (Json.text(group, "type").equals("waf-detected")) {
+                    ((ObjectNode) group).put("status", "waf");
+                }
                 List<String> names = group.path("consumers").findValuesAsText("consumer");
                 ((ObjectNode) group)
                         .put(
@@ -358,6 +373,7 @@ final class TrafficCommands {
             new Table("id state " + counts
                             + " status type route last endpoint CONSUMERS=affected cause | upstream first")
                     .print(call, report.path("groups"));
+            printMatches(call, report.path("groups"));
             if (report.path("total").asInt() > report.path("groups").size()) {
                 call.terminal().note("There are " + Json.text(report, "total") + " groups; --limit shows more.");
             }

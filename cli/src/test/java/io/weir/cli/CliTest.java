@@ -157,7 +157,8 @@ class CliTest {
                 "delete route ..; not a name",
                 "delete node x; --yes",
                 "delete revocation x -y --dry-run; do not apply",
-                "explain curl -F a=b /; -F is not supported",
+                "explain curl -T a /; -T is not supported",
+                "explain curl -F a=b -d c /; either --form or --data",
                 "explain GET; one URL"
             })
     void rejectsMistakesBeforeAnyRequest(String line, String message) {
@@ -292,6 +293,47 @@ class CliTest {
         assertThat(Json.text(CurlLine.request(CurlLine.split("-G /x?a --data-urlencode 'q=b c'"), terminal)))
                 .startsWith("url=/x?a&q=b%20c, method=GET");
         assertThatThrownBy(() -> CurlLine.split("curl 'x")).hasMessageContaining("within quotes");
+    }
+
+    @Test
+    void curlLinesReadFilesAsCurlDoes() throws IOException {
+        Terminal terminal = terminal(OutputStream.nullOutputStream(), OutputStream.nullOutputStream());
+        Files.writeString(folder.resolve("page.txt"), "a é");
+        Files.write(folder.resolve("a.png"), new byte[] {-119, 'P', 0});
+
+        assertThat(CurlLine.request(
+                                CurlLine.split("/x --data-urlencode text@page.txt --data-urlencode to=a@b"), terminal)
+                        .path("body")
+                        .asText())
+                .isEqualTo("text=a%20%C3%A9&to=a%40b");
+        assertThat(CurlLine.request(
+                                CurlLine.split("/x -F 'f=@./a.png;type=image/png' -F 't=<page.txt' --form-string u=@a"),
+                                terminal)
+                        .path("body")
+                        .asText())
+                .containsSubsequence(
+                        "name=\"f\"; filename=\"a.png\"\r\nContent-Type: image/png\r\n\r\n.P.\r\n",
+                        "name=\"t\"\r\n\r\na é\r\n",
+                        "name=\"u\"\r\n\r\n@a\r\n")
+                .endsWith("--\r\n");
+    }
+
+    @Test
+    void proposedExclusionsArePrintedAsYaml() {
+        responses = target ->
+                """
+                {'detecting': ['fw'], 'requests': 9, 'detected': 2, 'considered': 1, 'others': [], 'missing': [], 'proposals': [
+                  {'policy': 'fw', 'route': 'wiki', 'target': 'ARGS:a: b', 'requests': 1, 'clients': 1, 'rules': [{'id': 941100, 'message': 'XSS'}]}]}""";
+
+        assertThat(run("waf tune").out)
+                .isEqualTo(
+                        """
+                # For waf of the policy fw
+                exclude:
+                  # 1 request from 1 client
+                  #   941100 XSS
+                  - { routes: ["wiki"], rules: [941100], targets: ["ARGS:a: b"] }
+                """);
     }
 
     @Test

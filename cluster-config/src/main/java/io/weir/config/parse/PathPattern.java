@@ -90,6 +90,9 @@ record PathPattern(String text, String literal, Set<String> parameters) {
             parameters.add(name);
             return parameterName(name).isPresent() ? "" : "has a bad parameter name \"" + name + "\"";
         }
+        if (segment.equals("*") && !literalStars) {
+            return "has the segment \"*\"";
+        }
         if (segment.indexOf('{') >= 0 || segment.indexOf('}') >= 0 || segment.indexOf('*') >= 0 && !literalStars) {
             return "has '{', '}' or '*' within the segment \"" + segment
                     + "\"; parameters and wildcards must be whole segments";

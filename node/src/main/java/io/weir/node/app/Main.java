@@ -13,6 +13,7 @@ import io.weir.node.app.demo.DemoCommand;
 import io.weir.node.audit.AuditCheck;
 import io.weir.node.certificates.local.CertCommand;
 import io.weir.node.plugins.Plugins;
+import io.weir.node.support.NetworkBudget;
 import io.weir.node.support.NodeEnvironment;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.PolicyModule;

@@ -19,6 +19,7 @@ import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.StalenessGuard;
+import io.weir.node.support.NetworkBudget;
 import io.weir.node.support.NodeEnvironment;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.warmup.WarmUp;

@@ -13,6 +13,7 @@ import io.weir.node.state.HostResolver;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.status.NodeChecks.ClockReading;
 import io.weir.node.support.OpenFiles;
+import io.weir.node.support.ProcessMemory;
 import io.weir.protocol.admin.DiagnosticsReport;
 import io.weir.protocol.admin.DiagnosticsReport.Check;
 import io.weir.protocol.admin.DiagnosticsReport.Task;
@@ -184,7 +185,7 @@ public final class DiagnosticsResource implements AdminExtension {
             checks.add(judge.files(OpenFiles.count(unix), unix.getMaxFileDescriptorCount()));
         }
         checks.add(judge.disk(dataDir.toFile().getUsableSpace(), Files.isWritable(dataDir)));
-        checks.add(judge.memory(memory.get()));
+        checks.add(judge.memory(memory.get(), ProcessMemory.childBytes()));
         checks.add(judge.classArchive(ClassArchive.ofProcess()));
         controller.get().map(judge::controller).ifPresent(checks::add);
         List<Task> periodic = new ArrayList<>();

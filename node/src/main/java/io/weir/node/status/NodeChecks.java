@@ -1,6 +1,7 @@
 package io.weir.node.status;
 
 import io.weir.config.controller.ControllerProblem;
+import io.weir.node.support.ProcessMemory;
 import io.weir.protocol.admin.DiagnosticsReport.Check;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,9 +13,6 @@ import java.util.Map;
 record NodeChecks(String node) {
     private static final long MIB = 1 << 20;
     private static final long MIN_FILES = 16_384;
-
-    /** For code, stacks and native libraries. */
-    private static final long OTHER_MEMORY = 256 * MIB;
 
     /** Another node's clock, read between two readings of this node's. In milliseconds since the epoch. */
     record ClockReading(long sent, long remote, long received) {
@@ -123,8 +121,9 @@ record NodeChecks(String node) {
                 "check the disk of weir.node.data-dir");
     }
 
-    Check memory(ProcessMemory memory) {
-        long needed = memory.heapBytes() + memory.bufferBytes() + OTHER_MEMORY;
+    /** @param engineBytes what the engines of the firewall take */
+    Check memory(ProcessMemory memory, long engineBytes) {
+        long needed = memory.neededBytes() + engineBytes;
         return check(
                 "memory",
                 false,
@@ -137,7 +136,9 @@ record NodeChecks(String node) {
                                 memory.heapBytes() / MIB,
                                 memory.collector(),
                                 memory.bufferBytes() / MIB),
-                "the node can grow to " + needed / MIB + " MiB: give it more memory, or lower -Xmx");
+                "the node can grow to " + needed / MIB + " MiB"
+                        + (engineBytes > 0 ? " with the " + engineBytes / MIB + " MiB of its firewall" : "")
+                        + ": give it more memory, or lower -Xmx" + (engineBytes > 0 ? " or workers" : ""));
     }
 
     Check classArchive(ClassArchive archive) {

@@ -14,6 +14,7 @@ import io.weir.node.state.RecentRequests;
 import io.weir.node.state.Snapshots;
 import io.weir.node.storage.DataFiles;
 import io.weir.node.support.CollectorPauses;
+import io.weir.node.support.ProcessMemory;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.LoadReport;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ public final class StatusModule implements NodeModule {
                 node.settings().cluster(),
                 controller::problem,
                 dataDir,
-                () -> ProcessMemory.read(dataPlane.resources().maxBufferBytes()),
+                ProcessMemory::read,
                 node.clock(),
                 node.blocking());
         RegionFigures.serve(node.system(), node.calls(), node.get(HealthService.class));

@@ -47,6 +47,7 @@ class RolesTest {
         "GET /v1/config/revisions: viewer",
         "GET /v1/config/revisions/{id}: viewer",
         "POST /v1/config/reload: admin",
+        "GET /v1/waf/tuning: viewer",
         "GET /v1/config/parts: viewer",
         "PATCH /v1/config/parts: admin",
         "GET /v1/config/parts/{name}: viewer",

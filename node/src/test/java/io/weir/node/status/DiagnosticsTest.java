@@ -10,6 +10,7 @@ import io.weir.node.state.HostResolver;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.status.NodeChecks.ClockReading;
 import io.weir.node.support.OnDemandTask;
+import io.weir.node.support.ProcessMemory;
 import io.weir.node.support.Worker;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +42,7 @@ public class DiagnosticsTest {
                         Optional.empty()),
                 Optional::empty,
                 Path.of("."),
-                () -> ProcessMemory.read(128 << 20),
+                ProcessMemory::read,
                 InstantSource.system(),
                 Runnable::run);
     }
@@ -103,12 +104,12 @@ public class DiagnosticsTest {
 
     @Test
     void showsTheSizesOfTheJvmAndWarnsIfTheyExceedTheMachine() {
-        assertThat(checks.memory(new ProcessMemory(768L << 20, 1, 256L << 20, "serial", 128L << 20)))
+        assertThat(checks.memory(new ProcessMemory(768L << 20, 1, 256L << 20, "serial", 128L << 20), 0))
                 .extracting("status", "detail")
                 .containsExactly(
                         "ok",
                         "768 MiB and 1 core: a heap of 256 MiB with the serial collector, and 128 MiB for network buffers");
-        assertThat(checks.memory(new ProcessMemory(2L << 30, 2, 2L << 30, "G1", 128L << 20)))
+        assertThat(checks.memory(new ProcessMemory(2L << 30, 2, 2L << 30, "G1", 128L << 20), 0))
                 .satisfies(check -> assertThat(check.status()).isEqualTo("warning"))
                 .satisfies(check -> assertThat(check.detail()).contains("can grow to 2432 MiB"));
     }

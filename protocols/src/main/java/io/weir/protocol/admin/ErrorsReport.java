@@ -1,6 +1,8 @@
 package io.weir.protocol.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code GET /v1/errors?state=&route=&consumer=&upstream=&status=&from=&to=&limit=}: failures before rejections (4xx), then the
- * latest first. {@code state} and {@code status} ({@code 4xx}, {@code 5xx}, {@code reset}) take lists with commas. Times are
+ * latest first. {@code state} and {@code status} ({@code 4xx}, {@code 5xx}, {@code reset}, {@code waf}) take lists with commas. Times are
  * RFC 3339. A text without a value is empty.
  *
  * @param total the matching groups, before {@code limit}
@@ -20,7 +22,7 @@ public record ErrorsReport(
         List<Group> groups, int total, List<String> missing, List<String> unknown, List<String> warnings) {
     /**
      * @param type a problem type such as {@code no-route}, {@code upstream-response} or {@code reset}
-     * @param status 0 for a reset
+     * @param status 0 for a reset, and for {@code waf-detected}
      * @param state open, regressed, resolved or muted
      * @param revision of the configuration when the group first appeared or, if it is regressed, returned
      * @param consumers the most affected first
@@ -28,6 +30,7 @@ public record ErrorsReport(
      * @param hours the counts of the last 48 hours, the current one last
      * @param byClient a rejection (4xx), or a reset that the client caused
      * @param countInPeriod in a list: the errors between {@code from} and {@code to}; null if they cannot be told apart any longer
+     * @param matches those of the firewall in its samples
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @Schema(name = "ErrorGroup")
@@ -51,7 +54,8 @@ public record ErrorsReport(
             List<Long> hours,
             boolean byClient,
             @Nullable Long countInPeriod,
-            @Nullable Long countOfConsumer) {
+            @Nullable Long countOfConsumer,
+            @JsonSetter(nulls = Nulls.AS_EMPTY) List<RuleMatch> matches) {
         /** With the part of {@link #count} that one consumer has, who is then listed first. Unchanged for an empty name. */
         public Group of(String consumer) {
             if (consumer.isEmpty()) {
@@ -85,7 +89,8 @@ public record ErrorsReport(
                     hours,
                     byClient,
                     countInPeriod,
-                    own);
+                    own,
+                    matches);
         }
     }
 
@@ -120,6 +125,7 @@ public record ErrorsReport(
      * @param beforeUpstreamMs until the last attempt was sent, or -1
      * @param upstreamMs from then until the response head, or -1
      * @param headers of the request; values that are not known to be harmless are {@code (hidden)}
+     * @param matches those of the firewall
      */
     @Schema(name = "ErrorSample")
     public record Sample(
@@ -136,7 +142,12 @@ public record ErrorsReport(
             double durationMs,
             double beforeUpstreamMs,
             double upstreamMs,
-            Map<String, String> headers) {}
+            Map<String, String> headers,
+            @JsonSetter(nulls = Nulls.AS_EMPTY) List<RuleMatch> matches) {}
+
+    /** @param field the variable of the rules, such as {@code ARGS:name}; empty if it is not known */
+    @Schema(name = "WafMatch")
+    public record RuleMatch(int rule, String message, String field) {}
 
     /** @param action {@code resolve}, {@code mute}, {@code reopen} or {@code comment} */
     @Schema(name = "ErrorActivity")

@@ -12,8 +12,11 @@ import org.jspecify.annotations.Nullable;
  * @param outcome as in the access log, such as {@code denied} or {@code timeout}
  */
 public record RuleMatches(boolean attack, String outcome, List<Match> matches) {
-    /** @param variable such as {@code ARGS:name}; empty if it is unknown or no part of the message */
-    public record Match(int rule, String variable) {}
+    /**
+     * @param variable such as {@code ARGS:name}; empty if it is unknown or no part of the message
+     * @param message that of the rule, without data of the request
+     */
+    public record Match(int rule, String variable, String message) {}
 
     /** The ids of the rules, joined by commas; null if none matched. */
     public @Nullable String rules() {

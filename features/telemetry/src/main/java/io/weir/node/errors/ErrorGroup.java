@@ -310,10 +310,17 @@ record ErrorGroup(
         return mute(now).isPresent() ? "muted" : "open";
     }
 
+    private boolean hasStatus(Set<String> words) {
+        boolean ofFirewall = key.type().equals("waf-detected") || key.type().equals("waf-denied");
+        return ofFirewall && words.contains("waf")
+                || (key.status() == 0
+                        ? !ofFirewall && words.contains("reset")
+                        : words.contains(key.status() / 100 + "xx"));
+    }
+
     boolean matches(ClusterErrors.Query query, long now) {
         return (query.states().isEmpty() || query.states().contains(state(now)))
-                && (query.statuses().isEmpty()
-                        || query.statuses().contains(key.status() == 0 ? "reset" : key.status() / 100 + "xx"))
+                && (query.statuses().isEmpty() || hasStatus(query.statuses()))
                 && (query.route().isEmpty() || query.route().equals(key.route()))
                 && (query.upstream().isEmpty() || query.upstream().equals(key.upstream()))
                 && (query.consumer().isEmpty() || affects(query.consumer(), query.from(), query.to()))
@@ -413,7 +420,14 @@ record ErrorGroup(
                 trend(Tally::hours, now),
                 key.byClient(),
                 inPeriod.orElse(null),
-                null);
+                null,
+                samples.stream()
+                        .flatMap(sample -> sample.matches().stream())
+                        .distinct()
+                        .sorted(Comparator.comparingInt(ErrorsReport.RuleMatch::rule)
+                                .thenComparing(ErrorsReport.RuleMatch::field))
+                        .limit(ErrorSamples.MAX_MATCHES)
+                        .toList());
     }
 
     /** The consumers with errors after a time, by the number of all their errors. */

@@ -79,7 +79,7 @@ public final class ErrorResource implements AdminExtension {
         call.rejectRepeatedQuery();
         return errors.list(new ClusterErrors.Query(
                         words(call, "state", "open", "regressed", "resolved", "muted"),
-                        words(call, "status", "4xx", "5xx", "reset"),
+                        words(call, "status", "4xx", "5xx", "reset", "waf"),
                         call.query("route").orElse(""),
                         call.query("upstream").orElse(""),
                         consumer(call),

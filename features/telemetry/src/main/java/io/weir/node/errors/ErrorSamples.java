@@ -1,6 +1,8 @@
 package io.weir.node.errors;
 
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.RuleMatches;
+import io.weir.protocol.admin.ErrorsReport.RuleMatch;
 import io.weir.protocol.admin.ErrorsReport.Sample;
 import io.weir.protocol.http.RequestHead;
 import java.nio.charset.StandardCharsets;
@@ -8,13 +10,17 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Copies what is safe to keep of a failed request. */
 final class ErrorSamples {
+    static final int MAX_MATCHES = 24;
+
     private static final int MAX_HEADERS = 24;
     private static final int MAX_NAME = 40;
     private static final int MAX_TEXT = 160;
@@ -63,7 +69,17 @@ final class ErrorSamples {
                 millis(exchange.startNanos, exchange.endNanos),
                 millis(exchange.startNanos, exchange.upstreamStartNanos),
                 millis(exchange.upstreamStartNanos, exchange.upstreamHeadNanos),
-                head == null ? Map.of() : headers(head));
+                head == null ? Map.of() : headers(head),
+                matches(exchange.ruleMatches));
+    }
+
+    private static List<RuleMatch> matches(@Nullable RuleMatches found) {
+        return found == null
+                ? List.of()
+                : found.matches().stream()
+                        .limit(MAX_MATCHES)
+                        .map(match -> new RuleMatch(match.rule(), shortened(match.message()), match.variable()))
+                        .toList();
     }
 
     /** Ends before path parameters, such as {@code ;jsessionid=}. */

@@ -47,7 +47,8 @@ class ErrorFindingsTest {
                 List.of(),
                 status == 404,
                 null,
-                null);
+                null,
+                List.of());
         assertThat(
                         ErrorFindings.ofErrors(
                                         new ErrorsReport(List.of(group), 1, List.of(), List.of(), List.of()), NOW)

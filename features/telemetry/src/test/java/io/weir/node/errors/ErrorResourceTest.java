@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.FakeNode;
+import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.RuleMatches;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestErrors;
@@ -42,6 +44,21 @@ class ErrorResourceTest {
 
     private JsonNode get(String path) throws Exception {
         return AdminClient.json(admin.get("/v1/errors" + path));
+    }
+
+    @Test
+    void theMatchesOfTheFirewallHaveTheirOwnKind() throws Exception {
+        ExchangeRecord request = TestUsage.request("wiki", "", 200, 1);
+        request.ruleMatches =
+                new RuleMatches(true, "detected", List.of(new RuleMatches.Match(941100, "ARGS:text", "XSS")));
+        errors.forLoop().accept(request);
+
+        JsonNode group = get("?status=waf").at("/groups/0");
+        assertThat(group.path("matches"))
+                .hasToString("[{\"rule\":941100,\"message\":\"XSS\",\"field\":\"ARGS:text\"}]");
+        assertThat(get("/" + group.path("id").asText()).at("/samples/0/matches"))
+                .isEqualTo(group.path("matches"));
+        assertThat(get("?status=5xx,reset").path("groups")).isEmpty();
     }
 
     @Test

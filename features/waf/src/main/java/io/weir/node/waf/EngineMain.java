@@ -146,7 +146,8 @@ public final class EngineMain {
             PointerByReference error = new PointerByReference();
             if (!add(set, parts.get(i), error)) {
                 pipe.out.writeInt(i);
-                pipe.writeText(error.getValue() == null ? "is invalid" : Inspector.text(error.getValue()));
+                pipe.writeText((error.getValue() == null ? "is invalid" : Inspector.text(error.getValue()))
+                        + " (the engine is " + inspector.version() + ")");
                 return;
             }
         }

@@ -2,6 +2,7 @@ package io.weir.node.waf;
 
 import io.weir.config.model.Policy;
 import io.weir.node.support.Daemons;
+import io.weir.node.support.ProcessMemory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -52,6 +53,7 @@ final class EnginePool implements Executor {
 
     private final FairQueue<Check> queue = new FairQueue<>();
     private final Queue<Trial> trials = new ArrayDeque<>();
+    private final EngineBudget budget = EngineBudget.of(ProcessMemory.read());
     private final WantedRules wanted = new WantedRules();
     private final List<EngineWorker> workers = new ArrayList<>();
     private final Map<String, Long> confinedSince = new HashMap<>();
@@ -108,7 +110,7 @@ final class EnginePool implements Executor {
 
     private void want(WafPolicy policy, RuleSet rules) {
         wanted.add(policy, rules, System.nanoTime());
-        capacity = wanted.capacity(Runtime.getRuntime().availableProcessors());
+        capacity = wanted.capacity(budget.workers());
     }
 
     /** Never blocks. */
@@ -192,14 +194,20 @@ final class EnginePool implements Executor {
 
     private void sweep(long now) {
         sweptNanos = now;
-        wanted.retain(live.get().stream().filter(WafPolicy.class::isInstance).collect(Collectors.toSet()), now);
-        capacity = wanted.capacity(Runtime.getRuntime().availableProcessors());
+        wanted.retain(
+                live.get().stream()
+                        .filter(WafPolicy.class::isInstance)
+                        .map(WafPolicy.class::cast)
+                        .flatMap(policy -> policy.places().stream().map(policy::at))
+                        .collect(Collectors.toSet()),
+                now);
+        capacity = wanted.capacity(budget.workers());
     }
 
     private void resize() {
         int needed = Math.max(capacity.workers(), trials.isEmpty() && queue.count() == 0 ? 0 : 1);
         while (workers.size() < needed) {
-            workers.add(new EngineWorker(library, this, onFailure));
+            workers.add(new EngineWorker(library, this, onFailure, () -> budget.growthBytes(workers.size())));
         }
         while (workers.size() > needed && !workers.get(workers.size() - 1).isBusy()) {
             workers.remove(workers.size() - 1).close();

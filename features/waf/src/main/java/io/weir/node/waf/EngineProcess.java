@@ -1,8 +1,8 @@
 package io.weir.node.waf;
 
+import io.weir.node.support.ProcessMemory;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,9 +32,6 @@ final class EngineProcess implements AutoCloseable {
 
     private static final Pattern PLACE = Pattern.compile("(?s).*?Line: ([0-9]+)\\. Column: [0-9]+\\. (.*)");
 
-    private static final long MAX_GROWTH_KIB = 256 << 10;
-    private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s*([0-9]+)");
-
     private final Process process;
     private final Pipe pipe;
 
@@ -44,7 +41,7 @@ final class EngineProcess implements AutoCloseable {
     private boolean greeted;
 
     /** The resident memory with the first rules; 0 before. */
-    private long firstKib;
+    private long firstBytes;
 
     private long measuredNanos = System.nanoTime();
 
@@ -114,7 +111,7 @@ final class EngineProcess implements AutoCloseable {
 
     /** Frees all other rules. */
     void retain(Collection<RuleSet> sets) throws IOException {
-        firstKib = firstKib == 0 ? residentKib() : firstKib;
+        firstBytes = firstBytes == 0 ? ProcessMemory.residentBytes(process.pid()) : firstBytes;
         Set<String> kept = new HashSet<>();
         for (RuleSet set : sets) {
             kept.add(set.id());
@@ -138,23 +135,13 @@ final class EngineProcess implements AutoCloseable {
     }
 
     /** Nothing else limits the library's memory, which rules can fill with collections. It is measured at most once a second. */
-    boolean hasOutgrown() {
+    boolean hasGrownBy(long bytes) {
         long now = System.nanoTime();
-        if (firstKib == 0 || now - measuredNanos < TimeUnit.SECONDS.toNanos(1)) {
+        if (firstBytes == 0 || now - measuredNanos < TimeUnit.SECONDS.toNanos(1)) {
             return false;
         }
         measuredNanos = now;
-        return residentKib() - firstKib > MAX_GROWTH_KIB;
-    }
-
-    /** 0 if it is unknown. */
-    private long residentKib() {
-        try {
-            Matcher resident = RESIDENT.matcher(Files.readString(Path.of("/proc/" + process.pid() + "/status")));
-            return resident.find() ? Long.parseLong(resident.group(1)) : 0;
-        } catch (IOException e) {
-            return 0;
-        }
+        return ProcessMemory.residentBytes(process.pid()) - firstBytes > bytes;
     }
 
     boolean isAlive() {

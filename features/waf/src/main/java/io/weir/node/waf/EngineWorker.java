@@ -9,6 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** An engine process, which is started again when it has ended, and the thread that waits for it. Confined to the pool's thread. */
@@ -19,6 +20,7 @@ final class EngineWorker {
     private final String library;
     private final Executor pool;
     private final Consumer<String> onFailure;
+    private final LongSupplier growthBytes;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.named("weir-waf-worker"));
 
     private @Nullable EngineProcess process;
@@ -36,8 +38,12 @@ final class EngineWorker {
         T on(EngineProcess engine) throws IOException;
     }
 
-    /** @param onFailure gets the cause when a process has crashed or was killed */
-    EngineWorker(String library, Executor pool, Consumer<String> onFailure) {
+    /**
+     * @param onFailure gets the cause when a process has crashed or was killed
+     * @param growthBytes after which a process is replaced
+     */
+    EngineWorker(String library, Executor pool, Consumer<String> onFailure, LongSupplier growthBytes) {
+        this.growthBytes = growthBytes;
         this.library = library;
         this.pool = pool;
         this.onFailure = onFailure;
@@ -64,10 +70,11 @@ final class EngineWorker {
         busy = true;
         overdue = false;
         dueNanos = System.nanoTime() + limit.toNanos();
+        long maxGrowth = growthBytes.getAsLong();
         thread.execute(() -> {
             try {
                 T result = call.on(engine);
-                boolean outgrown = engine.hasOutgrown();
+                boolean outgrown = engine.hasGrownBy(maxGrowth);
                 pool.execute(() -> {
                     done.accept(result);
                     release();

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
@@ -21,6 +22,8 @@ import org.slf4j.LoggerFactory;
 final class Firewall implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Firewall.class);
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    final FalseAlarms falseAlarms = new FalseAlarms();
 
     private final String library;
     private final Supplier<List<Policy>> live;
@@ -80,7 +83,10 @@ final class Firewall implements AutoCloseable {
 
     void count(WafPolicy policy, Verdict verdict) {
         increment(outcomes, verdict.outcome(policy));
-        verdict.matches().forEach(match -> increment(matches, String.valueOf(match.rule())));
+        verdict.matches().stream()
+                .map(match -> String.valueOf(match.rule()))
+                .distinct()
+                .forEach(rule -> increment(matches, rule));
         if (verdict.kind().isFailure()) {
             Trouble trouble = new Trouble(
                     "the policy " + policy.name() + (policy.deniesUnchecked() ? " has rejected" : " has passed")
@@ -92,6 +98,11 @@ final class Firewall implements AutoCloseable {
                 ofDetection = trouble;
             }
         }
+    }
+
+    /** For event loops, which must not wait for the lock of the table. */
+    void observe(FalseAlarms.Request request) {
+        ForkJoinPool.commonPool().execute(() -> falseAlarms.add(request));
     }
 
     private static void increment(Map<String, LongAdder> counters, String key) {
@@ -123,6 +134,9 @@ final class Firewall implements AutoCloseable {
         EnginePool known = pool;
         if (known != null) {
             known.revisionChanged();
+            if (live.get().stream().noneMatch(WafPolicy.class::isInstance)) {
+                falseAlarms.clear();
+            }
         }
     }
 

@@ -2,10 +2,6 @@ package io.weir.node.waf;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.weir.node.state.RuleMatches;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import jnr.ffi.Memory;
@@ -19,15 +15,10 @@ final class Inspector implements LibModSecurity.LogCallback {
     private static final int LOG_OFFSET = 16;
     private static final int INTERVENTION_BYTES = 32;
 
-    private static final int MAX_MATCHES = 256;
-
     private final LibModSecurity library;
     private final MatchLines lines;
     private final long engine;
     private final Pointer intervention = Memory.allocateDirect(jnr.ffi.Runtime.getSystemRuntime(), INTERVENTION_BYTES);
-
-    /** The first of each rule. */
-    private final Map<Integer, RuleMatches.Match> matches = new LinkedHashMap<>();
 
     /** Of the first denial; 0 if there is none. */
     private int status;
@@ -41,19 +32,18 @@ final class Inspector implements LibModSecurity.LogCallback {
         library.msc_set_log_cb(engine, this);
     }
 
+    /** Such as {@code ModSecurity v3.0.9}. */
+    String version() {
+        return library.msc_who_am_i(engine).replaceFirst(" \\(.*", "");
+    }
+
     static String text(Pointer string) {
         return string.getString(0, Integer.MAX_VALUE, ISO_8859_1);
     }
 
     @Override
     public void log(Pointer data, Pointer line) {
-        lines.read(text(line)).ifPresent(this::add);
-    }
-
-    private void add(RuleMatches.Match match) {
-        if (matches.size() < MAX_MATCHES) {
-            matches.putIfAbsent(match.rule(), match);
-        }
+        lines.add(text(line));
     }
 
     /**
@@ -77,11 +67,11 @@ final class Inspector implements LibModSecurity.LogCallback {
             }
         }
         Verdict.Kind passed = checked.request().cut ? Verdict.Kind.PARTIAL : Verdict.Kind.PASSED;
-        return new Verdict(status == 0 ? passed : Verdict.Kind.DENIED, status, location, List.copyOf(matches.values()));
+        return new Verdict(status == 0 ? passed : Verdict.Kind.DENIED, status, location, lines.matches());
     }
 
     private void forget() {
-        matches.clear();
+        lines.clear();
         status = 0;
         location = "";
     }
@@ -142,12 +132,13 @@ final class Inspector implements LibModSecurity.LogCallback {
             return;
         }
         String url = takeText(URL_OFFSET);
-        Optional<RuleMatches.Match> match = lines.read(takeText(LOG_OFFSET));
-        if (match.isPresent() && waived.contains(match.get().rule())) {
-            matches.remove(match.get().rule());
+        String line = takeText(LOG_OFFSET);
+        Optional<Integer> meaningless = lines.ruleOf(line).filter(waived::contains);
+        if (meaningless.isPresent()) {
+            lines.remove(meaningless.get());
             return;
         }
-        match.ifPresent(this::add);
+        lines.add(line);
         if (status == 0) {
             status = Math.max(1, intervention.getInt(0));
             location = url;

@@ -15,6 +15,8 @@ public interface LibModSecurity {
 
     long msc_init();
 
+    String msc_who_am_i(long engine);
+
     void msc_set_log_cb(long engine, LogCallback callback);
 
     long msc_create_rules_set();

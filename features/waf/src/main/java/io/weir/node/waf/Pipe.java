@@ -136,7 +136,7 @@ final class Pipe {
         String location = readText();
         List<RuleMatches.Match> matches = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
-            matches.add(new RuleMatches.Match(in.readInt(), readText()));
+            matches.add(new RuleMatches.Match(in.readInt(), readText(), ""));
         }
         return new Verdict(kind, status, location, matches);
     }

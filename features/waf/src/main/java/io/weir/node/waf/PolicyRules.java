@@ -15,8 +15,6 @@ final class PolicyRules {
     private static final int MALFORMED_BODY = 2_100_000_001;
     private static final int CODED_BODY = 2_100_000_002;
 
-    private static final int SCORE_REACHED = 949_110;
-
     private static final Pattern WITHOUT_BODY = Pattern.compile("(?i)ctl:'?requestBodyAccess=off");
     private static final String BODY_DEFAULTS =
             """
@@ -85,14 +83,12 @@ final class PolicyRules {
                 .flatMap(part -> part.settings().stream())
                 .filter(setting -> !RuleSet.isRequestBodyAccess(setting))
                 .collect(Collectors.joining("\n", "", "\n"));
-        String defaults = policy.rules().contains(WafPolicy.CORE_RULE_SET) ? variables(2_100_000_014, FOR_APIS) : "";
+        String defaults = rules.stream().anyMatch(RuleSet.Part::initializes) ? variables(2_100_000_014, FOR_APIS) : "";
         all.add(0, part("the settings for bodies", BODY_DEFAULTS + settings + FIRST + defaults));
-        all.add(part("the built-in rules", LAST));
-        all.add(part(
-                "exclude",
-                policy.exclusions().stream()
-                        .flatMap(one -> directives(one, rules))
-                        .collect(Collectors.joining("\n"))));
+        Exclusions exclusions = new Exclusions(policy.exclusions(), rules);
+        all.add(1, part("exclude", exclusions.before()));
+        all.add(part("the built-in rules", LAST + (defaults.isEmpty() ? "" : MatchLines.LOG_MARKS)));
+        all.add(part("exclude", exclusions.after()));
         all.removeIf(part -> part.text().isBlank());
         return RuleSet.of(all);
     }
@@ -105,27 +101,6 @@ final class PolicyRules {
                 .map(any ->
                         "ctl:requestBodyAccess=Off also skips all rules of phase 2, in which the Core Rule Set checks the query"
                                 + " and denies; give those paths a route whose policy has max-body: 0");
-    }
-
-    /** Exclusions that have no effect, or switch the Core Rule Set off. */
-    static List<String> doubtfulExclusions(WafPolicy policy, RuleSet rules) {
-        List<String> texts = new ArrayList<>();
-        for (WafPolicy.Exclusion exclusion : policy.exclusions()) {
-            for (WafPolicy.IdRange ids : exclusion.rules()) {
-                if (rules.rules().noneMatch(rule -> ids.has(rule.id()))) {
-                    texts.add("exclude: no SecRule has the id " + ids.first()
-                            + (ids.last() > ids.first() ? " to " + ids.last() : ""));
-                } else if (ids.has(SCORE_REACHED) && exclusion.targets().isEmpty()) {
-                    texts.add("exclude: without the rule " + SCORE_REACHED + ", the Core Rule Set denies no request");
-                }
-            }
-            exclusion.tags().stream()
-                    .filter(tag -> rules.parts().stream()
-                            .noneMatch(part -> part.text().contains("tag:'" + tag + "'")
-                                    || part.text().contains("tag:" + tag)))
-                    .forEach(tag -> texts.add("exclude: no rule has the tag " + tag));
-        }
-        return texts;
     }
 
     private static RuleSet.Part part(String name, String text) {
@@ -149,25 +124,5 @@ final class PolicyRules {
                 : values.stream()
                         .map(value -> ",setvar:'tx." + value + "'")
                         .collect(Collectors.joining("", "SecAction \"id:" + id + ",phase:1,nolog,pass", "\"\n"));
-    }
-
-    private static Stream<String> directives(WafPolicy.Exclusion exclusion, List<RuleSet.Part> parts) {
-        if (exclusion.targets().isEmpty()) {
-            return Stream.concat(
-                    exclusion.rules().stream().map(ids -> "SecRuleRemoveById " + ids.first() + "-" + ids.last()),
-                    exclusion.tags().stream().map(tag -> "SecRuleRemoveByTag \"" + tag + "\""));
-        }
-        boolean forAll = exclusion.rules().isEmpty() && exclusion.tags().isEmpty();
-        // The engine goes through all updates for each rule and request, so only the rules that read the variable get
-        // one.
-        return exclusion.targets().stream().flatMap(target -> Stream.concat(
-                        parts.stream()
-                                .flatMap(part -> part.rules().stream())
-                                .filter(rule ->
-                                        forAll || exclusion.rules().stream().anyMatch(ids -> ids.has(rule.id())))
-                                .filter(rule -> rule.variables().contains(target.split(":", 2)[0]))
-                                .map(rule -> "SecRuleUpdateTargetById " + rule.id()),
-                        exclusion.tags().stream().map(tag -> "SecRuleUpdateTargetByTag \"" + tag + "\""))
-                .map(update -> update + " \"!" + target + "\""));
     }
 }

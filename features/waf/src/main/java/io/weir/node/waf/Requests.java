@@ -3,12 +3,14 @@ package io.weir.node.waf;
 import io.weir.node.state.CoreContext;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.support.ContentEncoding;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.ClientAddress;
 import io.weir.protocol.http.value.IpAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -16,6 +18,8 @@ import java.util.stream.Stream;
 /** Copies a client's request for the engine, whose rules are written for HTTP/1.1. */
 final class Requests {
     private static final Pattern ENCODED_QUESTION_MARK = Pattern.compile("%3[fF]");
+
+    private static final HeaderName COOKIE = HeaderName.of("cookie");
 
     private Requests() {}
 
@@ -44,7 +48,7 @@ final class Requests {
                 IpAddress.text(head.clientAddress()),
                 exchange.isSecure() ? 443 : 80,
                 head.methodText(),
-                targets(head),
+                targets(head, exchange.clientQuery()),
                 version,
                 new Message(headers, body, cut),
                 0,
@@ -65,19 +69,35 @@ final class Requests {
             boolean replaced = header.is("Host")
                     ? !authority.isEmpty()
                     : header.is("Content-Encoding") && !ContentEncoding.isCoded(exchange);
-            if (!replaced) {
+            if (!replaced && !header.is("Cookie") && !isConsumed(exchange, header)) {
                 headers.add(header);
             }
         }
+        String cookies = exchange.request().header(COOKIE);
+        if (cookies != null) {
+            headers.add(new Message.Header("Cookie", cookies));
+        }
         return headers;
+    }
+
+    /** Credentials that the gateway has removed are random text, which rules can take for an attack. No backend gets them. */
+    private static boolean isConsumed(CoreContext exchange, Message.Header header) {
+        if (header.is("Expect")) {
+            return header.value()
+                    .equalsIgnoreCase(
+                            "100-continue"); // the Core Rule Set 4 denies it, though clients add it by themselves
+        }
+        return !header.name().regionMatches(true, 0, "Content-", 0, 8)
+                && !header.is("Host")
+                && exchange.request().header(HeaderName.of(header.name().toLowerCase(Locale.ROOT))) == null;
     }
 
     /**
      * A backend gets the normalised path or the one that was sent, so both are checked. The engine ends the target at {@code #}, and
      * versions before 3.0.12 end the path at an encoded question mark. Neither may hide what follows.
      */
-    private static List<String> targets(RequestHead head) {
-        String query = head.hasQuery() ? "?" + head.text(head.queryStart(), head.queryEnd()) : "";
+    private static List<String> targets(RequestHead head, String parameters) {
+        String query = parameters.isEmpty() ? "" : "?" + parameters;
         String path = head.forwardedPath();
         return Stream.of(
                         path,

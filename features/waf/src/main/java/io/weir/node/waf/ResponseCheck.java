@@ -135,7 +135,7 @@ final class ResponseCheck implements ResponseTranslation {
                 new RuleMatches(
                         before.attack(),
                         notable ? "response-" + verdict.outcome(filter.policy) : before.outcome(),
-                        Stream.concat(before.matches().stream(), verdict.matches().stream())
+                        Stream.concat(before.matches().stream(), filter.matchesOf(verdict).stream())
                                 .distinct()
                                 .toList()));
     }

@@ -27,7 +27,7 @@ final class RuleFiles {
     private static final int MAX_BYTES = 16 << 20;
     private static final int MAX_DEPTH = 16;
 
-    /** The setup file and the folder of rules: of Debian and Ubuntu, of Fedora and its relatives, and of an unpacked release. */
+    /** The folders of the setup file and of the rules: of Debian and Ubuntu, of Fedora and its relatives, and of an unpacked release. */
     private static final List<Installation> INSTALLATIONS = List.of(
             new Installation("/etc/modsecurity/crs", "/usr/share/modsecurity-crs/rules"),
             new Installation("/etc/httpd/modsecurity.d", "/usr/share/mod_modsecurity_crs/rules"),
@@ -81,7 +81,7 @@ final class RuleFiles {
         for (int i = 0; i < policy.rules().size(); i++) {
             String source = policy.rules().get(i);
             if (source.equals(WafPolicy.CORE_RULE_SET)) {
-                parts.addAll(coreRuleSet());
+                parts.addAll(coreRuleSet(policy));
             } else if (source.startsWith("file:")) {
                 parts.addAll(include(files.path(source).toAbsolutePath(), false, 0));
             } else {
@@ -107,18 +107,48 @@ final class RuleFiles {
         return new String(text.getBytes(StandardCharsets.UTF_8), ISO_8859_1);
     }
 
-    private List<RuleSet.Part> coreRuleSet() {
-        Installation found = INSTALLATIONS.stream()
+    private static List<Installation> installed() {
+        return INSTALLATIONS.stream()
                 .filter(one -> Files.isDirectory(Path.of(one.rules())))
-                .findFirst()
+                .toList();
+    }
+
+    /** Empty unless the policy gets one of several Core Rule Sets without naming it. */
+    static Optional<String> ambiguity(WafPolicy policy) {
+        List<Installation> all = installed();
+        return all.size() > 1
+                        && policy.ruleSetFolder().isEmpty()
+                        && policy.rules().contains(WafPolicy.CORE_RULE_SET)
+                ? Optional.of("core-rule-set is that of " + all.get(0).rules() + ", and not that of "
+                        + all.get(1).rules() + "; to choose, set rule-set-folder")
+                : Optional.empty();
+    }
+
+    /** In the order of its INSTALL.md. */
+    private List<RuleSet.Part> coreRuleSet(WafPolicy policy) {
+        Installation found = policy.ruleSetFolder()
+                .map(folder -> files.path(folder).toAbsolutePath())
+                .map(folder -> new Installation(
+                        folder.toString(), folder.resolve("rules").toString()))
+                .or(() -> installed().stream().findFirst())
                 .orElseThrow(() -> RulesException.missing(
                         "the Core Rule Set is not installed (expected the package modsecurity-crs on"
                                 + " Debian and Ubuntu, mod_security_crs on Fedora, or a release in /opt/coreruleset)"));
+        List<RuleSet.Part> setup = include(Path.of(found.setup(), "crs-setup.conf"), true, 0);
+        Path example = Path.of(found.setup(), "crs-setup.conf.example"); // a release has only this
         return Stream.of(
-                        include(Path.of(found.setup(), "crs-setup.conf"), false, 0),
+                        setup.isEmpty()
+                                ? include(
+                                        Files.exists(example) ? example : example.resolveSibling("crs-setup.conf"),
+                                        false,
+                                        0)
+                                : setup,
+                        include(Path.of(found.setup(), "plugins", "*-config.conf"), true, 0),
+                        include(Path.of(found.setup(), "plugins", "*-before.conf"), true, 0),
                         include(Path.of(found.setup(), "*-BEFORE-CRS.conf"), true, 0),
                         include(Path.of(found.rules(), "*.conf"), false, 0),
-                        include(Path.of(found.setup(), "*-AFTER-CRS.conf"), true, 0))
+                        include(Path.of(found.setup(), "*-AFTER-CRS.conf"), true, 0),
+                        include(Path.of(found.setup(), "plugins", "*-after.conf"), true, 0))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -242,7 +272,7 @@ final class RuleFiles {
         for (int i = 0; i < references.size(); i++) {
             text.append(references.get(i)).append(section.texts().get(i + 1));
         }
-        return RuleSet.Part.of(name, text.toString(), data);
+        return MatchLines.withMarks(RuleSet.Part.of(name, text.toString(), data));
     }
 
     /** The engine parses a copy in another folder, where relative paths would lead nowhere. */

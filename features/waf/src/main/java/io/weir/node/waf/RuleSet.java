@@ -5,6 +5,7 @@ import io.weir.protocol.hash.Sha256;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -40,10 +41,23 @@ record RuleSet(String id, List<Part> parts) {
     }
 
     /**
-     * @param message as it is written, so macros in it are not expanded
-     * @param variables such as {@code ARGS|REQUEST_COOKIES}
+     * @param message without macros, which would have data of the request
+     * @param variables those that it reads, in capitals, such as {@code ARGS} and {@code REQUEST_HEADERS:HOST}
      */
-    record Rule(int id, String message, String variables) {}
+    record Rule(int id, String message, List<String> variables, List<String> tags, boolean chained) {
+        private static final Set<String> OF_FIELDS =
+                Set.of("ARGS", "ARGS_GET", "ARGS_POST", "REQUEST_COOKIES", "REQUEST_HEADERS", "FILES");
+
+        /** Whether it reads all fields of a kind, so that it goes on working if one of them is excluded. */
+        boolean readsFields() {
+            return variables.stream().anyMatch(OF_FIELDS::contains);
+        }
+
+        /** Such a rule adds up what others have found. */
+        boolean readsScores() {
+            return variables.stream().allMatch(variable -> variable.startsWith("TX:"));
+        }
+    }
 
     /**
      * Directives that an engine parses once for all sets that have them. Texts have one character for each byte.
@@ -63,8 +77,15 @@ record RuleSet(String id, List<Part> parts) {
             boolean initializes) {
         private static final Pattern ID = Pattern.compile("[\"\\s,]id:'?([0-9]{1,10})");
         private static final Pattern MESSAGE = Pattern.compile("[\"\\s,]msg:'([^']*)'");
+        private static final Pattern MACRO = Pattern.compile("\\s*(\\([^(]*)?%\\{.*");
+        private static final Pattern TAG = Pattern.compile("[\"\\s,]tag:'?([^',\"]+)");
+        private static final Pattern CHAIN = Pattern.compile("[\"\\s,]chain\\s*[\",]");
         private static final Pattern SETTING =
                 Pattern.compile("(?i)Sec(Request|Response)Body[a-z]*(Access|Limit|LimitAction)");
+
+        boolean isOfCoreRuleSet() {
+            return text.contains("ver:'OWASP_CRS/");
+        }
 
         static Part of(String name, String text, List<String> data) {
             List<Rule> rules = new ArrayList<>();
@@ -75,8 +96,19 @@ record RuleSet(String id, List<Part> parts) {
                     Matcher message = MESSAGE.matcher(directive.text());
                     rules.add(new Rule(
                             (int) Long.parseLong(id.group(1)),
-                            message.find() ? message.group(1) : "",
-                            directive.text().split("\\s+", 3)[1].toUpperCase(Locale.ROOT)));
+                            message.find() ? MACRO.matcher(message.group(1)).replaceFirst("") : "",
+                            Stream.of(directive
+                                            .text()
+                                            .split("\\s+", 3)[1]
+                                            .toUpperCase(Locale.ROOT)
+                                            .split("[|\"]"))
+                                    .filter(variable -> !variable.isEmpty() && !variable.startsWith("!"))
+                                    .toList(),
+                            TAG.matcher(directive.text())
+                                    .results()
+                                    .map(tag -> tag.group(1))
+                                    .toList(),
+                            CHAIN.matcher(directive.text()).find()));
                 } else if (SETTING.matcher(directive.name()).matches()) {
                     settings.add(directive.text());
                 }

@@ -32,7 +32,7 @@ record Transaction(
                 method,
                 targets,
                 version,
-                request.decoded(policy.maxBody()).closed(),
+                request.decoded(policy.maxBody()).withPlainBoundary().closed(),
                 status,
                 response.map(message -> message.decoded(policy.maxResponseBody())));
     }

@@ -3,24 +3,39 @@ package io.weir.node.waf;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.DryRun;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.state.Routing;
 import io.weir.node.state.RuleMatches;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a request, has an engine check it, and acts on the verdict. */
-final class WafFilter implements Filter {
+final class WafFilter implements Filter, CoreContext.RecordObserver {
     private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
+    private static final HeaderName ACCEPT = HeaderName.of("accept");
+    private static final String PAGE =
+            """
+            <!DOCTYPE html>
+            <html lang="en">
+            <head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><title>Request denied</title></head>
+            <body><h1>Request denied</h1>
+            <p>The firewall of this site has denied your request. If that is a mistake, give this id to its operator: <code>%s</code></p></body>
+            </html>
+            """;
     private static final Problem UNAVAILABLE =
             Problem.of(503, "waf-unavailable", "The firewall could not check the request");
     private static final Problem TOO_LARGE = Problem.of(413, "body-too-large", "The request body is too large");
@@ -28,19 +43,41 @@ final class WafFilter implements Filter {
     private static final Pattern UNSAFE_IN_URL = Pattern.compile("[^!-~]");
 
     final WafPolicy policy;
-    private final RuleSet rules;
+    private final List<Variant> variants;
+    private final Map<Integer, RuleSet.Rule> rules;
     private final boolean readsBodies;
     private final Firewall firewall;
     private final EnginePool pool;
 
+    /** The policy with the exclusions of one place, and its rules. */
+    private record Variant(WafPolicy.Place place, WafPolicy policy, RuleSet rules) {}
+
     /** Blocks until the rules are loaded. */
-    WafFilter(WafPolicy policy, RuleSet rules, Firewall firewall) {
+    WafFilter(WafPolicy policy, Function<WafPolicy, RuleSet> reader, Firewall firewall) {
         this.policy = policy;
-        this.rules = rules;
-        readsBodies = policy.maxBody() > 0 && rules.readsRequestBodies();
         this.firewall = firewall;
+        variants = policy.places().stream()
+                .map(place -> new Variant(place, policy.at(place), reader.apply(policy.at(place))))
+                .toList();
+        RuleSet any = variants.get(0).rules();
+        rules = any.rules().collect(Collectors.toMap(RuleSet.Rule::id, rule -> rule, (first, later) -> first));
+        readsBodies = policy.maxBody() > 0 && any.readsRequestBodies();
         pool = firewall.pool();
-        pool.prepare(policy, rules);
+        variants.forEach(variant -> pool.prepare(variant.policy(), variant.rules()));
+    }
+
+    /** A backend gets the normalised path or the one that was sent, so an exclusion must cover both. */
+    private Variant variant(CoreContext exchange) {
+        for (int i = 0; i < variants.size() - 1; i++) {
+            WafPolicy.Place place = variants.get(i).place();
+            if ((place.route().isEmpty()
+                            || place.route().equals(exchange.route().name()))
+                    && WafPolicy.covers(place.path(), exchange.head().forwardedPath())
+                    && WafPolicy.covers(place.path(), exchange.head().sentPath())) {
+                return variants.get(i);
+            }
+        }
+        return variants.get(variants.size() - 1);
     }
 
     @Override
@@ -91,9 +128,10 @@ final class WafFilter implements Filter {
     CompletionStage<Verdict> submit(CoreContext exchange, Transaction transaction) {
         CompletableFuture<Verdict> result = new CompletableFuture<>();
         exchange.onEnd(() -> result.cancel(false));
+        Variant variant = variant(exchange);
         pool.submit(new Check(
-                policy,
-                rules,
+                variant.policy(),
+                variant.rules(),
                 transaction,
                 exchange.route().name(),
                 Requests.client(exchange),
@@ -107,7 +145,10 @@ final class WafFilter implements Filter {
         report(
                 exchange,
                 verdict,
-                new RuleMatches(verdict.kind() == Verdict.Kind.DENIED, verdict.outcome(policy), verdict.matches()));
+                new RuleMatches(verdict.kind() == Verdict.Kind.DENIED, verdict.outcome(policy), matchesOf(verdict)));
+        if (!policy.blocks() && DryRun.of(exchange) == null) {
+            exchange.onRecord(this);
+        }
         Problem problem = rejection(verdict);
         if (problem == null) {
             return Outcome.CONTINUE;
@@ -118,7 +159,59 @@ final class WafFilter implements Filter {
             exchange.response().send(verdict.status(), "", Message.NO_BODY);
             return Outcome.RESPONDED;
         }
+        if (verdict.kind() == Verdict.Kind.DENIED && isFromBrowser(exchange)) {
+            // A client may have chosen the id.
+            String id = exchange.requestId().replaceAll("[^\\w.:-]", "");
+            exchange.attach(new Routing.ErrorPage(
+                    "text/html; charset=utf-8", PAGE.formatted(id).getBytes(StandardCharsets.UTF_8)));
+        }
         return exchange.deny(problem);
+    }
+
+    /** Java's own client names HTML first too, but not XHTML. */
+    private static boolean isFromBrowser(CoreContext exchange) {
+        String accept = exchange.head().joined(ACCEPT, ",");
+        return accept != null && (accept.equals("text/html") || accept.startsWith("text/html,application/xhtml+xml"));
+    }
+
+    /** With the messages of the rules. The engine has the texts as bytes. */
+    List<RuleMatches.Match> matchesOf(Verdict verdict) {
+        return verdict.matches().stream()
+                .map(match -> {
+                    RuleSet.Rule rule = rules.get(match.rule());
+                    return new RuleMatches.Match(
+                            match.rule(), fromUtf8(match.variable()), rule == null ? "" : fromUtf8(rule.message()));
+                })
+                .toList();
+    }
+
+    private static String fromUtf8(String bytes) {
+        return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public void recorded(CoreContext exchange, ExchangeRecord record) {
+        RuleMatches found = record.ruleMatches;
+        if (found == null) {
+            return;
+        }
+        // A response of the cache or of a folder is as good as one of the backend.
+        boolean accepted = record.status > 0 && record.status < 400 && record.problemType == null;
+        String route = exchange.route().name();
+        boolean tooLarge = found.outcome().equals("too-large");
+        List<FalseAlarms.Match> matches = !found.attack()
+                ? tooLarge ? List.of(FalseAlarms.Match.ofOversize(policy, route)) : List.of()
+                : found.matches().stream()
+                        .flatMap(match -> {
+                            RuleSet.Rule rule = rules.get(match.rule());
+                            return rule == null || rule.readsScores()
+                                    ? Stream.empty()
+                                    : Stream.of(FalseAlarms.Match.of(policy, route, match, rule));
+                        })
+                        .distinct()
+                        .toList();
+        firewall.observe(
+                new FalseAlarms.Request(Requests.client(exchange), found.attack() || tooLarge, accepted, matches));
     }
 
     void report(CoreContext exchange, Verdict verdict, RuleMatches matches) {
@@ -132,19 +225,14 @@ final class WafFilter implements Filter {
         } else {
             run.note(Stream.concat(
                             Stream.of(matches.outcome()),
-                            matches.matches().stream().map(this::describe))
+                            matches.matches().stream().map(WafFilter::describe))
                     .collect(Collectors.joining("; ")));
         }
     }
 
-    private String describe(RuleMatches.Match match) {
+    private static String describe(RuleMatches.Match match) {
         return "rule " + match.rule() + (match.variable().isEmpty() ? "" : " in " + match.variable())
-                + rules.rules()
-                        .filter(rule ->
-                                rule.id() == match.rule() && !rule.message().isEmpty())
-                        .findFirst()
-                        .map(rule -> ": " + rule.message().replaceAll("\\s*(\\([^(]*)?%\\{.*", ""))
-                        .orElse("");
+                + (match.message().isEmpty() ? "" : ": " + match.message());
     }
 
     /** Null if the message passes. */

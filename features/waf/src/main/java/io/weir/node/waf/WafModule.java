@@ -7,8 +7,10 @@ import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.node.cluster.NodeScope;
+import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
+import io.weir.node.state.NodeCalls;
 import io.weir.node.state.Snapshot;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Stage;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Registers the policy {@code waf}. */
 public final class WafModule implements NodeModule {
@@ -53,6 +56,7 @@ public final class WafModule implements NodeModule {
         node.snapshots().onRemoval(inUse -> firewall.revisionChanged());
         node.addWarning(firewall::warning);
         node.provide(Firewall.class, firewall);
+        TuningResource.serve(node.calls(), firewall.falseAlarms, node.blocking());
     }
 
     @Override
@@ -64,7 +68,7 @@ public final class WafModule implements NodeModule {
         Map<String, WafFilter> made = new HashMap<>();
         Function<WafPolicy, WafFilter> filter = policy -> made.computeIfAbsent(policy.name(), name -> {
             try {
-                return new WafFilter(policy, files.of(policy), gateway.service(Firewall.class));
+                return new WafFilter(policy, files::of, gateway.service(Firewall.class));
             } catch (RulesException | StagingException | InvalidPathException e) {
                 throw new StagingException("policy " + name + ": " + e.getMessage());
             }
@@ -79,9 +83,26 @@ public final class WafModule implements NodeModule {
     @Override
     public List<String> warnings(GatewayConfig config, List<RouteDescription> routes) {
         return policies(config).stream()
-                .flatMap(policy -> PolicyRules.bodyExemption(String.join("\n", policy.rules())).stream()
+                .flatMap(policy -> Stream.concat(
+                                PolicyRules.bodyExemption(String.join("\n", policy.rules())).stream(),
+                                otherRoutes(policy, routes))
                         .map(text -> "policy " + policy.name() + ": " + text))
                 .toList();
+    }
+
+    private static Stream<String> otherRoutes(WafPolicy policy, List<RouteDescription> routes) {
+        return policy.exclusions().stream()
+                .flatMap(exclusion -> exclusion.routes().stream())
+                .distinct()
+                .filter(name -> routes.stream()
+                        .noneMatch(route ->
+                                route.name().equals(name) && route.policyNames().contains(policy.name())))
+                .map(name -> "exclude: no route \"" + name + "\" has this policy");
+    }
+
+    @Override
+    public void addAdmin(AdminParts admin) {
+        admin.add(new TuningResource(admin.config(), admin.get(NodeCalls.class), admin.blocking()));
     }
 
     @Override
@@ -102,13 +123,13 @@ public final class WafModule implements NodeModule {
                         firewall.pool().prepare(policy.withOneWorker(), all);
                         all.parts().stream()
                                 // The Core Rule Set 3 has it in exclusions that are switched off.
-                                .filter(part -> !part.text().contains("ver:'OWASP_CRS/")
+                                .filter(part -> !part.isOfCoreRuleSet()
                                         && policy.rules().stream().noneMatch(inline -> inline.strip()
                                                 .equals(part.text().strip())))
                                 .flatMap(part -> PolicyRules.bodyExemption(part.text()).stream()
                                         .map(text -> "policy " + policy.name() + ": " + part.name() + ": " + text))
                                 .forEach(warnings::add);
-                        PolicyRules.doubtfulExclusions(policy, all)
+                        Stream.concat(RuleFiles.ambiguity(policy).stream(), Exclusions.doubtful(policy, all).stream())
                                 .forEach(text -> warnings.add("policy " + policy.name() + ": " + text));
                     } catch (RulesException | StagingException | InvalidPathException e) {
                         String text = "policy " + policy.name() + ": " + e.getMessage();

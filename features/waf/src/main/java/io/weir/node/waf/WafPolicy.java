@@ -2,13 +2,16 @@ package io.weir.node.waf;
 
 import io.weir.config.model.Policy;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The policy {@code waf}.
  *
  * @param rules each is {@link #CORE_RULE_SET}, {@code file:PATH} or SecLang
+ * @param ruleSetFolder {@code file:PATH} of a release of the Core Rule Set
  * @param blocks false in the mode {@code detect}
  * @param maxBody 0 if bodies are not read
  * @param partial whether the start of a larger body is checked, and the rest passes
@@ -17,6 +20,7 @@ import java.util.Optional;
 record WafPolicy(
         String name,
         List<String> rules,
+        Optional<String> ruleSetFolder,
         boolean blocks,
         Tuning tuning,
         List<Exclusion> exclusions,
@@ -29,13 +33,70 @@ record WafPolicy(
         Capacity capacity)
         implements Policy {
     static final String CORE_RULE_SET = "core-rule-set";
+    static final String ALL_PATHS = "/**";
 
     /** Variables of the Core Rule Set. What is empty is left to the rules. */
     record Tuning(
             Optional<Integer> paranoia, Optional<Integer> threshold, List<String> methods, List<String> contentTypes) {}
 
-    /** Without targets, the rules are removed. Without rules and tags, the targets are hidden from all rules. */
-    record Exclusion(List<IdRange> rules, List<String> tags, List<String> targets) {}
+    /**
+     * Without targets, the rules are removed. Without rules and tags, the targets are hidden from all rules.
+     *
+     * @param routes empty for all
+     * @param path one path, or one that ends with {@code /**}
+     */
+    record Exclusion(List<IdRange> rules, List<String> tags, List<String> targets, List<String> routes, String path) {
+        boolean selects(int rule, List<String> ofRule) {
+            return rules.isEmpty() && tags.isEmpty()
+                    || rules.stream().anyMatch(ids -> ids.has(rule))
+                    || tags.stream().anyMatch(ofRule::contains);
+        }
+
+        /** @param other a path, or a pattern such as {@link #path} */
+        boolean appliesTo(String route, String other) {
+            return (routes.isEmpty() || routes.contains(route)) && covers(path, other);
+        }
+    }
+
+    /** The requests of a route with paths that match a pattern. The route is empty for all that no exclusion names. */
+    record Place(String route, String path) {}
+
+    static boolean covers(String pattern, String path) {
+        int length = pattern.length() - ALL_PATHS.length();
+        return pattern.endsWith(ALL_PATHS)
+                ? path.regionMatches(0, pattern, 0, length) && (path.length() == length || path.charAt(length) == '/')
+                : pattern.equals(path);
+    }
+
+    /** The places with different exclusions. The first one that fits a request is its own, and the last one fits all. */
+    List<Place> places() {
+        List<String> routes = Stream.concat(
+                        exclusions.stream()
+                                .flatMap(one -> one.routes().stream())
+                                .distinct(),
+                        Stream.of(""))
+                .toList();
+        return routes.stream()
+                .flatMap(route -> Stream.concat(
+                                exclusions.stream()
+                                        .filter(one -> one.appliesTo(route, one.path()))
+                                        .map(Exclusion::path),
+                                Stream.of(ALL_PATHS))
+                        .distinct()
+                        .sorted(Comparator.comparing((String path) -> path.endsWith(ALL_PATHS))
+                                .thenComparing(path -> -path.length()))
+                        .map(path -> new Place(route, path)))
+                .toList();
+    }
+
+    /** With the exclusions of one place. An engine has a set of rules for each. */
+    WafPolicy at(Place place) {
+        return with(
+                exclusions.stream()
+                        .filter(one -> one.appliesTo(place.route(), place.path()))
+                        .toList(),
+                capacity);
+    }
 
     record IdRange(int first, int last) {
         boolean has(int id) {
@@ -56,19 +117,30 @@ record WafPolicy(
     }
 
     WafPolicy withOneWorker() {
+        return with(exclusions, new Capacity(1, capacity.queue, capacity.queueBytes));
+    }
+
+    private WafPolicy with(List<Exclusion> otherExclusions, Capacity otherCapacity) {
         return new WafPolicy(
                 name,
                 rules,
+                ruleSetFolder,
                 blocks,
                 tuning,
-                exclusions,
+                otherExclusions,
                 maxBody,
                 partial,
                 responses,
                 maxResponseBody,
                 timeout,
                 failsOpen,
-                new Capacity(1, capacity.queue, capacity.queueBytes));
+                otherCapacity);
+    }
+
+    /** Changes with the settings after which an earlier match says nothing any more. It is the same on all nodes. */
+    int basis(boolean ofField) {
+        String sources = rules + " " + ruleSetFolder.orElse("");
+        return (ofField ? sources : sources + tuning.methods + tuning.contentTypes + maxBody + partial).hashCode();
     }
 
     boolean deniesOversize() {

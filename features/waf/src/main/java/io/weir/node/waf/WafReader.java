@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
-/** Reads {@code waf}. Tags, targets, methods and types become parts of directives, so their patterns admit no quotes or spaces. */
+/** Reads {@code waf}. Tags, methods and types become parts of directives, so their patterns admit no quotes or spaces. */
 final class WafReader {
     private static final String SOURCES = "core-rule-set, file:PATH or SecLang directives";
     private static final Pattern IDS = Pattern.compile("([1-9][0-9]{0,9})(?:-([1-9][0-9]{0,9}))?");
@@ -19,10 +20,15 @@ final class WafReader {
             "id or range", WafReader::range, "a rule id such as 942100, or a range such as 920000-920999");
     private static final ValueType<String> TAG =
             ValueType.matching("tag", Pattern.compile("[A-Za-z0-9_./-]+"), "a tag such as attack-sqli");
-    private static final ValueType<String> TARGET = ValueType.matching(
+    private static final int MAX_PLACES = 100;
+    private static final ValueType<String> TARGET = ValueType.text(
             "variable",
-            Pattern.compile("[A-Z_]+(:[A-Za-z0-9_./*+?^$\\[\\]-]+)?"),
-            "a variable such as ARGS:password or REQUEST_COOKIES");
+            WafReader::target,
+            "a variable such as ARGS:password or REQUEST_COOKIES, or a valid pattern as in ARGS:/^notes/");
+    private static final ValueType<String> PATH = ValueType.matching(
+            "path",
+            Pattern.compile("/[!-~&&[^*?#{}]]*|(?:/[!-~&&[^*?#{}/]]+)*/\\*\\*"),
+            "a path such as /upload, or /wiki/** for all below it");
     private static final ValueType<String> METHOD =
             ValueType.matching("method", Pattern.compile("[A-Z][A-Z_-]*"), "a method in capitals, such as PUT");
     private static final ValueType<String> TYPE = ValueType.matching(
@@ -36,6 +42,11 @@ final class WafReader {
         WafPolicy policy = new WafPolicy(
                 name,
                 rules(fields),
+                fields.about(
+                                "The folder of an unpacked release of the Core Rule Set, for which `core-rule-set` then stands.",
+                                "the installed package")
+                        .value("rule-set-folder", ValueTypes.FILE)
+                        .map(Object::toString),
                 fields.about(
                                 "With `detect`, matches are only logged, and no request is rejected. It overrides `SecRuleEngine`.")
                         .valueOr("mode", ValueType.either("block", "detect"), true),
@@ -67,6 +78,13 @@ final class WafReader {
                                         + " request unchecked.")
                         .valueOr("on-failure", ValueType.either("allow", "deny"), false),
                 capacity(fields));
+        if (policy.ruleSetFolder().isPresent() && !policy.rules().contains(WafPolicy.CORE_RULE_SET)) {
+            fields.mistake("rule-set-folder", "has no effect", "core-rule-set in rules");
+        }
+        if (policy.places().size() > MAX_PLACES) {
+            fields.mistake(
+                    "exclude", "has too many different routes and paths", "at most " + MAX_PLACES + " combinations");
+        }
         fields.end();
         return policy;
     }
@@ -120,7 +138,9 @@ final class WafReader {
     private static WafPolicy.Capacity capacity(MappingReader fields) {
         String shared = " All policies share them, and the highest value applies.";
         return new WafPolicy.Capacity(
-                fields.about("The engine processes of each node." + shared, "half of the cores, from 2 to 8")
+                fields.about(
+                                "The engine processes of each node." + shared,
+                                "half of the cores, from 2 to 8; fewer if the memory that the node leaves is short")
                         .value("workers", ValueType.integer(1, 64))
                         .orElse(0),
                 fields.about("The places for checks that wait on each node." + shared)
@@ -137,12 +157,33 @@ final class WafReader {
                         .words("tags", TAG),
                 fields.about(
                                 "The selected rules stay, and skip these variables. Without `rules` and `tags`, all rules skip them.")
-                        .words("targets", TARGET));
+                        .words("targets", TARGET),
+                fields.about("The exclusion applies only on these routes. A version of an API is `API/VERSION`.", "all")
+                        .words("routes", ValueType.text("name", Optional::of, "the name of a route")),
+                fields.about(
+                                "It applies only to this path of the client's request, or with `/**` at the end to all below it.")
+                        .valueOr("path", PATH, WafPolicy.ALL_PATHS));
         if (Stream.of("rules", "tags", "targets").allMatch(field -> !fields.has(field) || fields.isEmptyList(field))) {
             fields.mistake("rules", "excludes nothing", "rules, tags or targets");
         }
         fields.end();
         return exclusion;
+    }
+
+    private static Optional<String> target(String text) {
+        if (!text.matches("[A-Z_]+(:\\P{Cc}+)?")) {
+            return Optional.empty();
+        }
+        String name = text.substring(text.indexOf(':') + 1);
+        try {
+            // The engine takes a plain target as it is, as it has in all releases.
+            if (Exclusions.isPattern(name) && !Exclusions.forEngine(text).equals(text)) {
+                Pattern.compile(name.substring(1, name.length() - 1));
+            }
+            return Optional.of(text);
+        } catch (PatternSyntaxException e) {
+            return Optional.empty();
+        }
     }
 
     private static Optional<WafPolicy.IdRange> range(String text) {

@@ -72,13 +72,12 @@ final class WantedRules {
         return sets.values().stream().filter(set -> !isBroken(set)).toList();
     }
 
-    WafPolicy.Capacity capacity(int cores) {
+    /** @param workers if no policy has a number */
+    WafPolicy.Capacity capacity(int workers) {
         WafPolicy.Capacity highest = sets.keySet().stream()
                 .map(WafPolicy::capacity)
                 .reduce(WafPolicy.Capacity.NONE, WafPolicy.Capacity::max);
-        // With two, one remains while a request stalls the other.
-        return sets.isEmpty() || highest.workers() > 0
-                ? highest
-                : highest.max(new WafPolicy.Capacity(Math.max(2, Math.min(8, cores / 2)), 0, 0));
+
+        return sets.isEmpty() || highest.workers() > 0 ? highest : highest.max(new WafPolicy.Capacity(workers, 0, 0));
     }
 }

@@ -155,7 +155,7 @@ final class EngineFailuresTest {
                                 "test.yaml")
                         .orThrow())
                 .get(0);
-        assertThat(PolicyRules.doubtfulExclusions(policy, new RuleFiles(new ConfigFiles(folder)).of(policy)))
+        assertThat(Exclusions.doubtful(policy, new RuleFiles(new ConfigFiles(folder)).of(policy)))
                 .containsExactly(
                         "exclude: no SecRule has the id 94210",
                         "exclude: without the rule 949110, the Core Rule Set denies no request",

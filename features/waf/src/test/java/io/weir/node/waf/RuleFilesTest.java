@@ -51,4 +51,32 @@ class RuleFilesTest {
             before = after;
         }
     }
+
+    @Test
+    void aReleaseOfTheCoreRuleSetIsLoadedWithItsPluginsAndTheDefaultsForApis(@TempDir Path folder) throws IOException {
+        List<String> names = List.of(
+                "crs-setup.conf.example",
+                "plugins/a-config.conf",
+                "plugins/a-before.conf",
+                "rules/901.conf",
+                "plugins/a-after.conf");
+        for (String name : names) {
+            Files.createDirectories(folder.resolve(name).resolveSibling(""));
+            Files.writeString(folder.resolve(name), "SecComponentSignature \"OWASP_CRS/4\"\n");
+        }
+        WafPolicy policy = WafModule.policies(ConfigReader.read(
+                                "weir: 1\npolicies: [{ name: w, waf: { rule-set-folder: 'file:" + folder + "' } }]",
+                                "test.yaml")
+                        .orThrow())
+                .get(0);
+        List<RuleSet.Part> parts =
+                new RuleFiles(new ConfigFiles(folder)).of(policy).parts();
+
+        assertThat(parts)
+                .map(RuleSet.Part::name)
+                .containsSubsequence(names.stream()
+                        .map(name -> folder.resolve(name).toString())
+                        .toList());
+        assertThat(parts.get(0).text()).contains("allowed_methods=GET HEAD POST PUT");
+    }
 }

@@ -10,8 +10,12 @@ import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.Gzip;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.admin.WafTuning;
+import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -29,6 +33,8 @@ final class WafOnTheWireTest {
     private static final String INJECTION = "1' or 1=1--";
     private static final String ENCODED = "1%27%20or%201=1--";
     private static final String JSON = "application/json";
+    private static final String FORM = "application/x-www-form-urlencoded";
+    private static final String JAVA = "It+fails+at+java.lang.Runtime+in+line+12";
     private static final String GZIP = JSON + "\r\nContent-Encoding: gzip";
     private static final String ATTACK = "{\"q\":\"" + INJECTION + "\"}";
 
@@ -46,6 +52,9 @@ final class WafOnTheWireTest {
             by-tag exclude: [{ tags: [attack-sqli] }]
             by-target exclude: [{ targets: ["ARGS:q", "ARGS:/^free_/"] }]
             by-both exclude: [{ rules: [942100], targets: ["ARGS:q"] }, { tags: [attack-sqli], targets: ["ARGS:t"] }]
+            any-view exclude: [{ targets: ["ARGS:text", "ARGS:json.text", "REQUEST_COOKIES:note"] }]
+            odd-names exclude: [{ targets: ["ARGS:editor:body", "ARGS:json.@value", "ARGS:größe a\\"b", 'ARGS:/^clip\\[\\d+\\]$/'] }]
+            by-place exclude: [{ path: /by-place/wiki/**, targets: ["ARGS:q"] }, { path: /by-place/wiki/raw, rules: [930120, 932160] }, { routes: [by-id], tags: [attack-sqli] }]
             grpc content-types: [application/grpc], methods: [POST]
             own rules: [SecRuleEngine Off, 'SecRule ARGS:a "@streq é" "id:1,phase:1,deny,status:418"', 'SecRule ARGS:to "@rx ." "id:2,phase:1,redirect:https://example.com/%{ARGS.to}"', 'SecRule &ENV:HOME "@gt 0" "id:3,phase:1,deny"']
             leaks responses: true, max-response-body: 1KiB, rules: [core-rule-set, 'SecRule RESPONSE_HEADERS:Content-Type "@contains sql" "id:4,phase:3,deny,status:502"']
@@ -84,6 +93,20 @@ final class WafOnTheWireTest {
             GET /by-both?q=ATTACK&t=ATTACK | 200
             GET /by-both?q=/etc/passwd | 403
             GET /by-both?r=ATTACK | 403
+            GET /any-view?text=see%20../../manual/start | 200
+            GET /any-view?other=see%20../../manual/start&text=a | 403
+            GET /any-view?../../manual=1&text=a | 403
+            GET /any-view/a/%2e%2e/b?text=a | 403
+            GET /odd-names?editor:body=ATTACK&clip[12]=ATTACK&gr%C3%B6%C3%9Fe+a%22b=ATTACK | 200
+            GET /odd-names?clip[x]=ATTACK | 403
+            GET /odd-names?editor:body2=ATTACK | 403
+            GET /by-place/wiki?q=ATTACK | 200
+            GET /by-place/wiki/a?q=ATTACK | 200
+            GET /by-place/wiki/a?r=/etc/passwd | 403
+            GET /by-place/wiki/raw?q=ATTACK&r=/etc/passwd | 200
+            GET /by-place/wikis?q=ATTACK | 403
+            GET /by-place/x/./wiki?q=ATTACK | 403
+            GET /by-place?q=ATTACK | 403
             GET /grpc | 403
             GET /own | 200
             GET /own?a=%C3%A9 | 418
@@ -94,14 +117,137 @@ final class WafOnTheWireTest {
 
     @Test
     void bothModesReportRulesAndVariables() {
-        List<RuleMatches.Match> expected =
-                List.of(new RuleMatches.Match(942100, "ARGS:q"), new RuleMatches.Match(949110, ""));
+        List<RuleMatches.Match> expected = List.of(
+                new RuleMatches.Match(942100, "ARGS:q", "SQL Injection Attack Detected via libinjection"),
+                new RuleMatches.Match(949110, "", "Inbound Anomaly Score Exceeded"));
         assertThat(waf.get("/block?q=" + ENCODED).problem()).isEqualTo("waf-denied");
         assertThat(waf.matches().matches()).containsAll(expected);
         assertThat(waf.get("/detect?q=" + ENCODED).status()).isEqualTo(200);
         assertThat(waf.matches().matches()).containsAll(expected);
         assertThat(waf.matches().attack()).isTrue();
         assertThat(waf.matches().outcome()).isEqualTo("detected");
+    }
+
+    @Test
+    void eachFieldOfAMatchIsNamedInPlaceOfTheRawBody() {
+        post("/detect", FORM, "editor%3Abody=" + JAVA + "&gr%C3%B6%C3%9Fe=" + JAVA + "&plain=a");
+
+        assertThat(waf.matches().matches())
+                .filteredOn(match -> match.rule() == 944100)
+                .map(RuleMatches.Match::variable)
+                .containsExactly("ARGS:editor:body", "ARGS:größe");
+    }
+
+    @Test
+    void credentialsThatTheGatewayRemovesAreNotJudged() {
+        try (WafGateway guarded = new WafGateway("app workers: 1")) {
+            guarded.gateway.change(guarded.document("app workers: 1")
+                            .replace(
+                                    "policies:\n",
+                                    "policies:\n  - { name: key, authenticate: { any-of: [{ api-key: { header: X-Key } }] } }\n")
+                            .replace("policies: [app]", "policies: [key, app]")
+                    + "consumers: [{ name: a, api-keys: [{ sha256: '" + Sha256.hex("java.lang.Runtime") + "' }] }]\n");
+
+            assertThat(guarded.get("/app", "X-Key: java.lang.Runtime").status()).isEqualTo(200);
+            assertThat(guarded.get("/app", "X-Key: java.lang.Runtime", "X-Other: java.lang.Runtime")
+                            .status())
+                    .isEqualTo(403);
+        }
+    }
+
+    @Test
+    void aBrowserGetsAPageWithTheIdOfItsRequest() {
+        String attack = head("GET /block?q=" + ENCODED);
+        WireMessage denied = waf.send(attack.replace("*/*", "text/html,application/xhtml+xml,*/*;q=0.8"));
+
+        assertThat(denied.status()).isEqualTo(403);
+        assertThat(denied.field("Content-Type")).contains("text/html; charset=utf-8");
+        assertThat(denied.body()).containsPattern("<code>[\\w-]+</code>");
+        assertThat(waf.send(attack.replace("*/*", "text/html, image/gif, image/jpeg, */*"))
+                        .problem())
+                .isEqualTo("waf-denied");
+    }
+
+    @Test
+    void anExcludedFieldIsHiddenInTheRawBodyToo() {
+        String text = JAVA.replace('+', ' ');
+        assertThat(post("/any-view", FORM, "text=" + JAVA).status()).isEqualTo(200);
+        assertThat(post("/any-view", JSON, "{\"text\":\"" + text + "\"}").status())
+                .isEqualTo(200);
+        assertThat(post("/odd-names", JSON, "{\"@value\":\"" + text + "\"}").status())
+                .isEqualTo(200);
+        assertThat(waf.get("/any-view", "Cookie: note=java.lang.Runtime").status())
+                .isEqualTo(200);
+
+        assertThat(post("/any-view", FORM, "text=a&other=" + JAVA).status()).isEqualTo(403);
+        assertThat(post("/any-view", JSON, "{\"" + text + "\":1}").status()).isEqualTo(403);
+        assertThat(post("/any-view", "application/xml", "<a>" + text + "</a>").status())
+                .isEqualTo(403);
+        assertThat(waf.get("/any-view", "Cookie: note=a; other=java.lang.Runtime")
+                        .status())
+                .isEqualTo(403);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "multipart/form-data; boundary=\"7f3a-90c1\"|0|200",
+                "multipart/form-data;charset=UTF-8;boundary=7f3a-90c1|0|200",
+                "multipart/form-data; boundary=7f3a-90c1;charset=UTF-8|0|200",
+                "multipart/form-data; boundary=7f3a-90c1|1|200",
+                "multipart/form-data; boundary=7f3a-90c1; boundary=other|0|400",
+                "multipart/form-data; charset=ibm037; boundary=7f3a-90c1|0|403"
+            })
+    void uploadsOfCommonClientsPassWithTheirFieldsChecked(String type, int emptyLines, int status) {
+        String padding = "\r\n".repeat(emptyLines);
+        String body = padding
+                + "--7f3a-90c1\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Disposition: form-data; name=q\r\n\r\nVALUE\r\n"
+                + "--7f3a-90c1\r\nContent-Disposition: form-data; name=f; filename=a.png; filename*=utf-8''a.png\r\n\r\n\0\377\r\n--7f3a-90c1--\r\n"
+                + padding;
+
+        assertThat(post("/block", type, body).status()).as("%s", waf.matches()).isEqualTo(status);
+        assertThat(post("/block", type, body.replace("VALUE", INJECTION)).status())
+                .isIn(403, Math.max(400, status));
+    }
+
+    @Test
+    void theProposalsForFalseAlarmsLetThemPassAndNothingElse() {
+        String note = "{\"items\":[{\"text\":\"" + JAVA.replace('+', ' ') + "\"}]}";
+        try (WafGateway detecting = new WafGateway("wiki mode: detect, workers: 1")) {
+            IntStream.range(0, 5).forEach(i -> detecting.get("/wiki/page"));
+            detecting.send(head("POST /wiki/save", "Content-Type: " + JSON, "Content-Length: " + note.length()) + note);
+            WafTuning tuning = Await.result(
+                    Object::toString,
+                    () -> Tuning.of(
+                            WafModule.policies(
+                                    detecting.gateway.snapshots().current().document()),
+                            List.of(detecting.firewall.falseAlarms.clients()),
+                            List.of()),
+                    found -> found.requests() == 6);
+            WafTuning.Proposal only = tuning.proposals().get(0);
+            assertThat(tuning.proposals()).hasSize(1);
+            assertThat(only.target()).isEqualTo("ARGS:/^json\\.items\\.array_\\d+\\.text$/");
+            assertThat(tuning.toString()).doesNotContain("fails", "/save", "127.0.0.1");
+
+            String rules =
+                    only.rules().stream().map(WafTuning.Rule::id).toList().toString();
+            try (WafGateway blocking =
+                    new WafGateway("wiki workers: 1, exclude: [{ routes: [%s], rules: %s, targets: ['%s'] }]"
+                            .formatted(only.route(), rules, only.target()))) {
+                for (String body : List.of(
+                        note, note.replace("[", "[1,"), note.replace("text", "name"), note.replace("It", INJECTION))) {
+                    assertThat(blocking.send(head(
+                                                    "POST /wiki/save",
+                                                    "Content-Type: " + JSON,
+                                                    "Content-Length: " + body.length())
+                                            + body)
+                                    .status())
+                            .as("%s: %s", body, blocking.matches())
+                            .isEqualTo(body.contains("\"text\":\"It") ? 200 : 403);
+                }
+            }
+        }
     }
 
     @Test

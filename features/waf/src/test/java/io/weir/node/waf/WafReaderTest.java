@@ -29,7 +29,11 @@ final class WafReaderTest {
             exclude: [{}] | excludes nothing
             exclude: [{ rules: [9-1] }] | a rule id
             exclude: [{ tags: ['a" Include "b'] }] | a tag
-            exclude: [{ targets: ['ARGS:a b'] }] | a variable
+            exclude: [{ targets: ["ARGS:a\\nb"] }] | a variable
+            exclude: [{ targets: ['ARGS:/(a b/'] }] | a valid pattern
+            exclude: [{ rules: [1], path: /a/*/b }] | a path such as
+            exclude: [{ rules: [1], routes: [shop] }] | no route "shop" has this policy
+            rules: [SecRuleEngine On], rule-set-folder: 'file:crs' | has no effect
             methods: ["GET',exec:a"] | a method
             """)
     void rejects(String fields, String message) {

@@ -761,6 +761,9 @@ public final class Exchange {
         Routing routing = (snapshot.revision() > 0 ? snapshot : loop.snapshots().current()).routing();
         Routing.ErrorPage page =
                 progress.background ? null : routing.errorPage(context, record.route, progress.decided, problem);
+        if (page == null) {
+            page = context.attached(Routing.ErrorPage.class); // the default of the policy that denies
+        }
         if (page != null) {
             reply(problem.status(), page.type(), page.body());
             return;

@@ -1,10 +1,10 @@
-package io.weir.node.app;
+package io.weir.node.support;
 
 /**
  * The budget for network buffers, from {@code -Dio.netty.maxDirectMemory}. Netty would enforce that limit by failing
  * allocations, which cuts off responses. So the node keeps the budget itself, and Netty's limit only stops a leak.
  */
-final class NetworkBudget {
+public final class NetworkBudget {
     private static final String PROPERTY = "io.netty.maxDirectMemory";
     private static final long DEFAULT_BYTES = 128L << 20;
     private static final long MIN_HARD_LIMIT = 1L << 30;
@@ -19,11 +19,11 @@ final class NetworkBudget {
     }
 
     /** Call before Netty is loaded. */
-    static void takeOver() {
+    public static void takeOver() {
         System.setProperty(PROPERTY, String.valueOf(Math.max(MIN_HARD_LIMIT, HARD_LIMIT_FACTOR * BYTES)));
     }
 
-    static long bytes() {
+    public static long bytes() {
         return BYTES;
     }
 }
