@@ -132,6 +132,7 @@ final class DashboardEndToEndTest {
                 this::showsTheFiguresOfTheApi,
                 this::breaksUsageDown,
                 this::explainsARequest,
+                this::findsWhereAPolicyIsUsed,
                 this::drainsAndWeighs,
                 this::createsAConsumer,
                 this::editsAppliesAndRestores,
@@ -365,6 +366,28 @@ final class DashboardEndToEndTest {
         fill("url", "/invoices/7" + Chromium.ENTER);
         browser.awaitText("goes to " + billing.address(), "X-Consumer-Name: " + HOSTILE, "does not match /shop/v1/**");
         inspect("explain");
+    }
+
+    private void findsWhereAPolicyIsUsed() throws IOException {
+        press("Policies");
+        browser.awaitText("rate-limit", "shop/v1, shop/v2");
+        inspect("policies");
+        press("daily");
+        browser.awaitText("Used by", "shop/v1", "rate: 200/d");
+        assertThat(browser.text()).doesNotContain("shop/v2", "Not used");
+        inspect("policy");
+        press("Listeners");
+        browser.awaitText("127.0.0.1:" + cluster.dataPort(0), "invoices");
+        inspect("listeners");
+        press("public");
+        browser.awaitText("HTTP on 127.0.0.1:", "Serves", "shop/v2");
+        browser.emulate(1360, 900, "light");
+        assertThat(browser.run("const top = (part) => document.querySelector(part).getBoundingClientRect();"
+                                + " return top('nav').bottom - top('footer').top")
+                        .asInt())
+                .as("the part of the menu that is hidden")
+                .isNotPositive();
+        inspect("listener");
     }
 
     private void drainsAndWeighs() throws IOException {

@@ -16,9 +16,11 @@ import consumers from './pages/consumers.js';
 import errors from './pages/errors.js';
 import events from './pages/events.js';
 import history from './pages/history.js';
+import listeners from './pages/listeners.js';
 import nodes from './pages/nodes.js';
 import overview from './pages/overview.js';
 import plans from './pages/plans.js';
+import policies from './pages/policies.js';
 import requests from './pages/requests.js';
 import routes from './pages/routes.js';
 import signingKeys from './pages/signing-keys.js';
@@ -29,7 +31,7 @@ import usage from './pages/usage.js';
 // A page is { path, title, icon, View, Detail }. Both get { id, query, status, user }; Detail is for addresses with an id.
 const SECTIONS = {
   Monitor: [overview, alerts, errors, requests, usage, spending, budgets],
-  Traffic: [routes, upstreams, bans],
+  Traffic: [listeners, routes, policies, upstreams, bans],
   Customers: [consumers, plans, bills, events],
   Operate: [configuration, history, certificates, signingKeys, backups, nodes, audit],
 };
@@ -72,11 +74,12 @@ function Page({ page, ...props }) {
   return error ? html`<${Failure} error=${error} />` : html`<${(props.id && page.Detail) || page.View} ...${props} />`;
 }
 
-function MenuItem({ page, current, status }) {
+function MenuItem({ page, current, status, waiting }) {
   const problems = status?.problems.filter(({ kind }) => page === overview || KINDS[page.path]?.includes(kind)) ?? [];
   return html`<div class="item">
     <a href=${link(page.path)} aria-current=${current ? 'page' : 'false'}><svg viewBox="0 0 24 24" aria-hidden="true"><path d=${page.icon} /></svg>${page.title}</a>
     ${problems.length > 0 && html`<${Badge} tone=${problems[0].severity}>${problems.length}<//>`}
+    ${page === consumers && waiting > 0 && html`<${Badge} tone="warning">${waiting} waiting<//>`}
   </div>`;
 }
 
@@ -87,6 +90,8 @@ function Shell({ user, theme, setTheme }) {
   const problems = status?.problems.length ?? 0;
   const [warnings, setWarnings] = useWarnings();
   useEffect(() => setWarnings([]), [path]);
+  // The node reads all customers for this, so it is rarely repeated.
+  const waiting = useData(() => get('sign-ups'), [], 600, page === consumers).data?.signUps.length;
   const main = useRef();
   const [menu, setMenu] = useState(false);
   useEffect(() => {
@@ -106,7 +111,7 @@ function Shell({ user, theme, setTheme }) {
       <nav aria-label="Pages" class=${menu ? 'open' : ''} onClick=${() => setMenu(false)}>
         ${Object.entries(SECTIONS).map(([title, pages]) => html`<div>
           <small>${title}</small>
-          ${pages.map((one) => html`<${MenuItem} page=${one} current=${one === page} status=${status} />`)}
+          ${pages.map((one) => html`<${MenuItem} page=${one} current=${one === page} ...${{ status, waiting }} />`)}
         </div>`)}
       </nav>
     </header>

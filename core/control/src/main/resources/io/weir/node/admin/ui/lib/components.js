@@ -2,9 +2,11 @@
 import { html, useLayoutEffect, useRef, useState } from '../vendor/preact.js';
 import { link, linkTo, linkWith } from './address.js';
 import { useAction } from './api.js';
+import { useCustomerName } from './contact.js';
 import * as format from './format.js';
 
 const MAX_TITLE = 160;
+const MAX_UNBROKEN_NAME = 14;
 
 /** `parent` is the path of the list that the page belongs to. */
 export const Heading = ({ parent, title, note, children }) => html`<div class="row spread heading">
@@ -28,10 +30,19 @@ export const Stat = ({ label, value, note, tone }) => html`<div class="card stat
 /** tone: good, warning, critical, or none. */
 export const Badge = ({ tone, children }) => html`<span class="badge ${tone || ''}">${children}</span>`;
 
-/** A link to the page of a route, upstream or consumer. Usage has the empty name for none, and (other) for rare ones. */
-export const Name = ({ kind, name, period }) => (name && name !== '(other)'
-  ? html`<a href=${linkTo(kind, name, period)} title=${format.shorten(name) === name ? null : name}>${format.shorten(name)}</a>`
-  : html`<span class="muted">${name || `(no ${kind})`}</span>`);
+/**
+ * A link to the page of a route, upstream or consumer. Usage has the empty name for none, and (other) for rare ones. A customer of a
+ * portal has its own name, unless `literal` is set.
+ */
+export function Name({ kind, name, period, literal }) {
+  const shown = format.shorten(useCustomerName(kind === 'consumer' && !literal ? name : '') || name || '');
+  return name && name !== '(other)'
+    ? html`<a href=${linkTo(kind, name, period)} class=${shown.length <= MAX_UNBROKEN_NAME ? 'unbroken' : null} title=${shown === name ? null : name}>${shown}</a>`
+    : html`<span class="muted">${name || `(no ${kind})`}</span>`;
+}
+
+/** The same without a link. */
+export const Customer = ({ name }) => useCustomerName(name);
 
 /** Short texts stay on one line. */
 export const Code = ({ text }) => html`<code class=${text.length <= 28 ? 'unbroken' : ''}>${text}</code>`;

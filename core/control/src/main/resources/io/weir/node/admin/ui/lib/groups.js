@@ -3,13 +3,21 @@ import { html } from '../vendor/preact.js';
 import { link } from './address.js';
 import { get, useData } from './api.js';
 import { Sparkline } from './chart.js';
-import { Badge, Card, Loaded, Table, Time } from './components.js';
+import { Badge, Card, Customer, Loaded, Table, Time } from './components.js';
 import * as format from './format.js';
 
 const TONES = { open: 'warning', regressed: 'critical', resolved: 'good' };
 const FIRST = 6;
 
-export function titleOf({ type, status, cause }) {
+const OF_FIREWALL = { 'waf-detected': 'The firewall would deny', 'waf-denied': 'The firewall denies' };
+
+/** The rules that only add up the scores of others have no field. */
+const ruleOf = (matches = []) => matches.find(({ field }) => field) ?? matches[0];
+const labelOf = ({ type, status }) => (OF_FIREWALL[type] ? ['Firewall', status].filter(Boolean).join(' ') : status || 'Reset');
+
+export function titleOf({ type, status, cause, matches }) {
+  const match = OF_FIREWALL[type] && ruleOf(matches);
+  if (match) return `${OF_FIREWALL[type]} ${match.field || 'a request'}: ${match.message || `rule ${match.rule}`}`;
   if (type === 'upstream-response') return `The upstream responded with ${cause || status}`;
   if (type === 'local-response') return `Fixed or cached response with ${cause || status}`;
   // A cause of one word names a policy or a reason, and means little without the type.
@@ -22,8 +30,9 @@ export const State = ({ group }) => html`<${Badge} tone=${!group.byClient && TON
 export function affected({ consumers, count }) {
   const [first, ...others] = consumers.filter((one) => one.consumer);
   if (!first) return format.NONE;
-  if (first.count === count) return html`only <b>${first.consumer}</b>`;
-  return others.length ? `${first.consumer} and ${others.length} more` : first.consumer;
+  const name = html`<${Customer} name=${first.consumer} />`;
+  if (first.count === count) return html`only <b>${name}</b>`;
+  return html`${name}${others.length > 0 && ` and ${others.length} more`}`;
 }
 
 /** With a consumer: that consumer's part. A group lists only its most affected consumers. */
@@ -34,7 +43,7 @@ const countOf = ({ count, countOfConsumer }, consumer) => (consumer
 const trend = ({ minutes, byClient }) => html`<${Sparkline} values=${minutes} bad=${byClient ? [] : minutes} label="${minutes.reduce((a, b) => a + b, 0)} in the last hour" />`;
 
 export const GroupTable = ({ groups, consumer, brief, empty }) => html`<${Table} label="Error groups" rows=${groups} rowKey=${(group) => group.id} empty=${empty} columns=${[
-  { title: 'Error', cell: (group) => html`<a href=${link('errors', { consumer }, group.id)}><b>${titleOf(group)}</b></a><small>${group.status || 'Reset'} · ${placeOf(group)}</small>` },
+  { title: 'Error', cell: (group) => html`<a href=${link('errors', { consumer }, group.id)}><b>${titleOf(group)}</b></a><small>${labelOf(group)} · ${placeOf(group)}</small>` },
   !brief && { title: 'Consumers', cell: affected },
   !brief && { title: 'State', wide: true, cell: (group) => html`<${State} group=${group} />` },
   !brief && { title: consumer ? 'Last hour, all consumers' : 'Last hour', wide: true, cell: trend },
@@ -45,7 +54,7 @@ export const GroupTable = ({ groups, consumer, brief, empty }) => html`<${Table}
 
 /** A card with the failures and rejections of one route, upstream or consumer that occurred in a period. */
 export function ErrorsOf({ filters, period }) {
-  const selection = { ...filters, ...period.range, status: '4xx,5xx,reset' };
+  const selection = { ...filters, ...period.range, status: '4xx,5xx,reset,waf' };
   const result = useData(() => get('errors', { ...selection, limit: FIRST }), [selection], 10);
   return html`<${Card} title="Errors and rejections" aside=${html`<a href=${link('errors', { ...selection, state: 'all' })}>All errors</a>`}>
     <${Loaded} result=${result}>${({ groups }) => html`<${GroupTable} brief groups=${groups} consumer=${filters.consumer} empty="None in this period." />`}<//>

@@ -17,7 +17,7 @@ export function money(value, scale = value) {
 
 export const inCurrency = (amount, currency) => `${amount} ${currency}`.trim();
 
-const usedOf = (one) => (one.usedUp ? 1 : Number(one.amount) > 0 ? Math.min(1, one.spent / one.amount) : 0);
+const usedOf = (one) => (Number(one.amount) > 0 ? Math.min(1, one.spent / one.amount) : Number(one.usedUp));
 
 function TopUp({ budget, currency, onClose }) {
   // A second click after a lost response must not add the amount again.
@@ -44,7 +44,7 @@ function Used({ budget }) {
 export function BudgetTable({ result, user, wanted = () => true, max = Infinity, empty }) {
   const [open, setOpen] = useState();
   const { budgets, total, currency } = result.data;
-  const rows = budgets.filter(wanted).toSorted((a, b) => usedOf(b) - usedOf(a) || b.spent - a.spent);
+  const rows = budgets.filter(wanted).toSorted((a, b) => b.usedUp - a.usedUp || usedOf(b) - usedOf(a) || b.spent - a.spent);
   const hidden = Math.max(0, rows.length - max) + total - budgets.length;
   const close = () => {
     setOpen();
@@ -53,7 +53,7 @@ export function BudgetTable({ result, user, wanted = () => true, max = Infinity,
   return html`<${Table} label="Budgets" rows=${rows.slice(0, max)} empty=${empty} columns=${[
     { title: 'Budget', cell: (one) => html`${one.policy === '@plan' ? 'Plan' : one.policy}<small>${one.resetsAt ? `until ${format.time(one.resetsAt)}` : 'prepaid'}</small>` },
     { title: 'For', cell: ({ key }) => (key && key !== OTHERS ? format.shorten(key) : html`<span class="muted">${key ? 'Each other key' : 'Those without a value'}</span>`) },
-    { title: 'Spent', cell: (one) => html`${inCurrency(one.amount ? `${one.spent} of ${one.amount}` : one.spent, currency)}
+    { title: 'Spent', cell: (one) => html`<span class="words">${inCurrency(one.amount ? `${one.spent} of ${one.amount}` : one.spent, currency)}</span>
       <small>${[one.added > 0 && `${one.added} topped up`, one.reserved > 0 && `${one.reserved} reserved`].filter(Boolean).join(', ')}</small>` },
     { title: 'Used', number: true, cell: (one) => html`<${Used} budget=${one} />` },
     may(user, 'operator') && { title: 'Actions', number: true, cell: (one) => one.amount && html`<button class="quiet" onClick=${() => setOpen(one)}>Top up…</button>` },

@@ -3,16 +3,9 @@ import { html, useState } from '../vendor/preact.js';
 import { link } from './address.js';
 import { path, send } from './api.js';
 import { Badge, Dialog, Form, Input, Loaded, Name, Pages, Table, Warnings } from './components.js';
+import { contactOf, text } from './contact.js';
 import * as format from './format.js';
 import { Change } from './keys.js';
-
-const text = (value) => (typeof value === 'string' && value.trim() ? value : '');
-
-/** By the rule of Contact.java: the operator's metadata, or else that of a portal. */
-export const contactOf = ({ metadata } = {}) => ({
-  name: text(metadata?.name) || text(metadata?.portal?.name),
-  email: text(metadata?.email) || text(metadata?.portal?.email),
-});
 
 function contactCell(consumer) {
   const { name, email } = contactOf(consumer);
@@ -30,7 +23,7 @@ export const FIELDS = [
 /** `result` has a page of /v1/consumers. */
 export const ConsumerTable = ({ label, result, query, empty }) => html`<${Loaded} result=${result}>${({ consumers, next }) => html`
   <${Table} ...${{ label, empty }} rows=${consumers} columns=${[
-    { title: 'Consumer', cell: (row) => html`<${Name} kind="consumer" name=${row.name} /> ${row.disabled && html`<${Badge} tone="critical">Disabled<//>`}` },
+    { title: 'Consumer', cell: (row) => html`<${Name} literal kind="consumer" name=${row.name} /> ${row.disabled && html`<${Badge} tone="critical">Disabled<//>`}` },
     CONTACT,
     { title: 'External id', wide: true, cell: (row) => row['external-id'] ?? format.NONE },
     ...FIELDS,

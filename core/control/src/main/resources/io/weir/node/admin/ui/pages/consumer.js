@@ -5,6 +5,7 @@ import { link } from '../lib/address.js';
 import { get, may, path, useData } from '../lib/api.js';
 import { BILLING_COLUMNS, BILLING_NOTE, CsvButton, MONTHS } from '../lib/billing.js';
 import { Badge, Card, Failure, Heading, Loaded, Table, Time, useDialog, Zero } from '../lib/components.js';
+import { contactOf } from '../lib/contact.js';
 import * as format from '../lib/format.js';
 import { ErrorsOf } from '../lib/groups.js';
 import { ChangePlan, DeleteKey, NewKey, RevokeKey } from '../lib/keys.js';
@@ -13,7 +14,7 @@ import { BudgetTable } from '../lib/money.js';
 import { Unconfigured, useConsumer } from '../lib/object.js';
 import { month, periodOf, PeriodPicker } from '../lib/period.js';
 import { ProblemsOf } from '../lib/problems.js';
-import { contactOf, DeleteConsumer, EditAsJson, EditConsumer, MoveConsumers, SwitchConsumer } from '../lib/stored.js';
+import { DeleteConsumer, EditAsJson, EditConsumer, MoveConsumers, SwitchConsumer } from '../lib/stored.js';
 import { Gaps, Top, Totals, TrafficCharts, useSeries } from '../lib/traffic.js';
 
 const KEY_TONES = { valid: 'good', revoked: 'critical', expired: 'warning' };

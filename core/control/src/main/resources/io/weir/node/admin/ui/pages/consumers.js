@@ -3,12 +3,13 @@ import { oneOf, pick, setQuery } from '../lib/address.js';
 import { get, may, useData } from '../lib/api.js';
 import { BILLING_COLUMNS, BILLING_NOTE, CsvButton, MONTHS } from '../lib/billing.js';
 import { Card, Field, Filters, Heading, Loaded, Name, Tabs, useDialog } from '../lib/components.js';
+import { contactOf } from '../lib/contact.js';
 import * as format from '../lib/format.js';
 import { NewConsumer } from '../lib/keys.js';
 import { LimitTable, usedOf } from '../lib/limits.js';
 import { List, Search } from '../lib/list.js';
 import { month } from '../lib/period.js';
-import { ConsumerTable, CONTACT, contactOf, FIELDS, MoveConsumers } from '../lib/stored.js';
+import { ConsumerTable, CONTACT, FIELDS, MoveConsumers } from '../lib/stored.js';
 import { figuresBy, Gaps, REQUESTS, trafficColumns } from '../lib/traffic.js';
 import { Export, Import } from '../lib/transfer.js';
 import { Consumer } from './consumer.js';
@@ -88,17 +89,24 @@ function Billing({ query }) {
   <//>`;
 }
 
+/** The one that has consumers. */
+async function firstTab() {
+  const hasStored = await get('consumers', { limit: 1 }).then(({ consumers }) => consumers.length > 0, () => false);
+  return hasStored && await get('config/consumers').then(({ objects }) => !objects.length, () => false) ? 'stored' : 'consumers';
+}
+
 function Consumers({ query, status, user }) {
   const [creating, setCreating] = useState(false);
   // Shared links can still name the versions, which are under Routes.
   const views = { consumers: Configured, stored: Stored, 'sign-ups': SignUps, billing: Billing, limits: Limits, versions: Versions };
-  const view = oneOf(views, query.view);
+  const first = useData(firstTab, [], 600).data;
+  const view = Object.hasOwn(views, query.view) ? query.view : first;
   return html`
     <${Heading} title="Consumers" note="Each has a page with its keys, quota, errors and usage.">
       <${Tabs} label="View" name="view" value=${view} options=${TABS} />
       ${(may(user, 'admin') || (user.part && view !== 'stored')) && html`<button class="primary" onClick=${() => setCreating(true)}>New consumer…</button>`}
     <//>
-    <${views[view]} ...${{ query, status, creating, user }} />
+    ${view && html`<${views[view]} ...${{ query, status, creating, user }} />`}
     ${creating && html`<${NewConsumer} stored=${view === 'stored'} onClose=${() => setCreating(false)} />`}`;
 }
 

@@ -4,13 +4,14 @@ import { link, linkWith, oneOf, pick, setQuery } from '../lib/address.js';
 import { get, may, send, useAction, useData } from '../lib/api.js';
 import { Chart } from '../lib/chart.js';
 import { Card, Dialog, Facts, Failure, Field, Filters, Heading, Loaded, Name, Select, Table, Tabs, Time } from '../lib/components.js';
+import { Matches, Tuning } from '../lib/firewall.js';
 import * as format from '../lib/format.js';
 import { affected, GroupTable, placeOf, State, titleOf } from '../lib/groups.js';
 import { useMarks } from '../lib/marks.js';
 import { STEP_MILLIS } from '../lib/period.js';
 
 const STATES = { 'open,regressed': 'Unresolved', resolved: 'Resolved', muted: 'Muted', all: 'All' };
-const KINDS = { '5xx,reset': '5xx and resets', '4xx': 'Rejections (4xx)', '4xx,5xx,reset': 'Both' };
+const KINDS = { '5xx,reset': '5xx and resets', '4xx': 'Rejections (4xx)', waf: 'Firewall', '4xx,5xx,reset,waf': 'All' };
 const TRENDS = { minute: '1 hour', hour: '48 hours' };
 const MUTES = { '1h': '1 hour', '24h': '1 day', '168h': '1 week', '': 'Until it is reopened' };
 const ACTIONS = { resolve: 'resolved this', mute: 'muted this', reopen: 'reopened this', comment: 'commented' };
@@ -18,7 +19,8 @@ const MAX_GROUPS = 1000;
 
 function Groups({ query, status }) {
   const state = oneOf(STATES, query.state);
-  const kind = oneOf(KINDS, query.status);
+  // Shared links can lack the firewall in the list of all kinds.
+  const kind = oneOf(KINDS, query.status === '4xx,5xx,reset' ? `${query.status},waf` : query.status);
   const selection = { ...pick(query, ['route', 'upstream', 'consumer', 'from', 'to', 'limit']), status: kind, state: state === 'all' ? null : state };
   const result = useData(() => get('errors', selection), [selection], 5, status?.problems.map((problem) => problem.id).join());
   const times = Object.entries(pick(query, ['from', 'to'])).map(([name, value]) => [name, value.includes('T') ? format.time(value) : /^\d+[a-z]$/.test(value) ? `${value} ago` : value]);
@@ -40,7 +42,8 @@ function Groups({ query, status }) {
           The latest ${format.count(groups.length)} are shown. ${groups.length < MAX_GROUPS && html`<a href=${linkWith({ limit: MAX_GROUPS })}>Show more</a>`}
         </p>`}`}
       <//>
-    <//>`;
+    <//>
+    ${kind === 'waf' && html`<${Tuning} />`}`;
 }
 
 function Actions({ group, change }) {
@@ -113,6 +116,7 @@ function Samples({ samples }) {
         Upstream: format.millis(open.upstreamMs),
         Total: format.millis(open.durationMs),
       }} />
+      ${open.matches?.length > 0 && html`<h3>Matches of the firewall</h3><${Matches} matches=${open.matches} />`}
       <h3>Request headers</h3>
       <${Facts} values=${open.headers} />
     <//>`}
@@ -159,6 +163,9 @@ function Group({ id, query, status, user }) {
         ${change && html`<${Actions} group=${group} change=${change} />`}
       <//>
       <div class="grid"><${Summary} group=${group} /><${Trend} ...${{ group, status }} step=${oneOf(TRENDS, query.step)} /></div>
+      ${group.matches?.length > 0 && html`<${Card} title="Matches of the firewall" aside=${html`<a href=${link('errors', { status: 'waf' })}>Proposed exclusions</a>`}>
+        <${Matches} matches=${group.matches} />
+      <//>`}
       <${Samples} samples=${samples} />
       <div class="grid"><${Consumers} group=${group} /><${Activity} activity=${activity} change=${change} /></div>`}
     <//>`;

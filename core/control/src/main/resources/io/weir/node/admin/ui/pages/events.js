@@ -3,9 +3,9 @@ import { html, useState } from '../vendor/preact.js';
 import { link } from '../lib/address.js';
 import { get, may, path, send, useAction, useData } from '../lib/api.js';
 import { Badge, Card, Choice, Dialog, Failure, Form, Heading, Loaded, Name, Pages, Table, Time, useDialog, Zero } from '../lib/components.js';
+import { contactOf } from '../lib/contact.js';
 import * as format from '../lib/format.js';
 import { Source } from '../lib/object.js';
-import { contactOf } from '../lib/stored.js';
 
 const PAGE = 50;
 /** The node counts no further. */
@@ -52,7 +52,7 @@ function Event({ event, receivers = [], onClose }) {
 const eventColumns = (show) => [
   { title: 'Event', unbroken: true, cell: ({ event }) => html`<button class="link" onClick=${() => show(event)}>${event.type}</button><small><${Time} value=${event.timestamp} /></small>` },
   { title: 'Consumer', cell: ({ event: { data: { consumer } } }) => (consumer
-    ? html`<div><${Name} kind="consumer" name=${consumer.name} /></div><small>${Object.values(contactOf(consumer)).filter(Boolean).join(', ')}</small>`
+    ? html`<div><${Name} literal kind="consumer" name=${consumer.name} /></div><small>${Object.values(contactOf(consumer)).filter(Boolean).join(', ')}</small>`
     : format.NONE) },
 ];
 

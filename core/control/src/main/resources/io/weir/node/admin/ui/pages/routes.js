@@ -13,6 +13,7 @@ import { periodOf, PeriodPicker } from '../lib/period.js';
 import { ProblemsOf } from '../lib/problems.js';
 import { Rollout } from '../lib/rollout.js';
 import { figuresBy, Top, Totals, TrafficCharts, trafficColumns, useSeries } from '../lib/traffic.js';
+import { kindOf, Links, serves } from '../lib/wiring.js';
 import { Explain } from './explain.js';
 import { Deprecation, Versions } from './versions.js';
 
@@ -65,17 +66,20 @@ function Routes({ query, status }) {
 function Flow({ route, status }) {
   const [listeners, policies] = useData(() => Promise.all([get('config/listeners'), get('config/policies')]), [], 600, status?.revision).data ?? [];
   const upstreams = useUpstreams(status).data?.upstreams;
-  const kindOf = (name) => Object.keys(policies?.objects.find((one) => one.name === name)?.value ?? {}).find((field) => field !== 'name');
-  const serving = listeners?.objects.filter(({ name, value }) => route.listeners?.includes(name) ?? !value.tcp) ?? [];
+  const serving = listeners?.objects.filter((listener) => serves(listener, route)) ?? [];
+  const policy = (name) => {
+    const kind = kindOf(policies?.objects.find((one) => one.name === name));
+    return html`<div><b>${kind ? html`<${Links} page="policies" names=${[name]} />` : format.shorten(name)}</b> <span class="muted">${kind}</span></div>`;
+  };
   const target = (text) => {
     const upstream = upstreams?.find(({ name }) => name === upstreamIn(text));
     return html`<div><${Target} text=${text} />${upstream && html`<p><${Summary} endpoints=${endpointsOf(upstream, status)} /></p>`}</div>`;
   };
   const stage = (title, items) => html`<li class="card"><small>${title}</small>${items}</li>`;
   return html`<ol class="flow" aria-label="The way of a request">
-    ${stage('Listener', serving.map(({ name, value }) => html`<div><b>${format.shorten(name)}</b> <span class="muted">${value.address}${value.tls && ', TLS'}</span></div>`))}
+    ${stage('Listener', serving.map(({ name, value }) => html`<div><b><${Links} page="listeners" names=${[name]} /></b> <span class="muted">${value.address}${value.tls && ', TLS'}</span></div>`))}
     ${stage('Match', html`<div><code>${pathOf(route)}</code></div>${conditions(route).map((text) => html`<div class="muted">${text}</div>`)}`)}
-    ${stage('Policies', route.policies?.map((name) => html`<div><b>${format.shorten(name)}</b> <span class="muted">${kindOf(name)}</span></div>`) ?? html`<div class="muted">None</div>`)}
+    ${stage('Policies', route.policies?.map(policy) ?? html`<div class="muted">None</div>`)}
     ${stage(route.to.some(upstreamIn) ? 'Upstream' : 'Response', route.to.map(target))}
   </ol>`;
 }

@@ -32,7 +32,7 @@ export function SignUps({ query, user }) {
     <${Loaded} result=${result}>${({ signUps, next }) => html`
       <${Table} label="Sign-ups" rows=${signUps} rowKey=${(row) => row.consumer} empty=${scope === 'all' ? 'Nobody has signed up at a portal.' : 'No sign-up waits for approval.'} columns=${[
         { title: 'Customer', cell: (row) => html`${row.name || row.subject}<br /><small>${email(row)}</small>` },
-        { title: 'Consumer', wide: true, cell: (row) => html`<${Name} kind="consumer" name=${row.consumer} />` },
+        { title: 'Consumer', wide: true, cell: (row) => html`<${Name} literal kind="consumer" name=${row.consumer} />` },
         { title: 'State', wide: true, cell: (row) => html`<${Badge} tone=${row.state === 'disabled' && 'critical'}>${format.capital(row.state)}<//>` },
         { title: 'Plan', wide: true, cell: (row) => row.plan || format.NONE },
         { title: 'Requested', cell: (row) => (row.requested ? html`${row.requested}<br /><small><${Time} value=${row.requestedAt} /></small>` : format.NONE) },
