@@ -2,20 +2,24 @@
 #   docker build -f docker/Dockerfile -t weir .
 FROM debian:trixie-slim AS build
 
-RUN apt-get update && apt-get install -y --no-install-recommends openjdk-25-jdk-headless binutils
+RUN mkdir -p /usr/share/man/man1 && apt-get update \
+    && apt-get install -y --no-install-recommends openjdk-25-jdk-headless binutils unzip zip
 COPY docker/java-modules /tmp/
-RUN jlink --add-modules "$(paste -s -d , /tmp/java-modules)" --strip-debug --no-header-files --no-man-pages --output /opt/java \
+# Debian's JDK has its debug symbols in files of their own, which --strip-debug keeps.
+RUN jlink --add-modules "$(paste -s -d , /tmp/java-modules)" --strip-debug --exclude-files='**.debuginfo' \
+        --no-header-files --no-man-pages --output /opt/java \
     && cp --remove-destination /etc/ssl/certs/java/cacerts /opt/java/lib/security/cacerts \
     && /opt/java/bin/java -Xshare:dump
-ADD node/target/weir-*.tar.gz /opt/
-RUN mv /opt/weir-* /opt/weir
+COPY pom.xml docker/unpack.sh node/target/weir-*.tar.gz /tmp/
+RUN sh /tmp/unpack.sh
+COPY docker/healthcheck.sh /opt/weir/
 
 FROM debian:trixie-slim
 
 RUN apt-get update && apt-get install -y --no-install-recommends curl libmodsecurity3t64 modsecurity-crs \
     && rm -rf /var/lib/apt/lists/*
 COPY --from=build /opt /opt
-ENV JAVA_HOME=/opt/java PATH=/opt/weir:$PATH
+ENV JAVA_HOME=/opt/java PATH=/opt/weir:/opt/java/bin:$PATH
 # The class archives are created now, because the root file system may be read-only later.
 # The folders belong to group 0 as well: some platforms run containers as a random user of that group.
 RUN weir prepare \
@@ -30,9 +34,7 @@ ENV WEIR_NODE_DATA_DIR=/var/lib/weir
 # Data, admin (loopback unless WEIR_ADMIN_ADDRESS is set), cluster.
 EXPOSE 8080 8180 7400 7401
 # The start includes up to 20 s of warm-up.
-HEALTHCHECK --interval=5s --timeout=3s --start-period=60s \
-    CMD curl -fs -o /dev/null http://127.0.0.1:8180/health/ready \
-        || curl -fsSk -o /dev/null https://127.0.0.1:8180/health/ready
+HEALTHCHECK --interval=5s --timeout=3s --start-period=60s CMD sh /opt/weir/healthcheck.sh
 STOPSIGNAL SIGTERM
 # The launcher becomes the JVM (exec), so signals reach the node; it leaves the cluster and ends within its grace.
 ENTRYPOINT ["/opt/weir/weir"]

@@ -17,31 +17,32 @@ x-node: &node
     WEIR_NODE_DOCUMENT: /etc/weir/weir.yaml
     WEIR_CLUSTER_TLS_TRUST: /etc/weir/certs/cluster-ca.pem
     WEIR_ADMIN_ADDRESS: 0.0.0.0
-    WEIR_ADMIN_TLS_CERTIFICATE: /etc/weir/admin/localhost.pem
-    WEIR_ADMIN_TLS_KEY: /etc/weir/admin/localhost.key
-    WEIR_ADMIN_TLS_TRUST: /etc/weir/admin/ca.pem
+    WEIR_ADMIN_TLS_CERTIFICATE: /etc/weir/certs/localhost.pem
+    WEIR_ADMIN_TLS_KEY: /etc/weir/certs/localhost.key
+    WEIR_ADMIN_TLS_TRUST: /etc/weir/certs/ca.pem
     WEIR_ADMIN_TLS_VIEWERS: prometheus
   depends_on:
     certs: { condition: service_completed_successfully }
-    admin-certs: { condition: service_completed_successfully }
 x-backend: &backend
   image: weir
   restart: unless-stopped
   healthcheck: { disable: true }
 
 services:
-  # Nodes only talk to each other over mutual TLS; this makes their certificates, once.
+  # Nodes only talk to each other over mutual TLS. This makes their certificates, and those of the admin API.
   certs:
     image: weir
-    command: [cert, local, --dir, /etc/weir/certs, --node, node-1, --node, node-2, --node, node-3]
+    user: "0"
+    entrypoint: [sh, /certs.sh]
     healthcheck: { disable: true }
-    volumes: ["certs:/etc/weir/certs"]
-  # In a volume of their own, so that Prometheus has no access to the keys of the cluster.
-  admin-certs:
-    image: weir
-    command: [cert, local, --dir, /etc/weir/certs, --client, prometheus]
-    healthcheck: { disable: true }
-    volumes: ["admin-certs:/etc/weir/certs"]
+    volumes:
+      - ./certs.sh:/certs.sh:ro
+      - certs:/authority/cluster
+      - admin-certs:/authority/admin
+      - certs-node-1:/services/node-1
+      - certs-node-2:/services/node-2
+      - certs-node-3:/services/node-3
+      - certs-prometheus:/services/prometheus
   node-1:
     <<: *node
     environment:
@@ -53,8 +54,7 @@ services:
     volumes:
       - node-1:/var/lib/weir
       - ./weir.yaml:/etc/weir/weir.yaml:ro
-      - certs:/etc/weir/certs:ro
-      - admin-certs:/etc/weir/admin:ro
+      - certs-node-1:/etc/weir/certs:ro
     ports: ["127.0.0.1:8080:8080", "127.0.0.1:8180:8180"]
     networks: { weir: { ipv4_address: 172.30.77.11 } }
   node-2:
@@ -68,8 +68,7 @@ services:
     volumes:
       - node-2:/var/lib/weir
       - ./weir.yaml:/etc/weir/weir.yaml:ro
-      - certs:/etc/weir/certs:ro
-      - admin-certs:/etc/weir/admin:ro
+      - certs-node-2:/etc/weir/certs:ro
     ports: ["127.0.0.1:8081:8080", "127.0.0.1:8181:8180"]
     networks: { weir: { ipv4_address: 172.30.77.12 } }
   node-3:
@@ -83,8 +82,7 @@ services:
     volumes:
       - node-3:/var/lib/weir
       - ./weir.yaml:/etc/weir/weir.yaml:ro
-      - certs:/etc/weir/certs:ro
-      - admin-certs:/etc/weir/admin:ro
+      - certs-node-3:/etc/weir/certs:ro
     ports: ["127.0.0.1:8082:8080", "127.0.0.1:8182:8180"]
     networks: { weir: { ipv4_address: 172.30.77.13 } }
   b1:
@@ -104,8 +102,8 @@ services:
     restart: unless-stopped
     # The owner of the client key, and the group of the image's data directory.
     user: "10001:65534"
-    volumes: ["./prometheus:/etc/prometheus:ro", "admin-certs:/etc/weir/admin:ro", "prometheus:/prometheus"]
-    depends_on: { admin-certs: { condition: service_completed_successfully } }
+    volumes: ["./prometheus:/etc/prometheus:ro", "certs-prometheus:/etc/weir/admin:ro", "prometheus:/prometheus"]
+    depends_on: { certs: { condition: service_completed_successfully } }
     ports: ["127.0.0.1:9090:9090"]
     networks: [weir]
   grafana:
@@ -129,4 +127,8 @@ volumes:
   node-3:
   certs:
   admin-certs:
+  certs-node-1:
+  certs-node-2:
+  certs-node-3:
+  certs-prometheus:
   prometheus:

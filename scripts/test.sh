@@ -264,6 +264,8 @@ install_test_programs() {
     command -v prometheus >/dev/null || missing="$missing prometheus"
     PATH=$PATH:/usr/sbin:/sbin ldconfig -p | grep -qF libmodsecurity.so.3 || missing="$missing libmodsecurity3"
     [ -d /usr/share/modsecurity-crs/rules ] || missing="$missing modsecurity-crs"
+    # With php-cgi, the package needs no web server.
+    [ -d /usr/share/dokuwiki ] && command -v php >/dev/null || missing="$missing php-cgi php-cli dokuwiki"
     PATH=$PATH:/usr/sbin command -v nginx >/dev/null || missing="$missing nginx-light"
     PATH=$PATH:/usr/sbin command -v haproxy >/dev/null || missing="$missing haproxy"
     need_fault_tools
@@ -400,6 +402,11 @@ run_tests() {
     --bill)
         shift
         run_bill "$@"
+        ;;
+    --image)
+        shift
+        . "$scripts/image.sh"
+        run_image "$@"
         ;;
     --fuzz)
         shift

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,19 @@ class ContainerFilesTest {
         assertThat(service.path("volumes")).extracting(JsonNode::asText).contains(node + ":/var/lib/weir");
         assertThat(compose.path("volumes").has(node)).isTrue();
         assertThat(service.at("/environment/WEIR_NODE_NAME").asText()).isEqualTo(node);
+    }
+
+    @Test
+    void onlyTheServiceThatMakesTheCertificatesHasTheKeysOfTheAuthorities() throws IOException {
+        JsonNode services = new ObjectMapper()
+                .valueToTree(new Yaml().load(Files.readString(Repository.path("docker/compose.yaml"))))
+                .path("services");
+
+        assertThat(services.properties())
+                .filteredOn(
+                        service -> service.getValue().path("volumes").toString().matches(".*\"(admin-)?certs:.*"))
+                .map(Map.Entry::getKey)
+                .containsExactly("certs");
     }
 
     @Test

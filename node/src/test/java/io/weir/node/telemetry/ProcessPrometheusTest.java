@@ -112,7 +112,7 @@ final class ProcessPrometheusTest {
     @Test
     void composeRestartsItsServersAndMountsFilesThatExist() throws IOException {
         for (JsonNode service : yaml("compose.yaml").path("services")) {
-            boolean runsOnce = service.at("/command/0").asText().equals("cert");
+            boolean runsOnce = service.at("/entrypoint/1").asText().equals("/certs.sh");
             assertThat(service.path("restart").asText()).isEqualTo(runsOnce ? "" : "unless-stopped");
             for (JsonNode volume : service.path("volumes")) {
                 if (volume.asText().startsWith("./")) {
