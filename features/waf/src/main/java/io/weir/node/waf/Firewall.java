@@ -29,6 +29,7 @@ final class Firewall implements AutoCloseable {
     private final Supplier<List<Policy>> live;
     private final Map<String, LongAdder> outcomes = new ConcurrentHashMap<>();
     private final Map<String, LongAdder> matches = new ConcurrentHashMap<>();
+    private final Map<String, Doubts> doubts = new ConcurrentHashMap<>();
     private final LongAdder engineFailures = new LongAdder();
     private final LogThrottle failureLog = new LogThrottle();
     private volatile @Nullable EnginePool pool;
@@ -41,6 +42,8 @@ final class Firewall implements AutoCloseable {
     private @Nullable Metrics metrics;
 
     private record Trouble(String text, long nanos) {}
+
+    private record Doubts(WafPolicy policy, List<String> warnings) {}
 
     /** @param live the policies of the revision in force */
     Firewall(String library, Supplier<List<Policy>> live) {
@@ -79,6 +82,20 @@ final class Firewall implements AutoCloseable {
     private static Map<String, Long> totals(Map<String, LongAdder> counters) {
         return counters.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue()
                 .sum()));
+    }
+
+    /** Keeps the warnings about a policy's rules for the response to the change, which has no access to their files. */
+    void compiled(WafPolicy policy, RuleSet rules) {
+        doubts.put(policy.name(), new Doubts(policy, WafModule.doubts(policy, rules)));
+    }
+
+    /** @param policies those of the configuration that was compiled last */
+    List<String> warningsOf(List<WafPolicy> policies) {
+        doubts.values().removeIf(known -> !policies.contains(known.policy()));
+        return doubts.values().stream()
+                .flatMap(known -> known.warnings().stream())
+                .sorted()
+                .toList();
     }
 
     void count(WafPolicy policy, Verdict verdict) {

@@ -2,8 +2,8 @@ package io.weir.node.waf;
 
 import io.weir.node.state.RuleMatches;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
  * process.
  *
  * <p>The engine logs only the last variable that a rule has matched, which is often the raw body. So the rules of the Core Rule Set also
- * leave a {@linkplain #withMarks mark} for each variable, and a last rule logs the marks.
+ * leave a {@linkplain #withMarks mark} for each variable, and a last rule logs the marks. The first rule of a chain also matches
+ * variables that the others do not, so the rule that raises the score confirms the marks, where it can.
  */
 final class MatchLines {
     private static final int MARKS = 2_100_000_021;
@@ -26,16 +27,21 @@ final class MatchLines {
 
     private static final int MAX_MATCHES = 256;
     private static final Pattern FIRST_ACTION = Pattern.compile("\"id:([0-9]{1,9}),");
+    private static final Pattern BEFORE_ACTIONS = Pattern.compile("(?=" + FIRST_ACTION + ")");
+    private static final Pattern SCORE = Pattern.compile("setvar:'tx\\.[a-z_]*anomaly_score");
+
+    /** Such a chain judges only the last variable that its first rule has matched, and logs that. */
+    private static final Pattern READS_CAPTURE = Pattern.compile("SecRule TX:[0-9] ");
 
     /**
      * Some operators name no variable. Then the Core Rule Set has it in the rule's data. A name with other characters is left out,
      * because it is likely to be data. The engine writes bytes beyond ASCII as {@code \xHH}.
      */
-    private static final Pattern VARIABLE =
-            Pattern.compile("(?:against variable `(?:TX:weir-match-(?<rule>[0-9]{1,9})-)?|found within )"
-                    + "(?<collection>(?:ARGS(?:_GET|_POST)?|FILES|REQUEST_COOKIES|REQUEST_HEADERS|RESPONSE_HEADERS)(?<names>_NAMES)?"
-                    + "|XML|QUERY_STRING|RESPONSE_BODY|REQUEST_(?:URI_RAW|URI|BODY|FILENAME|BASENAME|LINE|METHOD))"
-                    + "(?<name>:(?:[\\w.\\[\\]@$:-]|(?<!:) |\\\\x[89a-f][0-9a-f]){1,80}?(?=' |: ))?[:']");
+    private static final Pattern VARIABLE = Pattern.compile("(?:against variable `(?:TX:weir-match-(?<rule>[0-9]{1,9})-"
+            + "(?<confirms>last-(?:MATCHED_VARS:|TX:rfi_parameter_)+)?)?|found within )"
+            + "(?<collection>(?:ARGS(?:_GET|_POST)?|FILES|REQUEST_COOKIES|REQUEST_HEADERS|RESPONSE_HEADERS)(?<names>_NAMES)?"
+            + "|XML|QUERY_STRING|RESPONSE_BODY|REQUEST_(?:URI_RAW|URI|BODY|FILENAME|BASENAME|LINE|METHOD))"
+            + "(?<name>:(?:[\\w.\\[\\]@$:-]|(?<!:) |\\\\x[89a-f][0-9a-f]){1,80}?(?=' |: ))?[:']");
 
     private static final Pattern BYTE = Pattern.compile("\\\\x(..)");
 
@@ -44,7 +50,8 @@ final class MatchLines {
     /** The first of each rule. */
     private final Map<Integer, String> logged = new LinkedHashMap<>();
 
-    private final Set<RuleMatches.Match> marked = new LinkedHashSet<>();
+    private final Set<RuleMatches.Match> marked = new HashSet<>();
+    private final Set<RuleMatches.Match> confirmed = new HashSet<>();
 
     /** @param folder where the engine has read the rules. Its name is random, so that no client can imitate a rule's place and id */
     MatchLines(String folder) {
@@ -52,26 +59,40 @@ final class MatchLines {
                 "\\[file \"" + Pattern.quote(folder) + "[^\"]*\"] \\[line \"[0-9]+\"] \\[id \"(-?[0-9]{1,10})\"]");
     }
 
-    /** The first rule of a chain also matches what the others do not. So it gets marks only if the engine would log the raw body. */
     static RuleSet.Part withMarks(RuleSet.Part part) {
         if (!part.isOfCoreRuleSet()) {
             return part;
         }
-        Set<String> ids = part.rules().stream()
+        Map<String, RuleSet.Rule> byId = part.rules().stream()
                 .filter(rule -> rule.readsFields() && !rule.message().isEmpty())
-                .filter(rule -> !rule.chained() || rule.variables().contains("REQUEST_BODY"))
-                .map(rule -> String.valueOf(rule.id()))
-                .collect(Collectors.toSet());
-        String text = FIRST_ACTION
-                .matcher(part.text())
-                .replaceAll(
-                        id -> ids.contains(id.group(1)) ? "$0setvar:'tx.weir-match-$1-%{MATCHED_VAR_NAME}=1'," : "$0");
+                .collect(Collectors.toMap(rule -> String.valueOf(rule.id()), rule -> rule, (first, later) -> first));
+        String text = BEFORE_ACTIONS
+                .splitAsStream(part.text())
+                .map(piece -> {
+                    Matcher id = FIRST_ACTION.matcher(piece);
+                    RuleSet.Rule rule = id.lookingAt() ? byId.get(id.group(1)) : null;
+                    return rule == null ? piece : withMarks(rule, piece);
+                })
+                .collect(Collectors.joining());
         return RuleSet.Part.of(part.name(), text, part.data());
+    }
+
+    /** @param text from the rule's actions to those of the next rule with an id */
+    private static String withMarks(RuleSet.Rule rule, String text) {
+        String mark = "setvar:'tx.weir-match-" + rule.id() + "-%s%%{MATCHED_VAR_NAME}=1',";
+        String first = FIRST_ACTION.matcher(text).replaceFirst("$0" + mark.formatted(""));
+        if (!rule.chained()) {
+            return first;
+        }
+        return READS_CAPTURE.matcher(text).find()
+                ? text
+                : SCORE.matcher(first).replaceFirst(mark.formatted("last-") + "$0");
     }
 
     void clear() {
         logged.clear();
         marked.clear();
+        confirmed.clear();
     }
 
     Optional<Integer> ruleOf(String line) {
@@ -85,8 +106,11 @@ final class MatchLines {
             boolean found = variable.find();
             if (id != MARKS && logged.size() < MAX_MATCHES) {
                 logged.putIfAbsent(id, found ? name(variable) : "");
-            } else if (id == MARKS && found && variable.group("rule") != null && marked.size() < MAX_MATCHES) {
-                marked.add(new RuleMatches.Match(Integer.parseInt(variable.group("rule")), name(variable), ""));
+            } else if (id == MARKS && found && variable.group("rule") != null) {
+                Set<RuleMatches.Match> marks = variable.group("confirms") == null ? marked : confirmed;
+                if (marks.size() < MAX_MATCHES) {
+                    marks.add(new RuleMatches.Match(Integer.parseInt(variable.group("rule")), name(variable), ""));
+                }
             }
         });
     }
@@ -109,8 +133,11 @@ final class MatchLines {
     List<RuleMatches.Match> matches() {
         List<RuleMatches.Match> all = new ArrayList<>();
         logged.forEach((id, last) -> {
-            List<String> variables = marked.stream()
-                    .filter(mark -> mark.rule() == id)
+            List<RuleMatches.Match> marks =
+                    marked.stream().filter(mark -> mark.rule() == id).toList();
+            boolean anyConfirmed = marks.stream().anyMatch(confirmed::contains);
+            List<String> variables = marks.stream()
+                    .filter(mark -> !anyConfirmed || confirmed.contains(mark))
                     .map(RuleMatches.Match::variable)
                     .sorted()
                     .toList();

@@ -64,6 +64,7 @@ final class WafFilter implements Filter, CoreContext.RecordObserver {
         readsBodies = policy.maxBody() > 0 && any.readsRequestBodies();
         pool = firewall.pool();
         variants.forEach(variant -> pool.prepare(variant.policy(), variant.rules()));
+        firewall.compiled(policy, any);
     }
 
     /** A backend gets the normalised path or the one that was sent, so an exclusion must cover both. */

@@ -103,6 +103,8 @@ public final class WafModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         admin.add(new TuningResource(admin.config(), admin.get(NodeCalls.class), admin.blocking()));
+        Firewall firewall = admin.get(Firewall.class);
+        admin.changes().addWarnings((live, next) -> firewall.warningsOf(policies(next)));
     }
 
     @Override
@@ -129,8 +131,7 @@ public final class WafModule implements NodeModule {
                                 .flatMap(part -> PolicyRules.bodyExemption(part.text()).stream()
                                         .map(text -> "policy " + policy.name() + ": " + part.name() + ": " + text))
                                 .forEach(warnings::add);
-                        Stream.concat(RuleFiles.ambiguity(policy).stream(), Exclusions.doubtful(policy, all).stream())
-                                .forEach(text -> warnings.add("policy " + policy.name() + ": " + text));
+                        warnings.addAll(doubts(policy, all));
                     } catch (RulesException | StagingException | InvalidPathException e) {
                         String text = "policy " + policy.name() + ": " + e.getMessage();
                         if (e instanceof RulesException cause && cause.missing) {
@@ -143,6 +144,12 @@ public final class WafModule implements NodeModule {
             }
         }
         return new ConfigChecker.Findings(mistakes, warnings);
+    }
+
+    static List<String> doubts(WafPolicy policy, RuleSet rules) {
+        return Stream.concat(RuleFiles.ambiguity(policy).stream(), Exclusions.doubtful(policy, rules).stream())
+                .map(text -> "policy " + policy.name() + ": " + text)
+                .toList();
     }
 
     static List<WafPolicy> policies(GatewayConfig configuration) {

@@ -138,6 +138,34 @@ final class WafOnTheWireTest {
                 .containsExactly("ARGS:editor:body", "ARGS:größe");
     }
 
+    /** The first rule of the chain 931130 matches each URL, and the second one those of other hosts. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            931130 | a=https://other.example/&b=https://third.example/&c=https://example.com/ | ARGS:a ARGS:b
+            933120 | a=auto_prepend_file%3D1&b=allow_url_fopen%3D1&c=allow_url_include | ARGS:a ARGS:b
+            932200 | a=cat+/e?c/x&b=plain | ARGS:a
+            """)
+    void aChainNamesTheFieldsThatAllOfItsRulesMatch(int rule, String form, String fields) {
+        post("/paranoid", FORM, form);
+
+        assertThat(waf.matches().matches())
+                .filteredOn(match -> match.rule() == rule)
+                .map(RuleMatches.Match::variable)
+                .containsExactly(fields.split(" "));
+    }
+
+    @Test
+    void aChangeWarnsOfExclusionsWithoutEffect() {
+        try (WafGateway mistaken = new WafGateway("app workers: 1, exclude: [{ rules: [94210] }]")) {
+            assertThat(mistaken.firewall.warningsOf(WafModule.policies(
+                            mistaken.gateway.snapshots().current().document())))
+                    .containsExactly("policy app: exclude: no SecRule has the id 94210");
+        }
+    }
+
     @Test
     void credentialsThatTheGatewayRemovesAreNotJudged() {
         try (WafGateway guarded = new WafGateway("app workers: 1")) {
