@@ -37,7 +37,7 @@ build_site() (
     mkdocs build --strict -f target/mkdocs.yml
 )
 
-# run_docs [--update]
+# run_docs [--update | --pictures]
 run_docs() {
     failure=2
     case "$*" in
@@ -45,8 +45,13 @@ run_docs() {
         export WEIR_UPDATE_DOCS=1
         run_fast_tests ReferenceTest OpenApiFileTest
         ;;
+    --pictures)
+        command -v chromedriver >/dev/null || install chromium chromium-driver
+        export WEIR_UPDATE_DOCS=1
+        run_fast_tests DashboardPictureTest
+        ;;
     '') ;;
-    *) fail "usage: weir docs [--update]" ;;
+    *) fail "usage: weir docs [--update | --pictures]" ;;
     esac
     missing=
     need_site_tools

@@ -146,6 +146,8 @@ final class DashboardEndToEndTest {
                 this::resumesAReceiverAndSendsAgain,
                 this::replacesSigningKeys,
                 this::addsAndLiftsBans,
+                this::tunesTheFirewall,
+                this::seesHowMuchOfABudgetIsUsed,
                 this::exchangesBackupsWithTheCommandLine,
                 this::listsManyRoutesAndEndpoints,
                 this::viewerOnlyReadsUntilRevoked,
@@ -573,6 +575,65 @@ final class DashboardEndToEndTest {
         press("Lift");
         Await.until(() -> "the end of the ban", () -> get("/guarded", "").status() == 200);
         assertThat(weir("ban lift --all --yes")).contains("1 ban is lifted");
+    }
+
+    private void tunesTheFirewall() throws IOException {
+        String policy = "/v1/config/policies/firewall";
+        String route = "/v1/config/routes/wiki";
+        cluster.send(0, "PUT", policy, "{ waf: { mode: detect, workers: 1, exclude: [{ rules: [7] }] } }");
+        assertThat(cluster.send(0, "PUT", route, "{ match: { path: /wiki }, policies: [firewall], to: orders }")
+                        .body())
+                .contains("no SecRule has the id 7");
+        IntStream.range(0, 5).forEach(i -> get("/wiki", ""));
+        assertThat(get("/wiki?text=1%27%20or%201=1--", "").status()).isEqualTo(200);
+
+        press("Policies");
+        press("firewall");
+        press("Matches and proposed exclusions");
+        browser.awaitText(
+                "The firewall would deny ARGS:text: SQL Injection",
+                "Firewall · wiki",
+                "- { routes: [\"wiki\"], rules: [942100], targets: [\"ARGS:text\"] }");
+        inspect("firewall");
+        browser.click("//tbody//a");
+        browser.awaitText("Matches of the firewall", "942100", "Samples");
+        assertThat(browser.text()).doesNotContain("Reset", "1=1");
+        inspect("firewall-match");
+        cluster.delete(0, route);
+        cluster.delete(0, policy);
+    }
+
+    private void seesHowMuchOfABudgetIsUsed() throws IOException {
+        if (NeedsFeature.Feature.isLeftOut("/v1/budgets")) {
+            return;
+        }
+        String usage = "{\"usage\":{\"prompt_tokens\":0,\"completion_tokens\":40}}";
+        TestBackend provider =
+                TestBackend.answering(request -> "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: "
+                        + usage.length() + "\r\n\r\n" + usage);
+        running.add(provider);
+        cluster.send(
+                0,
+                "PUT",
+                "/v1/config/parts/models",
+                """
+                weir: 1
+                upstreams: [{ name: provider, endpoints: ["%s"] }]
+                policies: [{ name: cap, budget: { key: consumer, balance: 0.045, prices: { m: { input: 0, output: 1000 } } } }]
+                routes: [{ name: chat, match: { path: /v1/** }, policies: [key, cap], to: provider }]
+                """
+                        .formatted(provider.address()));
+        String body = "{\"model\":\"m\",\"max_tokens\":40,\"messages\":[]}";
+        try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", cluster.dataPort(0)))) {
+            String request = "POST /v1/chat/completions HTTP/1.1\r\nHost: a\r\nX-Api-Key: key-of-customer-2\r\n"
+                    + "Content-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+            assertThat(client.send(request).answer().status()).isEqualTo(200);
+            assertThat(client.send(request).answer().status()).isGreaterThan(400);
+        }
+        press("Budgets");
+        browser.awaitText("0.04 of 0.045", "88%");
+        inspect("budgets");
+        cluster.delete(0, "/v1/config/parts/models");
     }
 
     private void replacesSigningKeys() throws IOException {

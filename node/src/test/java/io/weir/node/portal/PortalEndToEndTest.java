@@ -238,12 +238,23 @@ class PortalEndToEndTest {
         press("Request gold", "Send request");
         browser.awaitText("waits for approval");
         assertThat(weir("sign-up list")).contains(customer, "<u>max</u>", "max@example.com");
+        seeTheCustomerInTheDashboard();
         weir("sign-up approve " + customer + " gold");
+        browser.open(URI.create(url(EDGE, "/#plans")));
         assertThat(request(EDGE)).isEqualTo(200);
         browser.click("//a[.='Overview']");
         browser.awaitText("Your plan: gold");
         browser.click("//a[.='Bills']");
         browser.awaitText("Spending by month", "This month is not over", "gold", " EUR");
+    }
+
+    private void seeTheCustomerInTheDashboard() {
+        browser.open(cluster.admin(CORE, "/ui/"));
+        browser.type("//input[@name='token']", cluster.token() + Chromium.ENTER);
+        browser.awaitText("1 waiting", "<u>max</u>");
+        assertThat(browser.text()).doesNotContain(customer);
+        browser.click("//nav//a[.='Consumers']");
+        browser.awaitText("Stored consumers", customer);
     }
 
     private void readTheOperatorsRecords() {

@@ -12,6 +12,7 @@ import java.util.Objects;
 /** The checkout. Tests run in the folder of their module, at any depth. */
 public final class Repository {
     private static final Path ROOT = root();
+    private static final boolean UPDATES_DOCS = System.getenv("WEIR_UPDATE_DOCS") != null;
 
     private Repository() {}
 
@@ -21,7 +22,7 @@ public final class Repository {
 
     /** Fails if a committed file differs from what its source gives. Under {@code ./weir docs --update}, it writes the file. */
     public static void assertGenerated(Path file, String text) {
-        if (System.getenv("WEIR_UPDATE_DOCS") != null) {
+        if (UPDATES_DOCS) {
             try {
                 Files.writeString(file, text);
             } catch (IOException e) {
@@ -32,6 +33,11 @@ public final class Repository {
                 .as("./weir docs --update writes it")
                 .content(StandardCharsets.UTF_8)
                 .isEqualTo(text);
+    }
+
+    /** Where a test saves a picture of the docs. No two are the same, so only {@code ./weir docs --pictures} replaces the committed one. */
+    public static Path picture(String fromRoot) {
+        return UPDATES_DOCS ? path(fromRoot) : Path.of("target", fromRoot.substring(fromRoot.lastIndexOf('/') + 1));
     }
 
     private static Path root() {
