@@ -49,7 +49,10 @@ final class WafCommand {
                         : "Check that the application handles any text in these fields safely. Then add the items to exclude of the policy.");
         if (!report.path("others").isEmpty()) {
             terminal.note(
-                    "The other matches are in no field, or in one whose name is not shown. The settings methods and content-types may mend some.");
+                    "The mode block can deny the requests without a proposal, because no single field can be excluded for them."
+                            + " Change methods, content-types or max-body if their message names that."
+                            + " Otherwise exclude the rule for their path, which weir errors --status waf leads to:"
+                            + " { rules: [ID], path: /PATH/** }");
         }
     }
 
@@ -65,6 +68,12 @@ final class WafCommand {
                             proposal.path("route"),
                             String.join(", ", proposal.path("rules").findValuesAsText("id")),
                             proposal.path("target")));
+            if (proposal.path("freeText").asBoolean()) {
+                terminal.print(
+                        "  # If this field holds any text, more rules will match. Then hide it from all instead:");
+                terminal.print("  # - { routes: [%s], targets: [%s] }"
+                        .formatted(proposal.path("route"), proposal.path("target")));
+            }
         }
     }
 

@@ -323,7 +323,7 @@ class CliTest {
         responses = target ->
                 """
                 {'detecting': ['fw'], 'requests': 9, 'detected': 2, 'considered': 1, 'others': [], 'missing': [], 'proposals': [
-                  {'policy': 'fw', 'route': 'wiki', 'target': 'ARGS:a: b', 'requests': 1, 'clients': 1, 'rules': [{'id': 941100, 'message': 'XSS'}]}]}""";
+                  {'policy': 'fw', 'route': 'wiki', 'target': 'ARGS:a: b', 'requests': 1, 'clients': 1, 'freeText': true, 'rules': [{'id': 941100, 'message': 'XSS'}]}]}""";
 
         assertThat(run("waf tune").out)
                 .isEqualTo(
@@ -333,6 +333,8 @@ class CliTest {
                   # 1 request from 1 client
                   #   941100 XSS
                   - { routes: ["wiki"], rules: [941100], targets: ["ARGS:a: b"] }
+                  # If this field holds any text, more rules will match. Then hide it from all instead:
+                  # - { routes: ["wiki"], targets: ["ARGS:a: b"] }
                 """);
     }
 

@@ -22,9 +22,19 @@ public record WafTuning(
         List<Proposal> proposals,
         List<Proposal> others,
         List<String> missing) {
-    /** @param target the variable, as an exclusion takes it; empty if it is not known */
+    /**
+     * @param target the variable, as an exclusion takes it; empty if it is not known
+     * @param freeText whether so many rules have matched in this field that others are likely to follow
+     */
     @Schema(name = "WafProposal")
-    public record Proposal(String policy, String route, String target, List<Rule> rules, long requests, int clients) {}
+    public record Proposal(
+            String policy,
+            String route,
+            String target,
+            List<Rule> rules,
+            long requests,
+            int clients,
+            boolean freeText) {}
 
     /** @param id 0 for a body above {@code max-body} */
     @Schema(name = "WafRule")

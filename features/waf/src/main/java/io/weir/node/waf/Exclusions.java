@@ -29,6 +29,8 @@ final class Exclusions {
     /** What the engine takes as it is. */
     private static final Pattern PLAIN = Pattern.compile("[A-Z_]+(:[A-Za-z0-9_./*+?^$\\[\\]-]+)?");
 
+    private static final Pattern HEADER = Pattern.compile("[A-Z]+_HEADERS:[^/].*");
+
     /** What would end a pattern or a directive, with a backslash that escapes it; or any other escape. */
     private static final Pattern IN_PATTERN = Pattern.compile("\\\\?([\\s\"',=/]|[^!-~])|\\\\.");
 
@@ -55,7 +57,13 @@ final class Exclusions {
     private void hide(RuleSet.Rule rule, String target) {
         String collection = target.split(":", 2)[0];
         String name = target.substring(collection.length());
-        for (String view : collection.equals("ARGS") ? List.of("ARGS", "ARGS_GET", "ARGS_POST") : List.of(collection)) {
+        List<String> views =
+                switch (collection) {
+                    case "ARGS" -> List.of("ARGS", "ARGS_GET", "ARGS_POST");
+                    case "ARGS_NAMES" -> List.of("ARGS_NAMES", "ARGS_GET_NAMES", "ARGS_POST_NAMES");
+                    default -> List.of(collection);
+                };
+        for (String view : views) {
             if (rule.variables().stream()
                     .anyMatch(variable ->
                             variable.replace("&", "").split(":", 2)[0].equals(view))) {
@@ -126,13 +134,20 @@ final class Exclusions {
                 : field.startsWith(COOKIES + ":") && variable.equalsIgnoreCase(COOKIE_HEADER);
     }
 
+    static boolean isSame(String target, String other) {
+        return HEADER.matcher(target).matches() ? target.equalsIgnoreCase(other) : target.equals(other);
+    }
+
     static boolean isPattern(String name) {
         return name.length() > 2 && name.startsWith("/") && name.endsWith("/");
     }
 
-    /** Any other name becomes a pattern, in which no character can end the directive. */
+    /**
+     * Any other name becomes a pattern, in which no character can end the directive. So does that of a header, because the engine ignores
+     * the case only in patterns.
+     */
     static String forEngine(String target) {
-        if (PLAIN.matcher(target).matches()) {
+        if (PLAIN.matcher(target).matches() && !HEADER.matcher(target).matches()) {
             return target;
         }
         String name = target.substring(target.indexOf(':') + 1);
@@ -154,7 +169,8 @@ final class Exclusions {
 
     /** The target for a field that has matched. It also covers the other items of the lists that the field is in. */
     static String targetOf(String field) {
-        String[] parts = field.replaceFirst("^ARGS_(?:GET|POST):", "ARGS:").split(":", 2);
+        String[] parts =
+                field.replaceFirst("^ARGS_(?:GET|POST)(?=:|_NAMES:)", "ARGS").split(":", 2);
         return INDEX.matcher(parts[1]).find()
                 ? Stream.of(INDEX.split(parts[1], -1))
                         .map(Exclusions::literal)

@@ -43,6 +43,9 @@ final class MatchLines {
             + "|XML|QUERY_STRING|RESPONSE_BODY|REQUEST_(?:URI_RAW|URI|BODY|FILENAME|BASENAME|LINE|METHOD))"
             + "(?<name>:(?:[\\w.\\[\\]@$:-]|(?<!:) |\\\\x[89a-f][0-9a-f]){1,80}?(?=' |: ))?[:']");
 
+    /** In a collection of names, the key is the data that matched. So it is only shown if it is made of words and indexes. */
+    private static final Pattern WORDS = Pattern.compile(":(?:array_[0-9]{1,6}|\\[[0-9]{1,6}]|[A-Za-z_.$\\[\\]-])+");
+
     private static final Pattern BYTE = Pattern.compile("\\\\x(..)");
 
     private final Pattern rule;
@@ -120,8 +123,9 @@ final class MatchLines {
     }
 
     private static String name(Matcher variable) {
-        // In a collection of names, the key is the data that matched.
-        if (variable.group("names") != null || variable.group("name") == null) {
+        if (variable.group("name") == null
+                || variable.group("names") != null
+                        && !WORDS.matcher(variable.group("name")).matches()) {
             return variable.group("collection");
         }
         String bytes = BYTE.matcher(variable.group("name"))

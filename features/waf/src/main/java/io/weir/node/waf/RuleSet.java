@@ -5,7 +5,6 @@ import io.weir.protocol.hash.Sha256;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -45,12 +44,16 @@ record RuleSet(String id, List<Part> parts) {
      * @param variables those that it reads, in capitals, such as {@code ARGS} and {@code REQUEST_HEADERS:HOST}
      */
     record Rule(int id, String message, List<String> variables, List<String> tags, boolean chained) {
-        private static final Set<String> OF_FIELDS =
-                Set.of("ARGS", "ARGS_GET", "ARGS_POST", "REQUEST_COOKIES", "REQUEST_HEADERS", "FILES");
+        private static final Pattern OF_FIELDS =
+                Pattern.compile("(ARGS(_GET|_POST)?|REQUEST_COOKIES)(_NAMES)?|REQUEST_HEADERS|FILES");
 
-        /** Whether it reads all fields of a kind, so that it goes on working if one of them is excluded. */
+        /** Whether it reads all fields of a kind or several headers, so that it goes on working if one of them is excluded. */
         boolean readsFields() {
-            return variables.stream().anyMatch(OF_FIELDS::contains);
+            return variables.stream().anyMatch(OF_FIELDS.asMatchPredicate())
+                    || variables.stream()
+                                    .filter(variable -> variable.startsWith("REQUEST_HEADERS:"))
+                                    .count()
+                            > 1;
         }
 
         /** Such a rule adds up what others have found. */

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -21,6 +22,9 @@ final class Tuning {
 
     private static final int CLEAN_PER_OTHER = 2;
     private static final int MAX_PROPOSALS = 200;
+
+    /** A field in which so many rules have matched holds any text, so others will match too. */
+    private static final int RULES_OF_FREE_TEXT = 3;
 
     private final Map<String, WafPolicy> policies;
     private final Map<Field, Evidence> fields = new HashMap<>();
@@ -83,16 +87,27 @@ final class Tuning {
                 });
     }
 
-    /** Whether its policy still has these rules, and no exclusion for it. One with tags or for a path may not cover it. */
+    /** Whether its policy still has these rules, and no exclusion for it. One with tags may not cover it. */
     private boolean isOpen(Match match) {
         WafPolicy policy = policies.get(match.policy());
         return policy != null
-                && match.basis() == policy.basis(match.isField())
+                && match.basis() == policy.basis(match.rule(), match.isField())
                 && policy.exclusions().stream()
                         .filter(exclusion -> exclusion.appliesTo(match.route(), WafPolicy.ALL_PATHS))
                         .filter(exclusion -> exclusion.targets().isEmpty()
-                                || exclusion.targets().stream().anyMatch(match.variable()::equalsIgnoreCase))
+                                || exclusion.targets().stream()
+                                        .anyMatch(target -> Exclusions.isSame(target, match.variable())))
                         .noneMatch(exclusion -> exclusion.selects(match.rule(), List.of()));
+    }
+
+    /** The rules that earlier rounds have excluded count too. */
+    private boolean isFreeText(Field field, Evidence evidence) {
+        long excluded = Objects.requireNonNull(policies.get(field.policy())).exclusions().stream()
+                .filter(exclusion -> exclusion.appliesTo(field.route(), WafPolicy.ALL_PATHS)
+                        && exclusion.targets().stream().anyMatch(target -> Exclusions.isSame(target, field.target())))
+                .mapToLong(exclusion -> exclusion.rules().size())
+                .sum();
+        return excluded + evidence.rules.size() >= RULES_OF_FREE_TEXT;
     }
 
     private List<WafTuning.Proposal> proposals(boolean ofFields) {
@@ -106,7 +121,8 @@ final class Tuning {
                                 .map(rule -> new WafTuning.Rule(rule.getKey(), rule.getValue()))
                                 .toList(),
                         field.getValue().requests,
-                        field.getValue().clients.size()))
+                        field.getValue().clients.size(),
+                        ofFields && isFreeText(field.getKey(), field.getValue())))
                 .sorted(Comparator.comparingLong((WafTuning.Proposal proposal) -> -proposal.requests())
                         .thenComparing(WafTuning.Proposal::route)
                         .thenComparing(WafTuning.Proposal::target))

@@ -103,8 +103,10 @@ public final class WafModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         admin.add(new TuningResource(admin.config(), admin.get(NodeCalls.class), admin.blocking()));
-        Firewall firewall = admin.get(Firewall.class);
-        admin.changes().addWarnings((live, next) -> firewall.warningsOf(policies(next)));
+        admin.changes()
+                .addWarnings((live, next) -> policies(next).isEmpty()
+                        ? List.of()
+                        : admin.get(Firewall.class).warningsOf(policies(next)));
     }
 
     @Override

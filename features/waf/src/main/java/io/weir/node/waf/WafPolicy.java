@@ -137,9 +137,17 @@ record WafPolicy(
                 otherCapacity);
     }
 
-    /** Changes with the settings after which an earlier match says nothing any more. It is the same on all nodes. */
-    int basis(boolean ofField) {
-        String sources = rules + " " + ruleSetFolder.orElse("");
+    /**
+     * Changes with the settings after which an earlier match of this rule says nothing any more. They include its exclusions for paths,
+     * because a match has no path. It is the same on all nodes.
+     */
+    int basis(int rule, boolean ofField) {
+        String sources = rules + " " + ruleSetFolder.orElse("")
+                + exclusions.stream()
+                        .filter(one -> !one.path().equals(ALL_PATHS)
+                                && one.rules().stream().anyMatch(ids -> ids.has(rule)))
+                        .map(one -> one.path() + one.routes() + one.targets())
+                        .toList();
         return (ofField ? sources : sources + tuning.methods + tuning.contentTypes + maxBody + partial).hashCode();
     }
 

@@ -22,7 +22,7 @@ class TuningTest {
                 policies("").get(0),
                 "wiki",
                 new RuleMatches.Match(rule, variable, "why"),
-                new RuleSet.Rule(rule, "why", List.of(read), List.of(), false));
+                new RuleSet.Rule(rule, "why", List.of(read.split("\\|")), List.of(), false));
     }
 
     private void browse(String client, int pages) {
@@ -81,9 +81,35 @@ class TuningTest {
                                 "ARGS:text",
                                 List.of(new WafTuning.Rule(932100, "why"), new WafTuning.Rule(942100, "why")),
                                 3,
-                                2)),
+                                2,
+                                false)),
                         List.of(),
                         List.of()));
+    }
+
+    @Test
+    void aFieldWithManyRulesOverAllRoundsIsFreeText() {
+        browse("ada", 9);
+        detect("ada", true, SQL);
+
+        assertThat(tune("{ rules: [932100, 941100], targets: ['ARGS:text'] }").proposals())
+                .singleElement()
+                .matches(WafTuning.Proposal::freeText);
+        assertThat(tune("{ rules: [932100, 941100], targets: ['ARGS:other'] }").proposals())
+                .singleElement()
+                .matches(proposal -> !proposal.freeText());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "REQUEST_HEADERS:referer, REQUEST_HEADERS:REFERER|REQUEST_HEADERS:USER-AGENT",
+        "ARGS_NAMES:session_id, ARGS_NAMES"
+    })
+    void oneOfSeveralHeadersOrNamesIsProposed(String variable, String read) {
+        browse("ada", 9);
+        detect("ada", true, match(932239, variable, read));
+
+        assertThat(tune("").proposals()).map(WafTuning.Proposal::target).containsExactly(variable);
     }
 
     @ParameterizedTest
@@ -129,10 +155,13 @@ class TuningTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{ routes: [wiki], rules: [942100], targets: ['ARGS:text'] }|0", "{ targets: ['ARGS:text'] }|0",
-                        "{ rules: [942000-942999] }|0",
-                "{ routes: [shop], rules: [942100] }|1", "{ path: /save, rules: [942100] }|1",
-                        "{ rules: [942100], targets: ['ARGS:other'] }|1"
+                "{ routes: [wiki], rules: [942100], targets: ['ARGS:text'] }|0",
+                "{ targets: ['ARGS:text'] }|0",
+                "{ rules: [942000-942999] }|0",
+                "{ routes: [shop], rules: [942100] }|1",
+                "{ path: /save, rules: [932100] }|1",
+                "{ path: /save, rules: [942100] }|0",
+                "{ rules: [942100], targets: ['ARGS:other'] }|1"
             },
             quoteCharacter = '"')
     void whatIsExcludedIsNotProposedAgain(String exclusion, int proposals) {

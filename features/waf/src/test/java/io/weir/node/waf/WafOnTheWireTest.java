@@ -54,6 +54,7 @@ final class WafOnTheWireTest {
             by-both exclude: [{ rules: [942100], targets: ["ARGS:q"] }, { tags: [attack-sqli], targets: ["ARGS:t"] }]
             any-view exclude: [{ targets: ["ARGS:text", "ARGS:json.text", "REQUEST_COOKIES:note"] }]
             odd-names exclude: [{ targets: ["ARGS:editor:body", "ARGS:json.@value", "ARGS:größe a\\"b", 'ARGS:/^clip\\[\\d+\\]$/'] }]
+            by-name rules: [core-rule-set, 'SecRule REQUEST_HEADERS:X-A|REQUEST_HEADERS:X-B "@streq 1" "id:5,phase:1,deny"'], exclude: [{ rules: [943120], targets: ["ARGS_NAMES:session_id"] }, { rules: [5], targets: ["REQUEST_HEADERS:x-a"] }]
             by-place exclude: [{ path: /by-place/wiki/**, targets: ["ARGS:q"] }, { path: /by-place/wiki/raw, rules: [930120, 932160] }, { routes: [by-id], tags: [attack-sqli] }]
             grpc content-types: [application/grpc], methods: [POST]
             own rules: [SecRuleEngine Off, 'SecRule ARGS:a "@streq é" "id:1,phase:1,deny,status:418"', 'SecRule ARGS:to "@rx ." "id:2,phase:1,redirect:https://example.com/%{ARGS.to}"', 'SecRule &ENV:HOME "@gt 0" "id:3,phase:1,deny"']
@@ -90,6 +91,7 @@ final class WafOnTheWireTest {
             GET /by-tag?q=ATTACK | 200
             GET /by-target?q=ATTACK&free_text=/etc/passwd | 200
             GET /by-target?r=ATTACK | 403
+            GET /by-target?Q=ATTACK | 403
             GET /by-both?q=ATTACK&t=ATTACK | 200
             GET /by-both?q=/etc/passwd | 403
             GET /by-both?r=ATTACK | 403
@@ -100,6 +102,8 @@ final class WafOnTheWireTest {
             GET /odd-names?editor:body=ATTACK&clip[12]=ATTACK&gr%C3%B6%C3%9Fe+a%22b=ATTACK | 200
             GET /odd-names?clip[x]=ATTACK | 403
             GET /odd-names?editor:body2=ATTACK | 403
+            GET /by-name?session_id=7 | 200
+            GET /by-name?phpsessid=7 | 403
             GET /by-place/wiki?q=ATTACK | 200
             GET /by-place/wiki/a?q=ATTACK | 200
             GET /by-place/wiki/a?r=/etc/passwd | 403
@@ -147,6 +151,8 @@ final class WafOnTheWireTest {
             931130 | a=https://other.example/&b=https://third.example/&c=https://example.com/ | ARGS:a ARGS:b
             933120 | a=auto_prepend_file%3D1&b=allow_url_fopen%3D1&c=allow_url_include | ARGS:a ARGS:b
             932200 | a=cat+/e?c/x&b=plain | ARGS:a
+            943120 | session_id=7&b=plain | ARGS_NAMES:session_id
+            944100 | java.lang.Runtime4711=1 | ARGS_NAMES REQUEST_BODY
             """)
     void aChainNamesTheFieldsThatAllOfItsRulesMatch(int rule, String form, String fields) {
         post("/paranoid", FORM, form);
@@ -155,6 +161,13 @@ final class WafOnTheWireTest {
                 .filteredOn(match -> match.rule() == rule)
                 .map(RuleMatches.Match::variable)
                 .containsExactly(fields.split(" "));
+    }
+
+    @Test
+    void aHeaderIsExcludedInAnyCaseAndAlone() {
+        assertThat(waf.get("/by-name", "X-A: 1").status()).isEqualTo(200);
+        assertThat(waf.get("/by-name", "x-A: 1").status()).isEqualTo(200);
+        assertThat(waf.get("/by-name", "X-B: 1").status()).isEqualTo(403);
     }
 
     @Test
@@ -204,8 +217,10 @@ final class WafOnTheWireTest {
                 .isEqualTo(200);
         assertThat(post("/odd-names", JSON, "{\"@value\":\"" + text + "\"}").status())
                 .isEqualTo(200);
-        assertThat(waf.get("/any-view", "Cookie: note=java.lang.Runtime").status())
-                .isEqualTo(200);
+        for (String header : List.of("Cookie", "cookie")) {
+            assertThat(waf.get("/any-view", header + ": note=java.lang.Runtime").status())
+                    .isEqualTo(200);
+        }
 
         assertThat(post("/any-view", FORM, "text=a&other=" + JAVA).status()).isEqualTo(403);
         assertThat(post("/any-view", JSON, "{\"" + text + "\":1}").status()).isEqualTo(403);
