@@ -94,6 +94,14 @@ class FirstStartTest {
             awaitBody("/blog", "blog");
             Files.delete(parts.resolve("blog.yaml"));
             awaitBody("/blog", "first");
+
+            // The node serves a revision a moment before it accepts changes that are based on it.
+            Await.until(() -> cli("rollback --dry-run"), () -> cli("rollback --dry-run")
+                    .contains("route blog: added"));
+            assertThat(cli("rollback --yes")).contains("Revision 5 is live.");
+            assertThat(body("/blog")).isEqualTo("blog");
+            assertThat(cli("reload --yes")).contains("route blog: removed");
+            assertThat(cli("reload")).contains("No changes.");
             assertThat(node.terminate()).isZero();
         }
         Files.delete(shop);

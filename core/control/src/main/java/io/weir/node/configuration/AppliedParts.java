@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The hashes that the files of {@code weir.node.document} had when they were last in force, by part. With them, a restart does not undo
- * later changes over the admin API. Thread-safe; blocks.
+ * later changes over the admin API. A deleted file stays as an empty one, because a rollback can restore its part. Thread-safe; blocks.
  */
 final class AppliedParts {
     private static final Logger LOG = LoggerFactory.getLogger(AppliedParts.class);

@@ -190,7 +190,7 @@ public final class StartFile {
         Map<String, String> changed = new HashMap<>();
         texts.forEach((part, text) -> {
             if (live.revision() > 0 && text.equals(parts.text(part))) {
-                known.compute(part, (name, former) -> hashes.get(part));
+                known.put(part, Sha256.hex(text));
             } else if (live.revision() == 0 || !Sha256.hex(text).equals(known.get(part))) {
                 changed.put(part, text);
             }
@@ -214,7 +214,7 @@ public final class StartFile {
             Conflicts.requireNoNew(live.document(), wanted, path.toString());
             boolean first = base.isEmpty();
             base = Optional.of(replaced);
-            apply(wanted, hashes, live.revision(), first);
+            apply(wanted, hashes(texts), live.revision(), first);
         } else if (wanted.document().equals(live.document())) {
             warning = "";
         } else {
