@@ -137,10 +137,20 @@ final class ProxyCommand implements Callable<Integer> {
         return arguments;
     }
 
+    private static void requireHost(String option, @Nullable String address) {
+        if (address != null && address.matches(":?[0-9]+")) {
+            throw new IllegalArgumentException(
+                    "%1$s %2$s has no host (expected 127.0.0.1:%3$s for this machine, or 0.0.0.0:%3$s for all)"
+                            .formatted(option, address, address.replace(":", "")));
+        }
+    }
+
     private String configuration() {
         if (hosts.isEmpty() && (listenTls != null || directory != null || trust != null || email != null)) {
             throw new IllegalArgumentException("the options for HTTPS have no effect (expected --host NAME)");
         }
+        requireHost("--listen", listen);
+        requireHost("--listen-tls", listenTls);
         for (String host : hosts) {
             if (directory == null
                     && (!host.contains(".") || host.matches("(?i).*\\.(?:localhost|local|test|internal)|[\\d.]+"))) {

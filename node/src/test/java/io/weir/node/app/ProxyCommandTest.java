@@ -66,7 +66,7 @@ class ProxyCommandTest {
                 "3000 --host 192.0.2.7|a public name",
                 "3000 --host *.example.com|dns-01",
                 "3000 --email ops@example.com|expected --host",
-                "3000 --listen 80|address"
+                "3000 --listen :80|--listen :80 has no host (expected 127.0.0.1:80"
             },
             quoteCharacter = '"')
     void namesAMistakeAndWritesNothing(String line, String message) {
