@@ -39,7 +39,7 @@ import org.yaml.snakeyaml.Yaml;
 final class ProcessPrometheusTest {
     private static final int RUNNING = 2;
     private static final Path DOCKER = Repository.path("docker");
-    private static final String CERTIFICATES = "/etc/weir/admin";
+    private static final String CERTIFICATES = "/etc/weir/(admin|certs)";
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String CONFIGURATION =
             """
@@ -154,7 +154,7 @@ final class ProcessPrometheusTest {
                 if (variable.getKey().startsWith("WEIR_ADMIN_TLS_")) {
                     arguments.add("--set="
                             + variable.getKey().toLowerCase(Locale.ROOT).replace('_', '.') + "="
-                            + variable.getValue().asText().replace(CERTIFICATES, folder.toString()));
+                            + variable.getValue().asText().replaceAll(CERTIFICATES, folder.toString()));
                 }
             }
             nodes.add(JvmChild.start("node", folder.resolve("node-" + node + ".log"), arguments));
@@ -169,7 +169,7 @@ final class ProcessPrometheusTest {
     private void startPrometheus() throws IOException {
         String settings = Files.readString(DOCKER.resolve("prometheus/prometheus.yml"))
                 .replace("15s", "2s")
-                .replace(CERTIFICATES, folder.toString());
+                .replaceAll(CERTIFICATES, folder.toString());
         for (int node = 0; node < 3; node++) {
             String address = yaml("compose.yaml")
                     .at("/services/node-" + (node + 1) + "/networks/weir/ipv4_address")

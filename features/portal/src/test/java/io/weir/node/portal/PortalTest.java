@@ -701,7 +701,7 @@ class PortalTest {
         String shadowing = document().replace("{ path: /** }", "{ hosts: [dev.example.com], path: /** }");
         assertThat(warnings(shadowing)).contains("its examples call orders on the portal's own host");
         String hosted =
-                shadowing.replace("[dev.example.com], path: /** }", "[dev.example.com], path: /**, priority: -1 }");
+                shadowing.replace("[dev.example.com], path: /** }", "[dev.example.com], path: /** }\n    priority: -1");
         String policy =
                 "{ name: portal-cors, cors: { origins: [\"https://dev.example.com\"], methods: \"*\", headers: \"*\", expose: \"*\" } }";
         String mended = hosted.replace("policies:\n", "policies:\n  - " + policy + "\n")
@@ -715,7 +715,7 @@ class PortalTest {
                 .contains("let the cors policy \"portal-cors\" allow");
         assertThat(warnings(mended.replace("email, name, ", ""))).contains("claims: [email, email_verified, name]");
         assertThat(warnings(mended.replace("org] }", "org] }\n        - anonymous: {}")
-                        .replace("path: /**, priority", "path: /p/**, priority")))
+                        .replace("com], path: /** }", "com], path: /p/** }")))
                 .contains("login: /p/login");
         assertThat(call("yan", "GET plans/gold/outlines", "", 200)
                         .at("/apis/1/cors")
