@@ -28,11 +28,16 @@ final class WafCommand {
             terminal.note("No waf policy has mode: detect, so nothing new is counted.");
         }
         terminal.note(
-                "Of %s checked requests, %s would have been denied. %s of those were accepted, and came from mostly clean clients."
+                "Of %s checked requests, %s would have been denied. %s of those count, because they were accepted and came from mostly clean clients."
                         .formatted(
                                 Json.text(report, "requests"),
                                 Json.text(report, "detected"),
                                 Json.text(report, "considered")));
+        if (report.path("considered").asLong() < report.path("detected").asLong()) {
+            terminal.note(
+                    "Such a client has at least five requests without a match, and twice as many of those as others."
+                            + " If your own requests are missing, open more ordinary pages.");
+        }
         Json.list(report.path("proposals")).stream()
                 .collect(Collectors.groupingBy(
                         proposal -> Json.text(proposal, "policy"), TreeMap::new, Collectors.toList()))
@@ -51,6 +56,7 @@ final class WafCommand {
             terminal.note(
                     "The mode block can deny the requests without a proposal, because no single field can be excluded for them."
                             + " Change methods, content-types or max-body if their message names that."
+                            + " ARGS alone is a field with an unusual name; exclude it by a pattern such as ARGS:/^json.files/."
                             + " Otherwise exclude the rule for their path, which weir errors --status waf leads to:"
                             + " { rules: [ID], path: /PATH/** }");
         }

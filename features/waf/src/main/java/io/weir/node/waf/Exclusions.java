@@ -32,9 +32,9 @@ final class Exclusions {
     private static final Pattern HEADER = Pattern.compile("[A-Z]+_HEADERS:[^/].*");
 
     /** What would end a pattern or a directive, with a backslash that escapes it; or any other escape. */
-    private static final Pattern IN_PATTERN = Pattern.compile("\\\\?([\\s\"',=/]|[^!-~])|\\\\.");
+    private static final Pattern IN_PATTERN = Pattern.compile("\\\\?([\\s\"',=/|]|[^!-~])|\\\\.");
 
-    private static final Pattern INDEX = Pattern.compile("(?<=\\.array_)[0-9]+(?=\\.|$)|(?<=\\[)[0-9]+(?=])");
+    private static final Pattern INDEX = Pattern.compile("(?<=\\.array_|\\.)[0-9]+(?=\\.|$)|(?<=\\[)[0-9]+(?=])");
 
     private final Set<String> directives = new LinkedHashSet<>();
     private final Set<Integer> withoutBody = new LinkedHashSet<>();
@@ -134,8 +134,29 @@ final class Exclusions {
                 : field.startsWith(COOKIES + ":") && variable.equalsIgnoreCase(COOKIE_HEADER);
     }
 
-    static boolean isSame(String target, String other) {
-        return HEADER.matcher(target).matches() ? target.equalsIgnoreCase(other) : target.equals(other);
+    /** @param proposed by {@link #targetOf}. One of its names stands for all */
+    static boolean covers(String target, String proposed) {
+        String[] own = target.split(":", 2);
+        String[] other = proposed.split(":", 2);
+        if (own.length == 1 || other.length == 1 || !own[0].equals(other[0])) {
+            return target.equals(other[0]);
+        }
+        if (!isPattern(own[1])) {
+            return HEADER.matcher(target).matches() ? target.equalsIgnoreCase(proposed) : target.equals(proposed);
+        }
+        String name = isPattern(other[1])
+                ? other[1].substring(2, other[1].length() - 2)
+                        .replace("\\d+", "4711")
+                        .replace("\\", "")
+                : other[1];
+        try {
+            // The engine ignores the case too. RE2 takes linear time with any pattern.
+            return com.google.re2j.Pattern.compile("(?i)" + own[1].substring(1, own[1].length() - 1))
+                    .matcher(name)
+                    .find();
+        } catch (com.google.re2j.PatternSyntaxException e) {
+            return false;
+        }
     }
 
     static boolean isPattern(String name) {
@@ -167,7 +188,7 @@ final class Exclusions {
         return name.replaceAll("[\\\\.\\[\\]{}()*+?^$|]", "\\\\$0");
     }
 
-    /** The target for a field that has matched. It also covers the other items of the lists that the field is in. */
+    /** The target for a field that has matched. It also covers the names with other numbers, such as the other items of a list. */
     static String targetOf(String field) {
         String[] parts =
                 field.replaceFirst("^ARGS_(?:GET|POST)(?=:|_NAMES:)", "ARGS").split(":", 2);

@@ -37,12 +37,12 @@ final class FalseAlarms {
                     isField,
                     match.rule(),
                     match.message(),
-                    policy.basis(match.rule(), isField));
+                    policy.basis(match.rule(), match.variable(), isField));
         }
 
         static Match ofOversize(WafPolicy policy, String route) {
             String message = "The body exceeds max-body. Raise that, or set oversize: partial";
-            return new Match(policy.name(), route, "", false, 0, message, policy.basis(0, false));
+            return new Match(policy.name(), route, "", false, 0, message, policy.basis(0, "", false));
         }
     }
 

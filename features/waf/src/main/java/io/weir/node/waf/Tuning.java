@@ -91,12 +91,12 @@ final class Tuning {
     private boolean isOpen(Match match) {
         WafPolicy policy = policies.get(match.policy());
         return policy != null
-                && match.basis() == policy.basis(match.rule(), match.isField())
+                && match.basis() == policy.basis(match.rule(), match.variable(), match.isField())
                 && policy.exclusions().stream()
                         .filter(exclusion -> exclusion.appliesTo(match.route(), WafPolicy.ALL_PATHS))
                         .filter(exclusion -> exclusion.targets().isEmpty()
                                 || exclusion.targets().stream()
-                                        .anyMatch(target -> Exclusions.isSame(target, match.variable())))
+                                        .anyMatch(target -> Exclusions.covers(target, match.variable())))
                         .noneMatch(exclusion -> exclusion.selects(match.rule(), List.of()));
     }
 
@@ -104,7 +104,7 @@ final class Tuning {
     private boolean isFreeText(Field field, Evidence evidence) {
         long excluded = Objects.requireNonNull(policies.get(field.policy())).exclusions().stream()
                 .filter(exclusion -> exclusion.appliesTo(field.route(), WafPolicy.ALL_PATHS)
-                        && exclusion.targets().stream().anyMatch(target -> Exclusions.isSame(target, field.target())))
+                        && exclusion.targets().stream().anyMatch(target -> Exclusions.covers(target, field.target())))
                 .mapToLong(exclusion -> exclusion.rules().size())
                 .sum();
         return excluded + evidence.rules.size() >= RULES_OF_FREE_TEXT;

@@ -138,14 +138,17 @@ record WafPolicy(
     }
 
     /**
-     * Changes with the settings after which an earlier match of this rule says nothing any more. They include its exclusions for paths,
-     * because a match has no path. It is the same on all nodes.
+     * Changes with the settings after which an earlier match says nothing any more. They include the exclusions that may cover it: a match
+     * has no path, and that of a whole collection has no name. It is the same on all nodes.
      */
-    int basis(int rule, boolean ofField) {
+    int basis(int rule, String variable, boolean ofField) {
         String sources = rules + " " + ruleSetFolder.orElse("")
                 + exclusions.stream()
                         .filter(one -> !one.path().equals(ALL_PATHS)
-                                && one.rules().stream().anyMatch(ids -> ids.has(rule)))
+                                        && one.rules().stream().anyMatch(ids -> ids.has(rule))
+                                || !ofField
+                                        && one.selects(rule, List.of())
+                                        && one.targets().stream().anyMatch(target -> target.startsWith(variable + ":")))
                         .map(one -> one.path() + one.routes() + one.targets())
                         .toList();
         return (ofField ? sources : sources + tuning.methods + tuning.contentTypes + maxBody + partial).hashCode();

@@ -24,7 +24,11 @@ final class WafReader {
     private static final ValueType<String> TARGET = ValueType.text(
             "variable",
             WafReader::target,
-            "a variable such as ARGS:password or REQUEST_COOKIES, or a valid pattern as in ARGS:/^notes/");
+            "a variable such as ARGS:password or REQUEST_COOKIES, or a valid pattern without | and {n,m}, as in ARGS:/^notes/");
+
+    /** The engine ends a variable at a bar or a comma. Only as characters can they be written in another way. */
+    private static final Pattern UNSUPPORTED = Pattern.compile("\\||\\{[0-9]*,[0-9]*}");
+
     private static final ValueType<String> PATH = ValueType.matching(
             "path",
             Pattern.compile("/[!-~&&[^*?#{}]]*|(?:/[!-~&&[^*?#{}/]]+)*/\\*\\*"),
@@ -179,6 +183,9 @@ final class WafReader {
             // The engine takes a plain target as it is, as it has in all releases.
             if (Exclusions.isPattern(name) && !Exclusions.forEngine(text).equals(text)) {
                 Pattern.compile(name.substring(1, name.length() - 1));
+                if (UNSUPPORTED.matcher(name.replaceAll("\\\\.", "x")).find()) {
+                    return Optional.empty();
+                }
             }
             return Optional.of(text);
         } catch (PatternSyntaxException e) {

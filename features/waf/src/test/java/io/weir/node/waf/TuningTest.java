@@ -88,6 +88,23 @@ class TuningTest {
     }
 
     @Test
+    void namesWithNumbersShareAProposalThatAWiderPatternCovers() {
+        browse("ada", 9);
+        detect("ada", true, match(942100, "ARGS:json.versions.1.0.1.readme", "ARGS"));
+        detect("ada", true, match(942100, "ARGS:json.versions.1.0.2.readme", "ARGS"), match(942100, "ARGS", "ARGS"));
+        String target = "ARGS:/^json\\.versions\\.\\d+\\.\\d+\\.\\d+\\.readme$/";
+
+        assertThat(tune("").proposals()).map(WafTuning.Proposal::target).containsExactly(target);
+        assertThat(tune("").others()).hasSize(1);
+        assertThat(tune("{ targets: ['" + target + "'] }").proposals()).isEmpty();
+        assertThat(tune("{ targets: ['ARGS:/^json.versions.*.readme$/'] }"))
+                .matches(found -> found.proposals().isEmpty() && found.others().isEmpty());
+        assertThat(tune("{ targets: ['ARGS:/^json.versions.*.name$/', 'FILES:/./'] }")
+                        .proposals())
+                .hasSize(1);
+    }
+
+    @Test
     void aFieldWithManyRulesOverAllRoundsIsFreeText() {
         browse("ada", 9);
         detect("ada", true, SQL);

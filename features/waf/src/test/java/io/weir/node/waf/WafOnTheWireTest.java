@@ -53,7 +53,7 @@ final class WafOnTheWireTest {
             by-target exclude: [{ targets: ["ARGS:q", "ARGS:/^free_/"] }]
             by-both exclude: [{ rules: [942100], targets: ["ARGS:q"] }, { tags: [attack-sqli], targets: ["ARGS:t"] }]
             any-view exclude: [{ targets: ["ARGS:text", "ARGS:json.text", "REQUEST_COOKIES:note"] }]
-            odd-names exclude: [{ targets: ["ARGS:editor:body", "ARGS:json.@value", "ARGS:größe a\\"b", 'ARGS:/^clip\\[\\d+\\]$/'] }]
+            odd-names exclude: [{ targets: ["ARGS:editor:body", "ARGS:a|b", "ARGS:json.@value", "ARGS:größe a\\"b", 'ARGS:/^clip\\[\\d+\\]$/'] }]
             by-name rules: [core-rule-set, 'SecRule REQUEST_HEADERS:X-A|REQUEST_HEADERS:X-B "@streq 1" "id:5,phase:1,deny"'], exclude: [{ rules: [943120], targets: ["ARGS_NAMES:session_id"] }, { rules: [5], targets: ["REQUEST_HEADERS:x-a"] }]
             by-place exclude: [{ path: /by-place/wiki/**, targets: ["ARGS:q"] }, { path: /by-place/wiki/raw, rules: [930120, 932160] }, { routes: [by-id], tags: [attack-sqli] }]
             grpc content-types: [application/grpc], methods: [POST]
@@ -100,6 +100,8 @@ final class WafOnTheWireTest {
             GET /any-view?../../manual=1&text=a | 403
             GET /any-view/a/%2e%2e/b?text=a | 403
             GET /odd-names?editor:body=ATTACK&clip[12]=ATTACK&gr%C3%B6%C3%9Fe+a%22b=ATTACK | 200
+            GET /odd-names?a%7Cb=ATTACK | 200
+            GET /odd-names?a=ATTACK | 403
             GET /odd-names?clip[x]=ATTACK | 403
             GET /odd-names?editor:body2=ATTACK | 403
             GET /by-name?session_id=7 | 200

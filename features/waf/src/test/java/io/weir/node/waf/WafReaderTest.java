@@ -31,6 +31,8 @@ final class WafReaderTest {
             exclude: [{ tags: ['a" Include "b'] }] | a tag
             exclude: [{ targets: ["ARGS:a\\nb"] }] | a variable
             exclude: [{ targets: ['ARGS:/(a b/'] }] | a valid pattern
+            exclude: [{ targets: ['ARGS:/^p[0-9]{1,3}$/'] }] | a valid pattern without
+            exclude: [{ targets: ["ARGS:/^(a\\x7cb)$/"] }] | a valid pattern without
             exclude: [{ rules: [1], path: /a/*/b }] | a path such as
             exclude: [{ rules: [1], routes: [shop] }] | no route "shop" has this policy
             rules: [SecRuleEngine On], rule-set-folder: 'file:crs' | has no effect
