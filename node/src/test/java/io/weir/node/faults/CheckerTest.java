@@ -298,6 +298,57 @@ class CheckerTest {
     }
 
     @Test
+    void aNodeThatStartsInACutServesWhenItIsReadyOrLate() {
+        Event cut = fault(10, Fault.isolate(C3.neighbours()));
+        Event killed = fault(11, Kind.KILL.of(C3));
+        Event started = fault(12, Kind.START.of(C3));
+        Event listens = new Event.Listening(14_000, C3);
+        Event refused = request(50, C3, Route.LOCAL, 0, "");
+
+        assertThat(brokenInRegions(cut, killed, started, listens, refused)).isEmpty();
+        assertThat(brokenInRegions(cut, killed, started, listens, new Event.Ready(45_000, C3), refused))
+                .containsExactly(Promise.SERVED);
+        assertThat(brokenInRegions(cut, killed, started, listens, request(58, C3, Route.LOCAL, 0, "")))
+                .containsExactly(Promise.SERVED);
+    }
+
+    @Test
+    void anEdgeNodeUsesItsCreditWhenItsHomeIsReady() {
+        Event killed = fault(11, Kind.KILL.of(C1));
+        Event started = fault(12, Kind.START.of(C1));
+        Event listens = new Event.Listening(14_000, C1);
+        Event used = request(15, E1, Route.CREDIT, 200, "");
+        Event failed = request(20, E1, Route.CREDIT, 503, "");
+
+        assertThat(brokenInRegions(killed, started, listens, used, failed)).isEmpty();
+        assertThat(brokenInRegions(killed, started, listens, used, new Event.Ready(18_000, C1), failed))
+                .containsExactly(Promise.SERVED);
+    }
+
+    @Test
+    void onlyACoreNodeThatReturnsMayAddItsShareToARegionalLimit() {
+        List<Host> eu = C1.neighbours();
+
+        assertThat(brokenByRegionalBurst(eu, 42, 2, 4)).isEmpty();
+        assertThat(brokenByRegionalBurst(eu, 42, 3, 4)).containsExactly(Promise.RATES);
+        assertThat(brokenByRegionalBurst(eu, 42, 1, 5)).containsExactly(Promise.RATES);
+        assertThat(brokenByRegionalBurst(eu, 30, 1, 4)).containsExactly(Promise.RATES);
+        assertThat(brokenByRegionalBurst(eu, 66, 1, 4)).containsExactly(Promise.RATES);
+        assertThat(brokenByRegionalBurst(C2.neighbours(), 42, 1, 4)).containsExactly(Promise.RATES);
+    }
+
+    /** A region is cut off from 10 s to 40 s, and the two nodes of {@code eu} admit requests at once. */
+    private static Set<Promise> brokenByRegionalBurst(List<Host> cutOff, long second, int onCore, int onEdge) {
+        List<Event> events = new ArrayList<>(List.of(fault(10, Fault.isolate(cutOff)), fault(40, Kind.HEAL.of())));
+        long at = 1000 * second;
+        for (int id = 0; id < onCore + onEdge; id++) {
+            events.add(new Request(at, at + 10, id, id < onCore ? C1 : E1, Route.REGIONAL, "k", 200, "a"));
+            events.add(new Event.Forwarded(at + 5, at + 6, id));
+        }
+        return brokenInRegions(events.toArray(Event[]::new));
+    }
+
+    @Test
     void aCutMovesNoSeatAndCountsNothingTwice() {
         assertThat(brokenInRegions(fault(1, Kind.NEW_CORES.of(E1, C2, C3)))).isEmpty();
         assertThat(brokenInRegions(fault(1, Kind.NEW_CORES.of(C1, C2, E1)))).containsExactly(Promise.AGREEMENT);

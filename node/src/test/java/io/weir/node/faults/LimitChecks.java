@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -94,19 +95,49 @@ final class LimitChecks {
                 .values();
     }
 
+    /** A core node is separated from the edge nodes of its region while it returns, and so admits its share beside them. */
+    private boolean mayBeOnShare(Admitted admitted) {
+        Request request = admitted.request();
+        Host host = request.host();
+        return request.route() == Route.REGIONAL
+                && host.isCore()
+                && host.neighbours().size() > 1
+                && timeline.hasIntactRegion(
+                        host, request.at(), admitted.backend().end())
+                && timeline.isReturning(host, request.at(), admitted.backend().end());
+    }
+
+    /** How many of these requests of one node, in the order of arrival, its share of a regional limit explains. */
+    private static double explainedByShare(List<Admitted> ofNode) {
+        Request first = ofNode.get(0).request();
+        long millis = ofNode.get(ofNode.size() - 1).backend().at() + 1 - first.at();
+        return Math.min(ofNode.size(), limit(millis) / first.host().neighbours().size());
+    }
+
+    private static double limit(long millis) {
+        return BURST + RATE * millis / 1000.0;
+    }
+
     /** The window with the largest excess. Each one that matters begins with a sending and ends with an arrival. */
-    private static Optional<Violation> rate(List<Admitted> group) {
+    private Optional<Violation> rate(List<Admitted> group) {
+        Set<Admitted> onShare = group.stream().filter(this::mayBeOnShare).collect(Collectors.toSet());
         Optional<Violation> worst = Optional.empty();
         double worstExcess = 0;
         for (Admitted first : group) {
             long from = first.request().at();
             int count = 0;
+            List<Admitted> beside = new ArrayList<>();
+            double share = 0;
             for (Admitted last : group) {
                 if (last.request().at() < from) {
                     continue;
                 }
+                if (onShare.contains(last)) {
+                    beside.add(last);
+                    share = explainedByShare(beside);
+                }
                 long millis = last.backend().at() + 1 - from;
-                double excess = ++count - (BURST + RATE * millis / 1000.0);
+                double excess = ++count - limit(millis) - share;
                 if (excess > worstExcess) {
                     worstExcess = excess;
                     worst = Optional.of(Violation.at(

@@ -55,11 +55,17 @@ final class RegionChecks {
                     case CREDIT -> hasCredit(request);
                     default -> false;
                 };
-        return local && timeline.hasIntactRegion(request.host(), request.at(), request.end());
+        return local
+                && timeline.hasIntactRegion(request.host(), request.at(), request.end())
+                && !timeline.isStarting(request.host(), request.at());
     }
 
     /** It has used the quota since the last start in its region. An edge node needs the counts of its home. */
     private boolean hasCredit(Request request) {
+        if (request.host().neighbours().stream()
+                .anyMatch(host -> host.isCore() && timeline.isStarting(host, request.at()))) {
+            return false;
+        }
         long started = request.host().neighbours().stream()
                 .mapToLong(host -> timeline.started(host, request.at()))
                 .max()

@@ -37,6 +37,9 @@ final class Timeline {
     /** In a timed history, a start counts as a repair after this time at the latest. */
     private static final long MAX_START_MILLIS = 15_000;
 
+    /** A core node with a region starts alone when it has waited this long for a majority. */
+    private static final long ALONE_AFTER_MILLIS = 30_000;
+
     /** Before the history, the cluster has always been whole. */
     private static final long ALWAYS = Long.MIN_VALUE / 2;
 
@@ -97,9 +100,11 @@ final class Timeline {
 
         /** Whether all cuts are those around one whole region, or there is none. */
         boolean cutsOnlyARegion() {
-            return cuts.isEmpty()
-                    || Host.CORES.stream()
-                            .anyMatch(core -> cuts.equals(Set.copyOf(links(Fault.isolate(core.neighbours())))));
+            return cuts.isEmpty() || Host.CORES.stream().anyMatch(this::cutsOnlyTheRegionOf);
+        }
+
+        private boolean cutsOnlyTheRegionOf(Host host) {
+            return cuts.equals(Set.copyOf(links(Fault.isolate(host.neighbours()))));
         }
 
         private Set<Host> reached(Host host, List<Host> cores) {
@@ -333,6 +338,19 @@ final class Timeline {
                                 || !state.frozen().isEmpty()
                                 || !state.full().isEmpty())
                 && !sometime(from, to, state -> !host.neighbours().stream().allMatch(state::runs));
+    }
+
+    /** Whether a cut around the host's region has been repaired, and the cluster has not recovered from it before the period. */
+    boolean isReturning(Host host, long from, long to) {
+        return faults.stream()
+                .filter(event -> event.fault().kind() == Kind.HEAL)
+                .filter(event -> event.at() >= settledSince(from) && event.at() <= to)
+                .anyMatch(event -> stateAt(event.at() - 1).cutsOnlyTheRegionOf(host));
+    }
+
+    /** Whether its process has not reported readiness yet, and is not late for that even if it has to start alone. */
+    boolean isStarting(Host host, long at) {
+        return readySince(host, at).isEmpty() && at < started(host, at) + MAX_START_MILLIS + ALONE_AFTER_MILLIS;
     }
 
     /** Whether its process may have become ready without a majority. */
