@@ -346,7 +346,8 @@ public final class Exchange {
         if (!passesListenerGuard(terms)) {
             return;
         }
-        if (DataPlaneProblems.CLIENT_CERTIFICATE.equals(problem)) {
+        // Until it is fully compiled, the equals method of a record updates counters that all loops share.
+        if (problem != null && problem.equals(DataPlaneProblems.CLIENT_CERTIFICATE)) {
             record.denialReason(DenialReason.REVOKED);
         }
         RoutePlan plan = problem == null ? snapshot.routing().match(request, match) : null;
