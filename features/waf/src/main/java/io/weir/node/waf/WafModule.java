@@ -103,10 +103,10 @@ public final class WafModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         admin.add(new TuningResource(admin.config(), admin.get(NodeCalls.class), admin.blocking()));
-        admin.changes()
-                .addWarnings((live, next) -> policies(next).isEmpty()
-                        ? List.of()
-                        : admin.get(Firewall.class).warningsOf(policies(next)));
+        admin.changes().addWarnings((live, next) -> {
+            List<WafPolicy> policies = policies(next);
+            return policies.isEmpty() ? List.of() : admin.get(Firewall.class).warningsOf(policies);
+        });
     }
 
     @Override

@@ -144,14 +144,19 @@ record WafPolicy(
     int basis(int rule, String variable, boolean ofField) {
         String sources = rules + " " + ruleSetFolder.orElse("")
                 + exclusions.stream()
-                        .filter(one -> !one.path().equals(ALL_PATHS)
-                                        && one.rules().stream().anyMatch(ids -> ids.has(rule))
-                                || !ofField
-                                        && one.selects(rule, List.of())
-                                        && one.targets().stream().anyMatch(target -> target.startsWith(variable + ":")))
+                        .filter(one -> namesRuleForAPath(one, rule) || !ofField && namesFieldOf(one, rule, variable))
                         .map(one -> one.path() + one.routes() + one.targets())
                         .toList();
         return (ofField ? sources : sources + tuning.methods + tuning.contentTypes + maxBody + partial).hashCode();
+    }
+
+    private static boolean namesRuleForAPath(Exclusion exclusion, int rule) {
+        return !exclusion.path().equals(ALL_PATHS) && exclusion.rules().stream().anyMatch(ids -> ids.has(rule));
+    }
+
+    private static boolean namesFieldOf(Exclusion exclusion, int rule, String collection) {
+        return exclusion.selects(rule, List.of())
+                && exclusion.targets().stream().anyMatch(target -> target.startsWith(collection + ":"));
     }
 
     boolean deniesOversize() {
