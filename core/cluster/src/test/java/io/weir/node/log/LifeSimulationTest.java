@@ -114,7 +114,7 @@ class LifeSimulationTest {
     void aReplacedCoreNodeReturnsWithOneStart() {
         Seeds.ofCommit(Scale.of(4, 100)).forEachInParallel(seed -> {
             World world = world(seed, false);
-            world.roles = new Roles(world);
+            world.roles = new Roles(world)::tick;
             Machine old = world.any(world.cores());
             boolean crashes = seed % 2 == 0;
             if (crashes) {
@@ -136,7 +136,7 @@ class LifeSimulationTest {
     void twoVotersCrashDuringAPromotionWhileAThirdJoinsAgainAndOneReturnsDamaged() {
         Seeds.ofCommit(Scale.of(8, 400)).forEachInParallel(seed -> {
             World world = world(seed, false);
-            world.roles = new Roles(world);
+            world.roles = new Roles(world)::tick;
             List<Machine> before = world.cores();
             Machine returning = world.any(before);
             world.isolate(List.of(returning));
@@ -164,7 +164,7 @@ class LifeSimulationTest {
         Seeds.ofCommit(Scale.of(10, 1_000)).forEachInParallel(seed -> {
             World world = world(seed, seed % 3 == 0);
             if (seed % 3 == 1) {
-                world.roles = new Roles(world);
+                world.roles = new Roles(world)::tick;
             }
             for (int episode = 0; episode < 3; episode++) {
                 for (int faults = 1 + world.random.nextInt(3); faults > 0; faults--) {
@@ -195,7 +195,7 @@ class LifeSimulationTest {
     /** Three core nodes and three edge nodes; with regions, one of each in a region, up to 100 ms apart. */
     private static World world(long seed, boolean regions) {
         World world = new World(seed, 64);
-        world.hasLives = true;
+        world.lives = run -> new ModelLife(world, run);
         world.regions = 3;
         world.roundTripMillis = regions ? 100 : 0;
         world.found(3, 3, List.of());

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Runs the real {@link NodeLife} and {@link LogJoin} of one process. Its steps take as long as on a node that has the processor to itself. */
-final class ModelLife implements LogJoin.Effects {
+final class ModelLife implements Machine.Life, LogJoin.Effects {
     static final long TICK_MILLIS = 100;
 
     private static final long SHUTDOWN_MILLIS = 1_500;
@@ -56,14 +56,20 @@ final class ModelLife implements LogJoin.Effects {
     }
 
     static ModelLife of(Machine machine) {
-        return Objects.requireNonNull(machine.run().life);
+        return (ModelLife) Objects.requireNonNull(machine.run().life);
+    }
+
+    @Override
+    public boolean reaches(String address) {
+        return system.reaches(address);
     }
 
     private long now() {
         return world.now * 1_000_000;
     }
 
-    void start() {
+    @Override
+    public void start() {
         tickMillis = world.now;
         begin();
         run.serverLoop.schedule(this::tick, TICK_MILLIS);
@@ -113,7 +119,8 @@ final class ModelLife implements LogJoin.Effects {
     }
 
     /** The leader's reply to a node that has lost its seat. */
-    void onReplaced() {
+    @Override
+    public void onReplaced() {
         if (!hasRole) {
             run.retire();
             takeRole();
@@ -160,7 +167,7 @@ final class ModelLife implements LogJoin.Effects {
         }
         system.roster.update(hasLog || world.roundTripMillis == 0, servesRegionAlone());
         if (world.roles != null) {
-            world.roles.tick(run.machine());
+            world.roles.accept(run.machine());
         }
     }
 
@@ -182,7 +189,8 @@ final class ModelLife implements LogJoin.Effects {
         return link.map(own -> own.isolated).orElse(system.isIsolated());
     }
 
-    boolean servesRegionAlone() {
+    @Override
+    public boolean servesRegionAlone() {
         return world.roundTripMillis > 0
                 && system.standing() == Standing.MEMBER
                 && hasLog
@@ -227,7 +235,8 @@ final class ModelLife implements LogJoin.Effects {
         }
     }
 
-    void onStatus(LogStatus status) {
+    @Override
+    public void onStatus(LogStatus status) {
         // The server is in the middle of a step.
         later(0, () -> {
             if (status.self().presence().uid() != system.uid) {

@@ -56,7 +56,7 @@ class RoleSimulationTest {
     private static World world(long seed) {
         World world = new World(seed, List.of(5, 64, 2048).get(Math.floorMod(seed, 3)));
         world.found(Roles.WANTED, 3, List.of());
-        world.roles = new Roles(world);
+        world.roles = new Roles(world)::tick;
         return world;
     }
 

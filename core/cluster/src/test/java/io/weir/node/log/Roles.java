@@ -83,7 +83,7 @@ final class Roles {
 
     private void demote(Machine machine) {
         world.trace(machine.name + " becomes an edge node");
-        ModelLife life = machine.run().life;
+        Machine.Life life = machine.run().life;
         if (life != null) {
             life.onReplaced();
         } else {

@@ -11,6 +11,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -47,12 +49,13 @@ final class World {
 
     Predicate<Machine> isSeed = machine -> true;
 
-    /** Null while each machine keeps its role. */
+    /** Called regularly for each core node that runs, and may change its role. Null while each machine keeps its role. */
     @Nullable
-    Roles roles;
+    Consumer<Machine> roles;
 
-    /** Whether the machines have a {@link ModelLife}, instead of a rough model of the membership. Set it before the first one is added. */
-    boolean hasLives;
+    /** Gives each process its membership, in place of a rough model. Set it before the first machine is added. */
+    @Nullable
+    Function<Machine.Run, Machine.Life> lives;
 
     /** At least three. They count only if there is a {@link #roundTripMillis round trip}. */
     int regions = 5;

@@ -119,6 +119,19 @@ final class Machine {
                 + (core ? " " + status().self() + voters() + status().failure() : "");
     }
 
+    /** The membership of a process. The tests of the module {@code cluster} supply it. */
+    interface Life {
+        void start();
+
+        void onStatus(LogStatus status);
+
+        void onReplaced();
+
+        boolean servesRegionAlone();
+
+        boolean reaches(String address);
+    }
+
     /** One process. */
     final class Run implements LogServer.Host, LogClient.Host, Network {
         /** Of the present actor system. */
@@ -140,9 +153,9 @@ final class Machine {
 
         @Nullable
         Machine home;
-        /** See {@link World#hasLives}. */
+        /** See {@link World#lives}. */
         @Nullable
-        ModelLife life;
+        Life life;
 
         private Peer.Presence presence = new Peer.Presence(uid, false, false, false);
         private Map<Long, String> members = Map.of();
@@ -164,8 +177,8 @@ final class Machine {
             if (core) {
                 openLog();
             }
-            if (world.hasLives) {
-                life = new ModelLife(world, this);
+            if (world.lives != null) {
+                life = world.lives.apply(this);
                 life.start();
             } else {
                 serverLoop.schedule(this::gossip, 0);
@@ -243,7 +256,7 @@ final class Machine {
             if (core) {
                 join(reached);
                 if (world.roles != null) {
-                    world.roles.tick(Machine.this);
+                    world.roles.accept(Machine.this);
                 }
             } else if (home != null && reached.contains(home)) {
                 if (home.run().client.position().digest() != client.position().digest()) {
@@ -394,7 +407,7 @@ final class Machine {
         public void send(String to, Frame frame) {
             if (isCurrent() && to.equals(address)) {
                 receive(frame);
-            } else if (isCurrent() && (life == null || life.system.reaches(to))) {
+            } else if (isCurrent() && (life == null || life.reaches(to))) {
                 world.carry(Machine.this, to, frame);
             }
         }
