@@ -1,4 +1,4 @@
-package io.weir.node.app;
+package io.weir.importers;
 
 import java.util.HashSet;
 import java.util.List;

@@ -1,9 +1,7 @@
-package io.weir.node.app;
+package io.weir.importers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.importers.Conversion;
-import io.weir.importers.ImportOptions;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;

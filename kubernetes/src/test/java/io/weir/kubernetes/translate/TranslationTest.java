@@ -1,13 +1,10 @@
-package io.weir.node.kubernetes.translation;
+package io.weir.kubernetes.translate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.weir.config.parse.ConfigReader;
-import io.weir.kubernetes.translate.Item;
-import io.weir.kubernetes.translate.ObjectKey;
-import io.weir.kubernetes.translate.Translation;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.weir.node.app;
+package io.weir.importers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,12 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.cli.EnvironmentText;
 import io.weir.config.model.EnumNames;
 import io.weir.config.parse.ConfigReader;
-import io.weir.importers.Conversion;
 import io.weir.importers.Conversion.Format;
-import io.weir.importers.ImportOptions;
 import io.weir.node.auth.AuthFakes;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.testkit.FakePorts;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestClock;
@@ -49,10 +48,11 @@ class ImportTest {
     }
 
     private static String source(Format format, String suffix) throws IOException {
-        return Files.readString(Path.of("src/test/resources/import", EnumNames.of(format) + suffix + ".txt"))
+        return Files.readString(Repository.path(
+                        "importers/src/test/resources/import/" + EnumNames.of(format) + suffix + ".txt"))
                 .replace(
                         "@ROOT@",
-                        Path.of("src/test/resources/import/site")
+                        Repository.path("importers/src/test/resources/import/site")
                                 .toAbsolutePath()
                                 .toString());
     }
@@ -201,7 +201,7 @@ class ImportTest {
                     ("timer_resolution 1s; server { listen 8080; root ROOT; " + rules + " }")
                             .replace(
                                     "ROOT",
-                                    Path.of("src/test/resources/import/site")
+                                    Repository.path("importers/src/test/resources/import/site")
                                             .toAbsolutePath()
                                             .toString())
                             .replace("BACKEND", backend.address()));

@@ -1,11 +1,9 @@
-package io.weir.node.app;
+package io.weir.importers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ConfigReader;
-import io.weir.importers.Conversion;
 import io.weir.importers.Conversion.Format;
-import io.weir.importers.ImportOptions;
 import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;

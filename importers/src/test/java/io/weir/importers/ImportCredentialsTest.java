@@ -1,4 +1,4 @@
-package io.weir.node.app;
+package io.weir.importers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,9 +10,7 @@ import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.Payload;
 import com.nimbusds.jose.crypto.MACSigner;
 import io.weir.cli.EnvironmentText;
-import io.weir.importers.Conversion;
 import io.weir.importers.Conversion.Format;
-import io.weir.importers.ImportOptions;
 import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;
@@ -38,7 +36,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
 /** Imports with credentials, variables and options, which a source does not contain. */
 @Tag("wire")
@@ -278,30 +275,5 @@ class ImportCredentialsTest {
     private ImportOptions openApi(String issuer, boolean backendChecks) {
         return new ImportOptions(
                 ImportOptions.NONE.fill(), "http://" + backend.address(), issuer, "files", backendChecks);
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
-            check --env | {weir: 1, routes: [{name: a, respond: {status: ${WEIR_TEST_UNSET:-204}}}]} | true
-            check       | {weir: 1, routes: [{name: a, respond: {status: "${WEIR_TEST_UNSET:-204}"}}]} | false
-            check --env | {weir: 1, routes: [{name: a, respond: {body: "${PATH}"}}]} | true
-            check --env | {weir: 1, routes: [{name: a, respond: {body: "${WEIR_TEST_UNSET}"}}]} | false
-            import kong --env | {_format_version: "3.0", services: [{url: "http://a:${WEIR_TEST_UNSET:-80}", routes: [{paths: [/]}]}]} | true
-            import kong       | {_format_version: "3.0", services: [{url: "http://a:${WEIR_TEST_UNSET:-80}", routes: [{paths: [/]}]}]} | false
-            import kong --backend http://a | {_format_version: "3.0"} | false
-            import openapi --backend http://a   | {"openapi": "3.1.0", "paths": {"/a": {"get": {}}}} | true
-            import openapi --backend http://a --require-keys | {"openapi": "3.1.0", "security": [{"o": []}], "paths": {"/a": {"get": {}}}} | true
-            import openapi --backend http://a --require-keys --issuer https://a | {"openapi": "3.1.0", "paths": {"/a": {"get": {}}}} | false
-            import openapi --backend a:80       | {"openapi": "3.1.0", "paths": {"/a": {"get": {}}}} | false
-            import openapi                      | {"openapi": "3.1.0", "paths": {"/a": {"get": {}}}} | false
-            """)
-    void commandsApplyTheirOptions(String command, String text, boolean succeeds) throws IOException {
-        Path file = Files.writeString(folder.resolve("file.yaml"), "--- " + text);
-        String[] words = Stream.concat(Stream.of(command.split(" ")), Stream.of(file.toString()))
-                .toArray(String[]::new);
-        assertThat(new CommandLine(Main.class).execute(words) == 0).isEqualTo(succeeds);
     }
 }

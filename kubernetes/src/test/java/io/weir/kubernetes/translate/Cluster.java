@@ -1,4 +1,4 @@
-package io.weir.node.kubernetes.translation;
+package io.weir.kubernetes.translate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,12 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.parse.ConfigReader;
-import io.weir.kubernetes.translate.Item;
-import io.weir.kubernetes.translate.Kind;
-import io.weir.kubernetes.translate.ObjectKey;
-import io.weir.kubernetes.translate.Settings;
-import io.weir.kubernetes.translate.Translation;
-import io.weir.kubernetes.translate.Translator;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.TestCertificates;

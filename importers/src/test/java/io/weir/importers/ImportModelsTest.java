@@ -1,13 +1,11 @@
-package io.weir.node.app;
+package io.weir.importers;
 
 import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weir.importers.Conversion;
 import io.weir.importers.Conversion.Format;
 import io.weir.importers.Conversion.Verdict;
-import io.weir.importers.ImportOptions;
 import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.outbound.OutboundCalls;

@@ -1,6 +1,5 @@
-package io.weir.node.kubernetes.translation;
+package io.weir.kubernetes.translate;
 
-import io.weir.kubernetes.translate.Translation;
 import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
 import io.weir.node.dataplane.tls.TlsEngine;

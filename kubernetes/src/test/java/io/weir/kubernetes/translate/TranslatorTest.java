@@ -1,12 +1,8 @@
-package io.weir.node.kubernetes.translation;
+package io.weir.kubernetes.translate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weir.kubernetes.translate.Item;
-import io.weir.kubernetes.translate.ServicePort;
-import io.weir.kubernetes.translate.Settings;
-import io.weir.kubernetes.translate.Translation;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
