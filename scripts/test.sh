@@ -13,14 +13,23 @@ named_tests() {
     done
 }
 
-# The changed test classes, and the quick tests in the packages of all changed sources. For other files, those of their module.
+# The changed test classes, and the quick tests that protect each changed module.
 changed_tests() {
-    { git diff --name-only --no-renames HEAD; git ls-files --others --exclude-standard; } |
-        sed 's:/pom\.xml$:/src/pom.xml:' | grep '/src/' | while read -r file; do
-        case $file in *Test.java) [ ! -f "$file" ] || echo "$file" ;; esac
-        package=$(dirname -- "$file" | sed 's:/src/main/:/src/test/:')
-        case $file in *.java) found=$(quick_tests "$package" -maxdepth 1 2>/dev/null) ;; *) found= ;; esac
-        echo "${found:-$(quick_tests "${file%%/src/*}/src" 2>/dev/null)}"
+    changed=$({ git diff --name-only --no-renames HEAD; git ls-files --others --exclude-standard; } | sed 's:/pom\.xml$:/src/pom.xml:' | grep '/src/' || true)
+    for file in $(echo "$changed" | grep 'Test\.java$'); do
+        [ ! -f "$file" ] || echo "$file"
+    done
+    for module in $(echo "$changed" | grep -v 'Test\.java$' | sed 's:/src/.*::' | sort -u); do
+        protecting_tests "$module"
+    done
+}
+
+# protecting_tests MODULE: its quick tests, and those of its packages that lie in node because they need several features.
+protecting_tests() {
+    [ ! -d "$1/src" ] || quick_tests "$1/src"
+    [ -d "$1/src/main/java" ] || return 0
+    find "$1/src/main/java" -name package-info.java | sed 's:.*/src/main/:node/src/test/:; s:/package-info.java::' | while read -r package; do
+        [ ! -d "$package" ] || quick_tests "$package" -maxdepth 1
     done
 }
 
