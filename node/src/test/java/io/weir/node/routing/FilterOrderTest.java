@@ -20,6 +20,8 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The order of filters is a matter of security: it does not depend on the order in the configuration. */
 class FilterOrderTest {
@@ -145,6 +147,34 @@ class FilterOrderTest {
         assertThat(filters(read(VERSIONS), "GET /a/x HTTP/1.1\r\nX-Version: v2"))
                 .isEqualTo("VersionNameFilter CorsFilter DenyFilter CompressFilter EntityTagFilter TransformFilter"
                         + " RewriteFilter");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            api-key: { header: X-Key }    | consumer | route          | RateLimitFilter ConcurrencyFilter
+            api-key: { header: X-Key }    | consumer | consumer       | ConcurrencyFilter RateLimitFilter
+            api-key: { header: X-Key }    | consumer | address        | RateLimitFilter ConcurrencyFilter
+            anonymous: { consumer: guest} | address  | consumer       | RateLimitFilter ConcurrencyFilter
+            api-key: { header: X-Key }    | route    | all            | RateLimitFilter ConcurrencyFilter
+            api-key: { header: X-Key }    | address  | route, address | ConcurrencyFilter RateLimitFilter
+            """)
+    void limitsThatFewerCallersShareComeFirst(String credential, String rate, String slots, String order) {
+        String text =
+                """
+                weir: 1
+                upstreams: [{ name: u, endpoints: ["127.0.0.1:1"] }]
+                consumers: [{ name: guest }]
+                policies:
+                  - { name: login, authenticate: { any-of: [{ api-key: { query: key } }, { %s }] } }
+                  - { name: rate, rate-limit: { key: [%s], rate: 5/s } }
+                  - { name: slots, concurrency: { key: [%s], max: 5 } }
+                routes: [{ name: r, policies: [login, slots, rate], to: u }]
+                """;
+        assertThat(filters(read(text.formatted(credential, rate, slots)), "GET /"))
+                .contains(order);
     }
 
     private static GatewayConfig read(String text) {

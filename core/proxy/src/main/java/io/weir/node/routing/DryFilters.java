@@ -100,7 +100,8 @@ public final class DryFilters {
 
     /** @param configured the route's policies; those that only edit headers have no filter */
     public List<Step> steps(List<Policy> configured) {
-        Map<String, Step> steps = new LinkedHashMap<>();
+        // The limit and the budget of the plans have the same name.
+        Map<List<String>, Step> steps = new LinkedHashMap<>();
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
             String outcome = i + 1 < reached ? "passed" : i + 1 == reached ? "responded" : "not-reached";
@@ -108,15 +109,13 @@ public final class DryFilters {
             boolean shown = entry.policy.isPresent() || !entry.note.isEmpty() || i + 1 == reached;
             // A policy can have several filters.
             boolean replaces = i + 1 == reached || i < reached && !entry.note.isEmpty();
-            if (shown && (replaces || !steps.containsKey(name))) {
-                steps.put(
-                        name,
-                        new Step(
-                                name, entry.policy.map(DryFilters::kind).orElse(""), outcome, entry.note, entry.limit));
+            String kind = entry.policy.map(DryFilters::kind).orElse("");
+            if (shown && (replaces || !steps.containsKey(List.of(name, kind)))) {
+                steps.put(List.of(name, kind), new Step(name, kind, outcome, entry.note, entry.limit));
             }
         }
         configured.forEach(policy -> steps.putIfAbsent(
-                policy.name(),
+                List.of(policy.name(), kind(policy)),
                 new Step(policy.name(), kind(policy), reached > entries.size() ? "passed" : "not-reached", "", null)));
         return List.copyOf(steps.values());
     }

@@ -9,6 +9,7 @@ import io.weir.config.model.Upstream;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.CoreModule.CoreRoute;
 import io.weir.node.state.ListenerGuard;
+import io.weir.node.state.RouteLimit;
 import io.weir.node.state.Routing;
 import io.weir.node.state.UpstreamAdmission;
 import io.weir.node.state.UpstreamCredentials;
@@ -18,7 +19,6 @@ import io.weir.policy.api.Stage;
 import io.weir.policy.api.StagingException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,6 +44,7 @@ final class FilterFactories implements CoreModule.CoreFilters {
     final IdentityHashMap<Filter, Policy> owners = new IdentityHashMap<>();
 
     private final Set<Class<?>> types = new HashSet<>();
+    private final List<Function<CoreRoute, List<RouteLimit>>> limits = new ArrayList<>();
 
     final List<BiFunction<Route.Match, List<String>, Optional<CoreModule.SideRoute>>> sideRoutes = new ArrayList<>();
     final List<ByPolicy<?, FieldEdits>> responseEdits = new ArrayList<>();
@@ -82,11 +83,7 @@ final class FilterFactories implements CoreModule.CoreFilters {
 
     @Override
     public <P extends Policy> void perRoute(Stage stage, Class<P> type, BiFunction<P, RouteRules, Filter> factory) {
-        ofPolicies(
-                stage,
-                type,
-                Comparator.comparingInt(policy -> 0),
-                (policy, route) -> factory.apply(policy, route.rules()));
+        ofPolicies(stage, type, (policy, route) -> factory.apply(policy, route.rules()));
     }
 
     @Override
@@ -95,14 +92,33 @@ final class FilterFactories implements CoreModule.CoreFilters {
     }
 
     @Override
-    public <P extends Policy> void withRoute(
-            Stage stage, Class<P> type, Comparator<P> order, BiFunction<P, CoreRoute, Filter> factory) {
-        ofPolicies(stage, type, order, factory::apply);
+    public <P extends Policy> void withRoute(Stage stage, Class<P> type, BiFunction<P, CoreRoute, Filter> factory) {
+        ofPolicies(stage, type, factory::apply);
     }
 
     @Override
     public void optional(Stage stage, Function<CoreRoute, Optional<Filter>> factory) {
         ofRoute(stage, factory::apply);
+    }
+
+    @Override
+    public void limits(Class<? extends Policy> type, Function<CoreRoute, List<RouteLimit>> factory) {
+        if (limits.isEmpty()) {
+            RouteLimit.STAGES.forEach(
+                    stage -> add(stage, route -> true, (route, filters) -> addLimits(stage, route, filters)));
+        }
+        types.add(type);
+        limits.add(factory);
+    }
+
+    private void addLimits(Stage stage, RouteFilters route, List<Filter> filters) {
+        List<RouteLimit> all = limits.stream()
+                .flatMap(factory -> factory.apply(route).stream())
+                .toList();
+        new LimitOrder(all, route.allPolicies()).addFilters(stage, (policy, filter) -> {
+            owners.put(filter, policy);
+            filters.add(filter);
+        });
     }
 
     @Override
@@ -156,12 +172,10 @@ final class FilterFactories implements CoreModule.CoreFilters {
     }
 
     private <P extends Policy> void ofPolicies(
-            Stage stage, Class<P> type, Comparator<P> order, BiFunction<P, RouteFilters, Filter> factory) {
+            Stage stage, Class<P> type, BiFunction<P, RouteFilters, Filter> factory) {
         types.add(type);
         add(stage, route -> !route.chain.policies(route.policiesAt(stage), type).isEmpty(), (route, filters) -> {
-            List<P> policies = new ArrayList<>(route.chain.policies(route.policiesAt(stage), type));
-            policies.sort(order);
-            for (P policy : policies) {
+            for (P policy : route.chain.policies(route.policiesAt(stage), type)) {
                 Filter filter = factory.apply(policy, route);
                 if (!filter.equals(CoreModule.NO_FILTER)) {
                     owners.put(filter, policy);

@@ -13,7 +13,6 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.Stage;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,14 +72,14 @@ public interface CoreModule extends PolicyModule {
     }
 
     interface CoreFilters extends Filters {
-        /** As {@link #perRoute}. Several policies of a route run in the given order. */
-        <P extends Policy> void withRoute(
-                Stage stage, Class<P> type, Comparator<P> order, BiFunction<P, CoreRoute, Filter> factory);
+        /** As {@link #perRoute}. */
+        <P extends Policy> void withRoute(Stage stage, Class<P> type, BiFunction<P, CoreRoute, Filter> factory);
 
-        default <P extends Policy> void withRoute(
-                Stage stage, Class<P> type, BiFunction<P, CoreRoute, Filter> factory) {
-            withRoute(stage, type, Comparator.comparingInt(policy -> 0), factory);
-        }
+        /**
+         * The limits that the policies of a type give a route. Those of all modules run in one order: first the ones that the fewest
+         * callers share, and otherwise as they are listed here.
+         */
+        void limits(Class<? extends Policy> type, Function<CoreRoute, List<RouteLimit>> factory);
 
         /** As {@link #anyRoute}. */
         void optional(Stage stage, Function<CoreRoute, Optional<Filter>> factory);

@@ -9,6 +9,7 @@ import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.feature.WarmUpParts;
 import io.weir.node.state.NodeCalls;
+import io.weir.node.state.RouteLimit;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.Stage;
 import io.weir.protocol.admin.StatusReport.Finding;
@@ -18,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** The policy {@code concurrency}. It comes before rates, so that a request which finds no slot uses no token. */
+/** The policy {@code concurrency}. It comes before the rates with a like key, so that a request which finds no slot uses no token. */
 public final class ConcurrencyModule implements NodeModule {
     @Override
     public List<PolicyKind<?>> kinds() {
@@ -30,13 +31,17 @@ public final class ConcurrencyModule implements NodeModule {
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
         filters.admission(upstream -> ConcurrencyFilter.of(upstream, gateway.service(ConcurrencyLimits.class)));
         Map<String, Filter> shared = new HashMap<>();
-        filters.withRoute(
-                Stage.RATE_LIMIT,
-                Concurrency.PerKey.class,
-                (policy, route) -> route.keyed(
-                        policy,
-                        shared,
-                        keys -> ConcurrencyFilter.of(policy, keys, gateway.service(ConcurrencyLimits.class))));
+        filters.limits(
+                Concurrency.PerKey.class, route -> gateway.policies(route.policies(), Concurrency.PerKey.class).stream()
+                        .map(policy -> new RouteLimit(
+                                policy,
+                                Stage.RATE_LIMIT,
+                                () -> route.keyed(
+                                        policy,
+                                        shared,
+                                        keys -> ConcurrencyFilter.of(
+                                                policy, keys, gateway.service(ConcurrencyLimits.class)))))
+                        .toList());
     }
 
     @Override

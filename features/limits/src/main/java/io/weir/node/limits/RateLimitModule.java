@@ -18,6 +18,7 @@ import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.McpRound;
 import io.weir.node.state.PortalLink;
 import io.weir.node.state.Replaying;
+import io.weir.node.state.RouteLimit;
 import io.weir.node.state.Thresholds;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.policy.api.Filter;
@@ -33,6 +34,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The policy {@code rate-limit}. */
 public final class RateLimitModule implements NodeModule {
@@ -65,25 +68,35 @@ public final class RateLimitModule implements NodeModule {
                         policy,
                         shared,
                         keys -> new RateLimitFilter(keys, Objects.requireNonNull(limits.get(policy.name()))));
-        // Quotas come last, so that requests which a rate denies do not use them.
-        filters.withRoute(
-                Stage.RATE_LIMIT,
-                Policy.RateLimit.class,
-                Comparator.comparing(RateLimitModule::hasQuota),
-                (policy, route) -> oncePerCall(
-                        policy,
-                        route,
-                        replaying(policy, route)
-                                .map(other -> whole.apply(policy, route).before(other))
-                                .orElseGet(() -> whole.apply(policy, route))));
-        filters.withRoute(Stage.QUOTA_OF_NEW, Policy.RateLimit.class, (policy, route) -> replaying(policy, route)
-                .<Filter>map(other ->
-                        oncePerCall(policy, route, whole.apply(policy, route).after(other)))
-                .orElse(NO_FILTER));
+        // Among like keys, quotas come last, so that requests which a rate denies do not use them.
+        filters.limits(
+                Policy.RateLimit.class, route -> gateway.policies(route.policies(), Policy.RateLimit.class).stream()
+                        .sorted(Comparator.comparing(RateLimitModule::hasQuota))
+                        .flatMap(policy -> limits(policy, route, () -> whole.apply(policy, route)))
+                        .toList());
         filters.withRoute(
                 Stage.FAULT,
                 Policy.RateLimit.class,
                 (policy, route) -> hasQuota(policy) && servesItself(route) ? QuotaUse.Served.MARK : NO_FILTER);
+    }
+
+    /** The quota of a request that may be replayed is judged when the request has turned out to be new. */
+    private static Stream<RouteLimit> limits(
+            Policy.RateLimit policy, CoreRoute route, Supplier<RateLimitFilter> whole) {
+        Replaying other = replaying(policy, route).orElse(null);
+        if (other == null) {
+            return Stream.of(new RouteLimit(policy, Stage.RATE_LIMIT, () -> oncePerCall(policy, route, whole.get())));
+        }
+        return Stream.of(
+                new RouteLimit(
+                        policy,
+                        Stage.RATE_LIMIT,
+                        () -> oncePerCall(policy, route, whole.get().before(other))),
+                new RouteLimit(
+                        policy,
+                        Stage.QUOTA_OF_NEW,
+                        exchange -> !policy.shadow() && other.mayReplay(exchange.head()),
+                        () -> oncePerCall(policy, route, whole.get().after(other))));
     }
 
     private static boolean servesItself(CoreRoute route) {
@@ -127,7 +140,7 @@ public final class RateLimitModule implements NodeModule {
         return route.allPolicies().stream()
                 .filter(Replaying.class::isInstance)
                 .map(Replaying.class::cast)
-                .filter(any -> hasQuota(limit) && route.policies().contains(limit.name()))
+                .filter(any -> hasQuota(limit))
                 .findFirst();
     }
 

@@ -15,6 +15,7 @@ import io.weir.node.models.ModelErrors;
 import io.weir.node.models.ModelsPolicy;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.state.PolicyStates;
+import io.weir.node.state.RouteLimit;
 import io.weir.node.state.Spending;
 import io.weir.node.usage.SpendReports;
 import io.weir.policy.api.ConsumerPlan;
@@ -25,11 +26,11 @@ import io.weir.protocol.admin.SpendReport;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The policy {@code budget}. */
@@ -126,37 +127,46 @@ public final class BudgetModule implements NodeModule {
                         .filter(policy -> !policy.prices().isEmpty())
                         .findAny()
                         .map(any -> ModelErrors.INSTANCE));
-        filters.withRoute(
-                Stage.BUDGET,
-                BudgetPolicy.class,
-                (policy, route) -> new BudgetFilter(
-                        policy,
-                        terms(policy, gateway.policies(route.policiesAt(Stage.BUDGET), BudgetPolicy.class))
-                                .orElse(policy),
-                        route,
-                        gateway));
-        filters.optional(
-                Stage.BUDGET,
-                route -> route.policies().contains(Plan.POLICY) ? ofPlans(route, gateway) : Optional.empty());
+        filters.limits(BudgetPolicy.class, route -> limits(route, gateway));
     }
 
-    /** The budgets of plans apply where a route has prices. */
-    private static Optional<Filter> ofPlans(CoreRoute route, CoreGateway gateway) {
+    private static List<RouteLimit> limits(CoreRoute route, CoreGateway gateway) {
         List<BudgetPolicy> ofRoute = gateway.policies(route.policiesAt(Stage.BUDGET), BudgetPolicy.class);
-        Map<String, Filter> byPlan = new HashMap<>();
-        for (Plan plan : gateway.configuration().plans()) {
-            BudgetPolicy.of(plan).ifPresent(budget -> terms(budget, ofRoute)
-                    .ifPresent(terms -> byPlan.put(plan.name(), new BudgetFilter(budget, terms, route, gateway))));
+        List<RouteLimit> limits = new ArrayList<>();
+        for (BudgetPolicy policy : ofRoute) {
+            limits.add(new RouteLimit(
+                    policy,
+                    Stage.BUDGET,
+                    () -> new BudgetFilter(policy, terms(policy, ofRoute).orElse(policy), route, gateway)));
         }
-        return byPlan.isEmpty() ? Optional.empty() : Optional.of(new PlanBudgetFilter(byPlan));
+        if (route.policies().contains(Plan.POLICY)) {
+            // The budgets of plans apply where a route has prices.
+            for (Plan plan : gateway.configuration().plans()) {
+                BudgetPolicy.of(plan).ifPresent(budget -> terms(budget, ofRoute)
+                        .ifPresent(terms -> limits.add(
+                                ofPlan(plan.name(), budget, () -> new BudgetFilter(budget, terms, route, gateway)))));
+            }
+        }
+        return limits;
     }
 
-    private record PlanBudgetFilter(Map<String, Filter> byPlan) implements Filter {
+    private static RouteLimit ofPlan(String plan, BudgetPolicy budget, Supplier<Filter> filter) {
+        return new RouteLimit(
+                budget,
+                Stage.BUDGET,
+                exchange -> hasPlan(exchange, plan),
+                () -> new PlanBudgetFilter(plan, filter.get()));
+    }
+
+    private static boolean hasPlan(FilterContext exchange, String plan) {
+        ConsumerPlan consumer = exchange.consumer();
+        return consumer != null && consumer.plan().equals(plan);
+    }
+
+    private record PlanBudgetFilter(String plan, Filter budget) implements Filter {
         @Override
         public Outcome onRequest(FilterContext exchange) {
-            ConsumerPlan consumer = exchange.consumer();
-            Filter own = consumer == null ? null : byPlan.get(consumer.plan());
-            return own == null ? Outcome.CONTINUE : own.onRequest(exchange);
+            return hasPlan(exchange, plan) ? budget.onRequest(exchange) : Outcome.CONTINUE;
         }
     }
 
