@@ -34,8 +34,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * JSON over HTTP to the API server. The library reads the credentials, reads tokens again after a minute or a 401, and repeats
- * throttled requests after their {@code Retry-After}. Thread-safe; all calls block.
+ * JSON over HTTP to the API server. The library reads the credentials, and reads tokens again after a minute or a 401.
+ * Thread-safe; all calls block.
  */
 final class ApiClient implements AutoCloseable {
     static final ObjectMapper JSON = new ObjectMapper();
@@ -55,9 +55,20 @@ final class ApiClient implements AutoCloseable {
 
         final int code;
 
-        StatusException(int code, String message) {
-            super(code + " " + message);
+        /** How long the server asks the client to wait; zero if it does not. */
+        final Duration retryAfter;
+
+        /**
+         * @param status the object of the kind Status
+         * @param retryAfterHeader in seconds, as Kubernetes writes it; empty if there is none
+         */
+        StatusException(int code, JsonNode status, String retryAfterHeader) {
+            super(code + " " + status.path("message").asText());
             this.code = code;
+            retryAfter = Duration.ofSeconds(
+                    retryAfterHeader.matches("[0-9]{1,9}")
+                            ? Long.parseLong(retryAfterHeader)
+                            : status.path("details").path("retryAfterSeconds").asLong());
         }
     }
 
@@ -69,7 +80,9 @@ final class ApiClient implements AutoCloseable {
     private ApiClient(Config config) {
         // Each watch has its own connection, so one that has died silently ends with that watch.
         config.setHttp2Disable(true);
-        config.setRequestRetryBackoffLimit(RETRIES);
+        // The library would repeat a throttled request at once: it misses Retry-After, whose name the JDK has in lower
+        // case.
+        config.setRequestRetryBackoffLimit(0);
         config.setUserAgent("weir");
         http = new JdkHttpClientFactory().newBuilder(config).build();
         server = config.getMasterUrl().replaceFirst("/$", "");
@@ -86,9 +99,8 @@ final class ApiClient implements AutoCloseable {
             System.setProperty(Config.KUBERNETES_AUTH_TRYKUBECONFIG_SYSTEM_PROPERTY, "false");
         }
         try {
-            return new ApiClient(kubeconfig
-                    .map(file -> Config.fromKubeconfig(file.toFile()))
-                    .orElseGet(() -> Config.autoConfigure(null)));
+            return new ApiClient(
+                    kubeconfig.isPresent() ? Kubeconfig.read(kubeconfig.get()) : Config.autoConfigure(null));
         } catch (RuntimeException e) {
             // The message of a syntax error would quote the file, and with it a token.
             throw new IOException(
@@ -177,10 +189,26 @@ final class ApiClient implements AutoCloseable {
                 .timeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
+    /** Repeats a request that was throttled or has failed. {@link Reflector} does that for lists and watches. */
     private JsonNode read(HttpRequest.Builder request) throws IOException, InterruptedException {
+        Backoff backoff = new Backoff();
+        for (int retries = 0; ; retries++) {
+            try {
+                return readOnce(request);
+            } catch (IOException e) {
+                if (retries == RETRIES
+                        || e instanceof StatusException status && status.code != 429 && status.code < 500) {
+                    throw e;
+                }
+                backoff.sleepAfter(e);
+            }
+        }
+    }
+
+    private JsonNode readOnce(HttpRequest.Builder request) throws IOException, InterruptedException {
         HttpResponse<String> response = await(http.sendAsync(request.build(), String.class));
         if (!response.isSuccessful()) {
-            throw failure(response.code(), response.body());
+            throw failure(response, response.body());
         }
         return parse(response.body());
     }
@@ -192,18 +220,25 @@ final class ApiClient implements AutoCloseable {
                 .execute(() -> Utils.closeQuietly(body));
         if (!response.isSuccessful()) {
             try (body) {
-                throw failure(response.code(), new String(body.readAllBytes(), StandardCharsets.UTF_8));
+                throw failure(response, new String(body.readAllBytes(), StandardCharsets.UTF_8));
             }
         }
         return body;
     }
 
-    private static StatusException failure(int code, String body) {
+    private static StatusException failure(HttpResponse<?> response, String body) {
+        JsonNode status;
         try {
-            return new StatusException(code, JSON.readTree(body).path("message").asText());
+            status = JSON.readTree(body);
         } catch (JsonProcessingException e) {
-            return new StatusException(code, "");
+            status = MissingNode.getInstance();
         }
+        String retryAfter = response.headers().entrySet().stream()
+                .filter(header -> header.getKey().equalsIgnoreCase("Retry-After"))
+                .flatMap(header -> header.getValue().stream())
+                .findFirst()
+                .orElse("");
+        return new StatusException(response.code(), status, retryAfter);
     }
 
     private static JsonNode parse(String text) throws IOException {

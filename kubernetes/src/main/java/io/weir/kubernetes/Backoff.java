@@ -1,6 +1,8 @@
 package io.weir.kubernetes;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** The pauses between failed attempts. Confined to one thread. */
@@ -8,7 +10,23 @@ final class Backoff {
     private static final long FIRST_MILLIS = 50;
     private static final long MAX_MILLIS = 5_000;
 
+    /** A server cannot stop the controller for longer. */
+    private static final Duration MAX_REQUESTED = Duration.ofMinutes(1);
+
+    private final Sleeper sleeper;
     private long millis = FIRST_MILLIS;
+
+    interface Sleeper {
+        void sleep(Duration pause) throws InterruptedException;
+    }
+
+    Backoff() {
+        this(pause -> Thread.sleep(pause.toMillis()));
+    }
+
+    Backoff(Sleeper sleeper) {
+        this.sleeper = sleeper;
+    }
 
     /** Doubles with each call, with jitter. */
     Duration next() {
@@ -18,7 +36,13 @@ final class Backoff {
     }
 
     void sleep() throws InterruptedException {
-        Thread.sleep(next().toMillis());
+        sleeper.sleep(next());
+    }
+
+    /** Waits at least as long as the server has asked for. */
+    void sleepAfter(Exception failure) throws InterruptedException {
+        Duration requested = failure instanceof ApiClient.StatusException status ? status.retryAfter : Duration.ZERO;
+        sleeper.sleep(Collections.max(List.of(next(), Collections.min(List.of(requested, MAX_REQUESTED)))));
     }
 
     /** Whether the failures have lasted for some seconds. */

@@ -24,7 +24,7 @@ final class Reflector {
     private final Resource resource;
     private final Sink sink;
     private final ReadFailures failures;
-    private final Backoff backoff = new Backoff();
+    private final Backoff backoff;
 
     /** Where the next watch begins; empty if a list is needed. */
     private String version = "";
@@ -78,6 +78,11 @@ final class Reflector {
     }
 
     Reflector(ApiClient api, Resource resource, Sink sink, ReadFailures failures) {
+        this(api, resource, sink, failures, new Backoff());
+    }
+
+    Reflector(ApiClient api, Resource resource, Sink sink, ReadFailures failures, Backoff backoff) {
+        this.backoff = backoff;
         this.api = api;
         this.resource = resource;
         this.sink = sink;
@@ -96,7 +101,7 @@ final class Reflector {
                     version = "";
                 } else {
                     failed(e);
-                    backoff.sleep();
+                    backoff.sleepAfter(e);
                 }
             }
         }
@@ -169,8 +174,7 @@ final class Reflector {
             case "ADDED", "MODIFIED" -> sink.put(sink.trim(object));
             case "DELETED" -> sink.remove(object);
             case "ERROR" ->
-                throw new ApiClient.StatusException(
-                        object.path("code").asInt(), object.path("message").asText());
+                throw new ApiClient.StatusException(object.path("code").asInt(), object, "");
             default -> {} // a bookmark
         }
         version = seen;

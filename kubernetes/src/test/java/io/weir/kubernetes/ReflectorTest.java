@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -35,11 +36,14 @@ class ReflectorTest implements Reflector.Sink {
     /** The server sends the rest of a response only after the client has passed on an item. */
     private static final String UNTIL_TRIMMED = "@WAIT@";
 
+    private static final String THROTTLED = "429 Too many requests";
+
     private final CountDownLatch trimmed = new CountDownLatch(1);
     private final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> script = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> problems = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Duration> pauses = new LinkedBlockingQueue<>();
     private final ReadFailures failures = new ReadFailures(
             InstantSource.system(),
             problem -> problems.add(problem.map(ControllerProblem::text).orElse("none")));
@@ -61,7 +65,13 @@ class ReflectorTest implements Reflector.Sink {
         ApiClient api = ApiClient.connect(Optional.of(folder.resolve("kubeconfig")));
         threads.submit(() -> {
             try (api) {
-                new Reflector(api, new Reflector.Resource("/things", "", false), this, failures).run();
+                new Reflector(
+                                api,
+                                new Reflector.Resource("/things", "", false),
+                                this,
+                                failures,
+                                new Backoff(pauses::add))
+                        .run();
                 return api;
             }
         });
@@ -161,6 +171,43 @@ class ReflectorTest implements Reflector.Sink {
     }
 
     @Test
+    void theServerSetsThePauseAfterItHasThrottledAListOrAWatch() throws Exception {
+        play(
+                THROTTLED,
+                page("5", "", "one"),
+                "200 {\"type\": \"ERROR\", \"object\": {\"code\": 429, \"details\": {\"retryAfterSeconds\": 7}}}\n",
+                "429 {\"details\": {\"retryAfterSeconds\": 86400}}");
+
+        assertThat(List.of(pauses.take(), pauses.take(), pauses.take()))
+                .map(Duration::toSeconds)
+                .containsExactly(30L, 7L, 60L);
+    }
+
+    @Test
+    void aTokenFileIsReadBesideTheKubeconfigAndAgainAfterARotation() throws Exception {
+        server.createContext("/token", exchange -> {
+            try (exchange) {
+                seen.add(exchange.getRequestHeaders().getFirst("Authorization"));
+                exchange.sendResponseHeaders(200, -1);
+            }
+        });
+        String text = Files.readString(folder.resolve("kubeconfig")).replace("token: first", "tokenFile: token");
+        Optional<Path> kubeconfig = Optional.of(Files.writeString(folder.resolve("other"), text));
+        Path token = folder.resolve("token");
+        assertThatThrownBy(() -> ApiClient.connect(kubeconfig)).hasMessageContainingAll("tokenFile", token.toString());
+
+        Files.writeString(token, "old\n");
+        try (ApiClient api = ApiClient.connect(kubeconfig)) {
+            for (String content : List.of("old\n", "new", "")) {
+                Files.writeString(token, content);
+                api.get("/token", Reflector.OBJECTS);
+            }
+        }
+
+        assertThat(take(seen, 3)).containsExactly("Bearer old", "Bearer new", "Bearer new");
+    }
+
+    @Test
     void aBrokenKubeconfigIsNamedButNotQuoted() throws IOException {
         Path broken = Files.writeString(folder.resolve("broken"), "users: [{ user: { token: hidden");
         assertThatThrownBy(() -> ApiClient.connect(Optional.of(broken)))
@@ -188,6 +235,9 @@ class ReflectorTest implements Reflector.Sink {
             }
             requests.add(exchange.getRequestURI().getQuery().replaceFirst(".*&", ""));
             String response = script.take();
+            if (response.equals(THROTTLED)) {
+                exchange.getResponseHeaders().set("Retry-After", "30");
+            }
             exchange.sendResponseHeaders(Integer.parseInt(response.substring(0, 3)), 0);
             String[] pieces = response.substring(4).split(UNTIL_TRIMMED, -1);
             for (int i = 0; i < pieces.length; i++) {

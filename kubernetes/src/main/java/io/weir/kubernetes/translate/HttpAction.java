@@ -119,8 +119,9 @@ final class HttpAction {
         if (!persistence.isObject()) {
             return Optional.empty();
         }
-        boolean permanent =
-                persistence.path("cookieConfig").path("lifetimeType").asText().equals("Permanent");
+        // After Gateway API 1.6, cookie replaces sessionName and cookieConfig.
+        JsonNode cookie = persistence.path(persistence.has("cookie") ? "cookie" : "cookieConfig");
+        boolean permanent = cookie.path("lifetimeType").asText().equals("Permanent");
         if (!persistence.path("type").asText("Cookie").equals("Cookie")
                 || persistence.hasNonNull("idleTimeout")
                 || persistence.hasNonNull("absoluteTimeout") && !permanent) {
@@ -131,8 +132,10 @@ final class HttpAction {
                 "cookie",
                 mapping(
                         "name",
-                                Json.text(persistence.path("sessionName"))
+                                Json.text(cookie.path("name"))
+                                        .or(() -> Json.text(persistence.path("sessionName")))
                                         .orElse("weir-" + Json.digest(key.itemName(rule))),
+                        "path", Json.text(cookie.path("path")).filter(path -> !path.equals("/")),
                         "max-age",
                                 duration(persistence.path("absoluteTimeout"))
                                         .map(time -> Math.max(1, time.toSeconds()) + "s"))));
