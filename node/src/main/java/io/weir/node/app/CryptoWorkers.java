@@ -1,6 +1,7 @@
 package io.weir.node.app;
 
 import io.weir.node.support.Daemons;
+import io.weir.node.support.Parallelism;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -17,7 +18,7 @@ final class CryptoWorkers {
     private CryptoWorkers() {}
 
     static ExecutorService start() {
-        int cores = Runtime.getRuntime().availableProcessors();
+        int cores = Parallelism.ofProcess().cores();
         ThreadPoolExecutor workers = new ThreadPoolExecutor(
                 cores,
                 cores,

@@ -21,6 +21,7 @@ import io.weir.node.state.Snapshots;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.support.NetworkBudget;
 import io.weir.node.support.NodeEnvironment;
+import io.weir.node.support.Parallelism;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.warmup.WarmUp;
 import java.io.IOException;
@@ -255,7 +256,7 @@ final class NodeProcess {
     DataPlane attach(Snapshots snapshots, CookieSigner cookies, TlsResources tls) {
         DataPlane plane = dataPlane.get();
         if (plane == null) {
-            int loops = Runtime.getRuntime().availableProcessors();
+            int loops = Parallelism.ofProcess().cores();
             plane = DataPlane.start(
                     new DataPlane.Settings(
                             settings.transport(),

@@ -50,6 +50,7 @@ import io.weir.node.state.Snapshots;
 import io.weir.node.status.NodeFigures.Readiness;
 import io.weir.node.storage.ClusterStorage;
 import io.weir.node.support.OnDemandTask;
+import io.weir.node.support.Parallelism;
 import io.weir.node.support.WatchedFiles;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.tokens.ClusterTokens;
@@ -444,7 +445,12 @@ final class WeirNode {
         LOG.info(
                 "transport {}, {} loops",
                 dataPlane.transport(),
-                Runtime.getRuntime().availableProcessors());
+                Parallelism.ofProcess().cores());
+        if (Parallelism.ofProcess().cores() < Runtime.getRuntime().availableProcessors()) {
+            LOG.info(
+                    "the heap is too small for an event loop on each of the {} cores; raise -Xmx to use them all",
+                    Runtime.getRuntime().availableProcessors());
+        }
         LOG.info(
                 "cluster: {}",
                 own.view().members().stream().map(WeirNode::member).toList());

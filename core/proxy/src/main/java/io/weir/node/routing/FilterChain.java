@@ -31,6 +31,7 @@ import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Routing;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.UpstreamPlan;
+import io.weir.node.support.Parallelism;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.ClusterState;
@@ -60,7 +61,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes the filters of routes from their policies, in the order of {@link Stage}, and merges their header edits. */
 final class FilterChain implements CoreModule.CoreGateway {
-    private static final int AT_ONCE = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+    private static final int AT_ONCE = Math.max(1, Parallelism.ofProcess().cores() / 2);
     private final Map<String, Policy> policies = new LinkedHashMap<>();
     /** By the names of a route's policies: most routes of a large configuration have the same few combinations. */
     private final Map<List<String>, PolicySet> sets = new HashMap<>();

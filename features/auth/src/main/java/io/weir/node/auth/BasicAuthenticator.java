@@ -275,7 +275,7 @@ final class BasicAuthenticator implements Authenticator {
 
         private static boolean matches(PasswordHash hash, byte[] password) {
             try {
-                return Passwords.matches(hash, password);
+                return PasswordMemory.OF_PROCESS.run(hash, () -> Passwords.matches(hash, password));
             } finally {
                 Arrays.fill(password, (byte) 0);
             }

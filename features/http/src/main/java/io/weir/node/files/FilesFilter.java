@@ -7,6 +7,7 @@ import io.weir.node.compression.AcceptEncoding;
 import io.weir.node.compression.CompressFilter;
 import io.weir.node.files.decide.FileHead;
 import io.weir.node.support.Daemons;
+import io.weir.node.support.Parallelism;
 import io.weir.policy.api.Blame;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class FilesFilter implements Filter {
     private static final HeaderName ACCEPT_ENCODING = HeaderName.of("accept-encoding");
     private static final Problem BUSY = Problem.of(503, "disk-busy", "Too many requests wait for the disk");
-    private static final int THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
+    private static final int THREADS = Math.max(4, Parallelism.ofProcess().cores());
 
     /** Not the workers of policies, because a disk can hang. Each transfer has one task at most. */
     private static final ThreadPoolExecutor DISK = new ThreadPoolExecutor(

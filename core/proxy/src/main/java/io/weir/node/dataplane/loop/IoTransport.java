@@ -30,6 +30,7 @@ import io.netty.channel.uring.IoUringSocketChannel;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.node.internals.netty.IoUringInternals;
 import io.weir.node.internals.netty.NettyInternals;
+import io.weir.node.support.Parallelism;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
@@ -56,9 +57,6 @@ public record IoTransport(
         boolean sharesPorts) {
 
     private static final Logger LOG = LoggerFactory.getLogger(IoTransport.class);
-
-    /** A smaller queue overflows when thousands of connections are ready at once. */
-    private static final int MAX_COMPLETIONS = 32 * 1024;
 
     /** A full queue is submitted at once, in the middle of a turn. */
     private static final int MAX_SUBMISSIONS = 512;
@@ -206,7 +204,8 @@ public record IoTransport(
     private static IoTransport ioUring() {
         IoUringIoHandlerConfig config = new IoUringIoHandlerConfig();
         if (IoUring.isAvailable()) {
-            config.setRingSize(MAX_SUBMISSIONS).setCqSize(MAX_COMPLETIONS);
+            config.setRingSize(MAX_SUBMISSIONS)
+                    .setCqSize(Parallelism.ofProcess().completions());
         }
         return new IoTransport(
                 "io_uring",

@@ -1,5 +1,6 @@
 package io.weir.node.auth.token;
 
+import io.weir.node.support.Parallelism;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.Provider;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SignatureProvider {
     /** Anyone can send signatures to verify, so they get half of the processors at most. */
-    public static final int MAX_THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+    public static final int MAX_THREADS = Math.max(1, Parallelism.ofProcess().cores() / 2);
 
     /** The native library rejects RSA keys with a longer exponent. */
     private static final int MAX_EXPONENT_BITS = 33;
