@@ -15,6 +15,7 @@ import io.weir.node.certificates.AdminTls;
 import io.weir.node.certificates.CertificateWiring;
 import io.weir.node.certificates.NodeCertificates;
 import io.weir.node.cluster.ClusterCalls;
+import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.CoreRole;
@@ -430,6 +431,8 @@ final class WeirNode {
         });
         snapshots.onActivate(snapshot -> {
             if (snapshot.revision() > 0) {
+                dataPlane.setCluster(
+                        ClusterLog.get(own.system()).position().history().cluster());
                 CoreLog.get(own.system()).listening();
                 activated.complete(null);
                 logListeners();

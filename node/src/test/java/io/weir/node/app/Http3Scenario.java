@@ -72,7 +72,7 @@ final class Http3Scenario {
                         .contains("weir_http3_connections_opened_total 1"));
             }
             assertThat(site.requests())
-                    .allMatch(request -> request.values("via").equals(List.of("3.0 weir")));
+                    .allMatch(request -> String.join(",", request.values("via")).matches("3\\.0 weir-[0-9a-f]{8}"));
             assertThat(cluster.get(0, "/v1/diagnostics")).contains("HTTP/3 is served");
         }
     }

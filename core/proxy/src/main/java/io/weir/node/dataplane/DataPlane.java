@@ -10,6 +10,7 @@ import io.weir.config.model.Upstream.Health;
 import io.weir.node.balancing.EndpointPickers;
 import io.weir.node.dataplane.accept.ListenerSet;
 import io.weir.node.dataplane.accept.ListenerSet.PeerListener;
+import io.weir.node.dataplane.decide.Via;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.loop.EventLoops;
 import io.weir.node.dataplane.loop.IoTransport;
@@ -129,6 +130,12 @@ public final class DataPlane implements EndpointObservations, Probes {
         ejectionListeners.clear();
         onEachLoop(one -> one.setCertificates(nextTls.certificates()));
         follow(snapshots);
+    }
+
+    /** From now on, forwarded requests name this cluster, and those that have passed it too often are rejected. Any thread. */
+    public void setCluster(String id) {
+        Via via = Via.ofCluster(id);
+        traffic.forEach(one -> one.loop().setVia(via));
     }
 
     private void follow(Snapshots snapshots) {

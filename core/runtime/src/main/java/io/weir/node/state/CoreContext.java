@@ -14,6 +14,7 @@ import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -84,6 +85,12 @@ public interface CoreContext extends FilterContext {
 
     /** For a filter that then returns {@code WAIT}. */
     void call(Call call);
+
+    /**
+     * The {@code Via} entries for a call that is made for this request: one for each time that the request has passed the cluster,
+     * this time included. They end the loop if the call leads to a route that makes such a call.
+     */
+    List<String> via();
 
     /** Calls {@code listener} with the head of the upstream response, unless the attempt is retried. */
     void onUpstreamHead(Consumer<ParsedResponse> listener);

@@ -388,4 +388,9 @@ public final class TestExchange implements StubContext, CoreContext {
 
     @Override
     public void onEnd(Runnable task) {}
+
+    @Override
+    public List<String> via() {
+        return List.of("1.1 weir");
+    }
 }

@@ -278,6 +278,9 @@ final class ForwardAuthenticator implements Authenticator {
                     fields.put(name, value);
                 }
             }
+            List<String> via = CoreContext.of(exchange).via();
+            // A copy of the client's header has the entries of earlier passes.
+            fields.merge("Via", String.join(", ", via), (sent, all) -> sent + ", " + via.get(0));
             // Set last, so that client headers cannot override them.
             fields.keySet().removeIf(name -> name.regionMatches(true, 0, "X-Forwarded-", 0, 12));
             String query = head.text(head.queryStart(), head.queryEnd());

@@ -353,4 +353,24 @@ class ExtAuthzTest {
             assertThat(calls.requests()).hasSize(1);
         }
     }
+
+    @Test
+    void aCheckThatLeadsBackToItsOwnRouteEndsAtTheEleventhPass() {
+        String document =
+                """
+                weir: 1
+                listeners: [{ name: public, address: "127.0.0.1:0", protocols: [http/1.1, h2c] }]
+                upstreams: [{ name: self, protocol: h2, endpoints: [%s] }]
+                policies: [{ name: ask, ext-authz: { upstream: self, timeout: 1m } }]
+                routes: [{ name: all, policies: [ask], to: self }]
+                """;
+        try (TestGateway looping = TestGateway.single(document.formatted(""));
+                WireClient client = looping.client()) {
+            looping.change(
+                    document.formatted("127.0.0.1:" + looping.address("public").getPort()));
+
+            assertThat(client.get("/", "").status()).isEqualTo(503);
+            Await.until(() -> "eleven passes", () -> looping.ended().size() == 11);
+        }
+    }
 }

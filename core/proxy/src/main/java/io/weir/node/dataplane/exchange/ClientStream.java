@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.weir.node.dataplane.body.BodyReader;
+import io.weir.node.dataplane.decide.Via;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.protocol.http.HeaderName;
@@ -37,8 +38,7 @@ public interface ClientStream {
         return "h2";
     }
 
-    /** The complete {@code Via} header line for this protocol. */
-    byte[] viaLine();
+    Via.Protocol viaProtocol();
 
     /** Schedules {@link Exchange#onDeadline} at a {@link System#nanoTime} value. */
     void setDeadline(long nanos);

@@ -1,6 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.EnumNames;
+import io.weir.node.dataplane.decide.Via;
 import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.StalenessGuard;
@@ -39,6 +40,8 @@ final class DataPlaneProblems {
     static final Problem BAD_EXPECTATION = Problem.of(417, "expectation-failed", "Unsupported expectation");
     static final Problem HTTP2_ONLY = Problem.of(505, "unsupported-version", "HTTP version not supported")
             .withDetail("This listener supports only HTTP/2");
+    static final Problem LOOP = Problem.of(508, "loop-detected", "The request is forwarded in a loop")
+            .withDetail("It has already passed this gateway " + Via.MAX_PASSES + " times");
     static final Problem INTERNAL = Problem.of(500, "internal-error", "Internal error");
     static final Problem TOO_MANY_CONNECTIONS = Problem.of(503, "too-many-connections", "Too many connections");
     static final Problem NO_ENDPOINT = Problem.of(503, "no-endpoint", "No healthy upstream endpoint");

@@ -3,6 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.weir.node.dataplane.body.BodyReader;
+import io.weir.node.dataplane.decide.Via;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tls.TlsConnection;
@@ -21,26 +22,26 @@ class DiscardingClientStream extends TimerEntry implements ClientStream {
     private final ListenerState.Settings settings;
     private final ClientPeer peer;
     private final ByteBufAllocator allocator;
-    private final byte[] viaLine;
+    private final Via.Protocol viaProtocol;
     private final boolean framesBodies;
     private @Nullable Exchange exchange;
     private @Nullable Set<ClientStream> running;
 
     /** @param like supplies the listener, address and allocator */
     DiscardingClientStream(ClientStream like) {
-        this(like.settings(), like.peer(), like.allocator(), like.viaLine(), like.framesBodies());
+        this(like.settings(), like.peer(), like.allocator(), like.viaProtocol(), like.framesBodies());
     }
 
     DiscardingClientStream(
             ListenerState.Settings settings,
             ClientPeer peer,
             ByteBufAllocator allocator,
-            byte[] viaLine,
+            Via.Protocol viaProtocol,
             boolean framesBodies) {
         this.settings = settings;
         this.peer = peer;
         this.allocator = allocator;
-        this.viaLine = viaLine;
+        this.viaProtocol = viaProtocol;
         this.framesBodies = framesBodies;
     }
 
@@ -133,8 +134,8 @@ class DiscardingClientStream extends TimerEntry implements ClientStream {
     }
 
     @Override
-    public byte[] viaLine() {
-        return viaLine;
+    public Via.Protocol viaProtocol() {
+        return viaProtocol;
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.weir.config.model.RouteDescription;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.config.parse.Units;
 import io.weir.node.balancing.BalancingPicker;
+import io.weir.node.dataplane.decide.Via;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.upstream.UpstreamPools;
@@ -61,7 +62,6 @@ import org.jspecify.annotations.Nullable;
  * a loop that serves no traffic.
  */
 public final class DryRunner {
-    private static final byte[] VIA = Octets.ascii("Via: 1.1 weir\r\n");
     private static final int TIMEOUT_SECONDS = 10;
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -252,7 +252,12 @@ public final class DryRunner {
         private List<String> options = new ArrayList<>();
 
         Run(ExplainService.Request request, String certificate, Listener listener, ListenerState.Settings settings) {
-            super(settings, peerOf(request.client(), listener, settings), UnpooledByteBufAllocator.DEFAULT, VIA, false);
+            super(
+                    settings,
+                    peerOf(request.client(), listener, settings),
+                    UnpooledByteBufAllocator.DEFAULT,
+                    Via.Protocol.HTTP_1_1,
+                    false);
             this.request = request;
             this.certificate = certificate;
             filters = new DryFilters(snapshot, request.consumer(), limits);

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.weir.config.formation.OtlpSettings;
 import io.weir.config.model.Route.Action;
 import io.weir.node.dataplane.body.BodyReader;
+import io.weir.node.dataplane.decide.Via;
 import io.weir.node.dataplane.decide.WaitingList;
 import io.weir.node.dataplane.exchange.DataPlaneProblems.ProblemBody;
 import io.weir.node.dataplane.exchange.LoopExchanges.AcmeChallengeResponder;
@@ -340,7 +341,7 @@ public final class Exchange {
         HeaderTable fields = request.headers();
         Problem problem = client().framesBodies() ? call.begin(request, record.startNanos) : null;
         problem = notAdmitted == null ? problem : notAdmitted;
-        problem = problem == null ? RequestChecks.problem(request, terms, client().tls()) : problem;
+        problem = problem == null ? RequestChecks.problem(request, terms, client().tls(), loop.via()) : problem;
         boolean expects = fields.expectation() >= 0 && !request.http10() && !body.ended();
         progress.expectsContinue = expects && !DataPlaneProblems.BAD_EXPECTATION.equals(problem);
         if (!passesListenerGuard(terms)) {
@@ -1081,6 +1082,10 @@ public final class Exchange {
 
     public boolean isHttp10() {
         return request.http10();
+    }
+
+    Via.Protocol viaProtocol() {
+        return request.http10() ? Via.Protocol.HTTP_1_0 : client().viaProtocol();
     }
 
     /** The loop's scratch space for a head. */

@@ -2,6 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.Importance;
 import io.weir.config.model.Policy;
+import io.weir.node.dataplane.decide.Via;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.CallContext;
@@ -32,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -426,6 +428,13 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Override
     public void call(Call grpc) {
         UnaryCall.begin(exchange, traffic, grpc);
+    }
+
+    @Override
+    public List<String> via() {
+        Via via = exchange.loop.via();
+        int before = via.passes(exchange.request.buffer(), exchange.request.headers());
+        return Collections.nCopies(before + 1, via.entry(exchange.viaProtocol()));
     }
 
     @Override

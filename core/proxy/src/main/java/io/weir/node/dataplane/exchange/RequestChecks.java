@@ -2,6 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.Route.Action;
 import io.weir.node.dataplane.decide.SiteTable;
+import io.weir.node.dataplane.decide.Via;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.RoutePlan;
 import io.weir.policy.api.RouteMatch;
@@ -39,7 +40,8 @@ final class RequestChecks {
     }
 
     /** Null if the request is acceptable. */
-    static @Nullable Problem problem(ParsedRequest request, ListenerState.Settings terms, @Nullable TlsConnection tls) {
+    static @Nullable Problem problem(
+            ParsedRequest request, ListenerState.Settings terms, @Nullable TlsConnection tls, Via via) {
         HeaderTable fields = request.headers();
         int expectation = fields.expectation();
         if (expectation >= 0 && !request.http10() && !fields.valueIs(expectation, EXPECTED)) {
@@ -47,6 +49,9 @@ final class RequestChecks {
         }
         if (tls != null && isMisdirected(request, terms.sites(), tls)) {
             return DataPlaneProblems.MISDIRECTED;
+        }
+        if (via.passes(request.buffer(), fields) >= Via.MAX_PASSES) {
+            return DataPlaneProblems.LOOP;
         }
         boolean tooLarge = terms.bodyBytes() > 0 && fields.contentLength() > terms.bodyBytes();
         return tooLarge ? DataPlaneProblems.BODY_TOO_LARGE : null;

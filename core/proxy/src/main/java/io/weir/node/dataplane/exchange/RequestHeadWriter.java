@@ -20,7 +20,6 @@ final class RequestHeadWriter {
     private static final byte[] VERSION = Octets.ascii(" HTTP/1.1\r\n");
     private static final byte[] HOST = Octets.ascii("Host: ");
     private static final byte[] CHUNKED = Octets.ascii("Transfer-Encoding: chunked\r\n");
-    private static final byte[] VIA_10 = Octets.ascii("Via: 1.0 weir\r\n");
     private static final byte[] UPGRADE = Octets.ascii(WebSocketHandshake.UPGRADE_LINES);
     private static final byte[] TE = Octets.ascii("TE: trailers\r\n");
     private static final byte[] TRAILERS = Octets.ascii("trailers");
@@ -86,7 +85,7 @@ final class RequestHeadWriter {
                 exchange.requestId,
                 preparedRoute.withheld | exchange.changes.withheld,
                 exchange.client().settings().addressHeader() != null);
-        out.add(request.http10() ? VIA_10 : exchange.client().viaLine());
+        out.add(exchange.loop.via().line(exchange.viaProtocol()));
         exchange.call.writeTimeout(out, nowNanos);
         if (changes.propagated != null) {
             out.add(TRACEPARENT).add(changes.propagated.header()).line();

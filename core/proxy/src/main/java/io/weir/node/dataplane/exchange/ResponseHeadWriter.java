@@ -270,6 +270,7 @@ public final class ResponseHeadWriter {
                 case 503 -> "Service Unavailable";
                 case 504 -> "Gateway Timeout";
                 case 505 -> "HTTP Version Not Supported";
+                case 508 -> "Loop Detected";
                 default -> "";
             };
         }

@@ -22,6 +22,7 @@ final class UnaryCall extends SideRequest {
 
     private final CoreContext.Call call;
     private final String authority;
+    private final String via;
     private final GrpcFrames frames = new GrpcFrames(MAX_REPLY_BYTES);
     /** Begins the next attempt, unless the given number has been made. */
     private final IntConsumer repeat;
@@ -38,6 +39,7 @@ final class UnaryCall extends SideRequest {
         this.call = call;
         this.repeat = repeat;
         authority = endpoint.origin().authority();
+        via = String.join(", ", exchange.context.via());
     }
 
     /** The call only asks, so it is repeated if its connection fails before a reply, while the request still waits. */
@@ -69,7 +71,7 @@ final class UnaryCall extends SideRequest {
         HeadBuffer lines = loop.headBytes()
                 .clear()
                 .add("POST " + call.path() + " HTTP/1.1\r\nHost: " + authority
-                        + "\r\nContent-Type: application/grpc\r\nTE: trailers\r\ngrpc-timeout: "
+                        + "\r\nVia: " + via + "\r\nContent-Type: application/grpc\r\nTE: trailers\r\ngrpc-timeout: "
                         + call.timeout().toMillis() + "m\r\n\r\n");
         taken.begin(this, false);
         return lines;

@@ -15,6 +15,7 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.decide.ConnectionAge;
+import io.weir.node.dataplane.decide.Via;
 import io.weir.node.dataplane.exchange.ClientPeer;
 import io.weir.node.dataplane.exchange.ClientPeer.PeerResolver;
 import io.weir.node.dataplane.exchange.ClientStream;
@@ -35,7 +36,6 @@ import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
-import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.List;
 import java.util.Objects;
@@ -52,7 +52,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Http1ClientConnection extends ChannelInboundHandlerAdapter implements ClientStream, OpenConnection {
     private static final Logger LOG = LoggerFactory.getLogger(Http1ClientConnection.class);
-    private static final byte[] VIA = Octets.ascii("Via: 1.1 weir\r\n");
 
     /** A connection that was used this recently may have the next request on its way, which a close would lose. */
     private static final long QUIET_NANOS = 1_000_000_000L;
@@ -376,8 +375,8 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     }
 
     @Override
-    public byte[] viaLine() {
-        return VIA;
+    public Via.Protocol viaProtocol() {
+        return Via.Protocol.HTTP_1_1;
     }
 
     @Override

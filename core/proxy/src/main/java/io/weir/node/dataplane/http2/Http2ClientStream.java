@@ -10,6 +10,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.body.BodyReader.Framing;
+import io.weir.node.dataplane.decide.Via;
 import io.weir.node.dataplane.exchange.ClientPeer;
 import io.weir.node.dataplane.exchange.ClientStream;
 import io.weir.node.dataplane.exchange.ConnectionAdmission;
@@ -24,7 +25,6 @@ import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
-import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import java.util.List;
@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One client stream and its exchange. {@link FramedRequestBody} handles input and {@link Http2ResponseWriter} output. Confined to its loop. */
 final class Http2ClientStream extends TimerEntry implements ClientStream {
-    private static final byte[] VIA = Octets.ascii("Via: 2.0 weir\r\n");
 
     /** Some clients, such as curl 7.88, discard a response that arrives together with a reset. */
     private static final long LINGER_NANOS = 500_000_000;
@@ -378,7 +377,7 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
     }
 
     @Override
-    public byte[] viaLine() {
-        return VIA;
+    public Via.Protocol viaProtocol() {
+        return Via.Protocol.HTTP_2;
     }
 }

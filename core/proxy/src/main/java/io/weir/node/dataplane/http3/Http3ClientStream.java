@@ -8,6 +8,7 @@ import io.netty.handler.codec.http3.Http3ErrorCode;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.body.BodyReader.Framing;
+import io.weir.node.dataplane.decide.Via;
 import io.weir.node.dataplane.exchange.ClientPeer;
 import io.weir.node.dataplane.exchange.ClientStream;
 import io.weir.node.dataplane.exchange.ConnectionAdmission;
@@ -22,7 +23,6 @@ import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.internals.netty.QuicInternals;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
-import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import java.util.List;
@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * the exchange take effect in {@link #flush}, so nothing calls back into it. Confined to its loop.
  */
 final class Http3ClientStream extends TimerEntry implements ClientStream {
-    private static final byte[] VIA = Octets.ascii("Via: 3.0 weir\r\n");
 
     private final Http3ClientConnection connection;
     private final QuicStreamChannel channel;
@@ -311,8 +310,8 @@ final class Http3ClientStream extends TimerEntry implements ClientStream {
     }
 
     @Override
-    public byte[] viaLine() {
-        return VIA;
+    public Via.Protocol viaProtocol() {
+        return Via.Protocol.HTTP_3;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
 import io.weir.node.balancing.BalancingPicker;
 import io.weir.node.dataplane.decide.LoadShedder;
+import io.weir.node.dataplane.decide.Via;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Snapshots;
@@ -57,6 +58,7 @@ public final class LoopContext {
     private final EventLoop events;
     private final Sockets sockets;
     private volatile Snapshots snapshots;
+    private volatile Via via = Via.UNNAMED;
     private final BalancingPicker picker;
     private final TrafficRecorder recorder;
     private final LoopTimer timer = new LoopTimer(System.nanoTime(), this::wake);
@@ -226,6 +228,15 @@ public final class LoopContext {
     /** Any thread. */
     public void setSnapshots(Snapshots next) {
         snapshots = next;
+    }
+
+    public Via via() {
+        return via;
+    }
+
+    /** Any thread. */
+    public void setVia(Via next) {
+        via = next;
     }
 
     public BalancingPicker picker() {
