@@ -1,8 +1,9 @@
 package io.weir.node.app;
 
 import io.weir.config.formation.NodeSettings;
+import io.weir.config.model.HostPort;
 import io.weir.config.parse.Configuration;
-import io.weir.node.admin.HealthStandIn;
+import io.weir.node.admin.NodeHealth;
 import io.weir.node.app.Main.BuildVersion;
 import io.weir.node.balancing.EndpointPickers;
 import io.weir.node.cluster.NodeScope;
@@ -57,7 +58,6 @@ final class NodeProcess {
     final LifeDriver life;
     final RejoinHold held;
     final WarmUp warmUp;
-    final HealthStandIn health = new HealthStandIn();
     private final long startedNanos;
     final EndpointStatuses statuses = new EndpointStatuses();
 
@@ -76,6 +76,7 @@ final class NodeProcess {
 
     private volatile @Nullable Telemetry telemetry;
     private final AtomicReference<@Nullable DataPlane> dataPlane = new AtomicReference<>();
+    private @Nullable HealthPort health;
     private volatile Snapshots served = new Snapshots();
 
     private @Nullable CompletableFuture<Void> drained;
@@ -145,7 +146,7 @@ final class NodeProcess {
             } finally {
                 warmUp.stop();
                 stopDataPlane();
-                health.close();
+                Optional.ofNullable(health).ifPresent(HealthPort::close);
             }
         }
     }
@@ -227,6 +228,16 @@ final class NodeProcess {
     /** Any thread. */
     void reopenLogs() {
         Optional.ofNullable(telemetry).ifPresent(Telemetry::reopenLog);
+    }
+
+    /** Opens the port at the first call. It stays open while the node joins again. */
+    HealthPort serveHealth(HostPort wanted, NodeHealth checks) throws IOException {
+        if (health == null) {
+            health = new HealthPort(wanted, checks);
+            LOG.info("health checks on http://{}", health.address());
+        }
+        health.use(checks);
+        return health;
     }
 
     void preloadDataPlane() {

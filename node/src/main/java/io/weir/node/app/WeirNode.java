@@ -10,6 +10,7 @@ import io.weir.config.parse.NamedFiles;
 import io.weir.node.admin.AdminListenerSettings;
 import io.weir.node.admin.AdminServer;
 import io.weir.node.admin.AdminToken;
+import io.weir.node.admin.NodeHealth;
 import io.weir.node.admin.NodeLifecycle;
 import io.weir.node.certificates.AdminTls;
 import io.weir.node.certificates.CertificateWiring;
@@ -215,7 +216,10 @@ final class WeirNode {
                 .toCompletableFuture()
                 .join();
         own.whenEnded().thenRun(AdminUrlFile.write(settings.name(), settings.admin(), admin.address()));
-        settings.healthAddress().ifPresent(wanted -> serveHealth(own, admin, wanted));
+        if (settings.healthAddress().isPresent()) {
+            HealthPort port = process.serveHealth(settings.healthAddress().get(), admin.health());
+            own.afterUnbinding("health-without-cluster", () -> port.use(NodeHealth.withoutCluster(lifecycle)));
+        }
         SystemdNotifier.ofEnvironment().ifPresent(systemd -> notifySystemd(systemd, own, admin));
         Optional<String> others = discoveryTarget(settings.cluster());
         others.ifPresent(they -> lifecycle.starting("a cluster: this node has not joined " + they + " yet"));
@@ -320,13 +324,6 @@ final class WeirNode {
             DataDirectory.recordContact(
                     settings.dataDir(), process.scope.clock().instant());
         }
-    }
-
-    private void serveHealth(Membership own, AdminServer admin, HostPort wanted) {
-        process.health.close();
-        HostPort address = admin.bindHealth(wanted).toCompletableFuture().join();
-        own.afterUnbinding("health-stand-in", () -> process.health.open(address, lifecycle));
-        LOG.info("health checks on http://{}", address);
     }
 
     /** Empty for a single-node cluster. */

@@ -35,11 +35,8 @@ final class AdminApi {
         NodeResource node = new NodeResource(ports, health, adminAddress, blocking);
 
         resources
-                .addPublic(HealthResource.LIVE, "liveness check", call -> health.live())
-                .addPublic(
-                        HealthResource.READY,
-                        "readiness check, with the conditions not yet met",
-                        call -> health.ready())
+                .addPublic(NodeHealth.LIVE, "liveness check", call -> health.live())
+                .addPublic(NodeHealth.READY, "readiness check, with the conditions not yet met", call -> health.ready())
                 .addPublic("/v1/openapi.json", "this OpenAPI description", new OpenApiResource()::get)
                 .add("GET", "/metrics", VIEWER, "this node's metrics in Prometheus' text format", node::metrics)
                 .add("GET", "/v1/nodes/self", VIEWER, "this node", node::self);

@@ -49,7 +49,7 @@ public final class AdminResponses {
         return RawHeader.create(name, value);
     }
 
-    static String write(Object body) {
+    public static String write(Object body) {
         try {
             return MAPPER.writeValueAsString(body);
         } catch (JsonProcessingException e) {

@@ -22,7 +22,6 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.Host;
 import org.apache.pekko.http.javadsl.settings.ParserSettings;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
-import org.apache.pekko.japi.function.Function;
 import org.jspecify.annotations.Nullable;
 import scala.concurrent.duration.FiniteDuration;
 
@@ -67,23 +66,15 @@ public final class AdminServer {
                 .map(engines -> plain.enableHttps(ConnectionContext.httpsServer(engines::get))
                         .adaptSettings(AdminServer::withSession))
                 .orElse(plain);
-        return server.bind(
-                        builder,
-                        server::handle,
-                        listening.address(),
-                        "the admin API",
-                        "weir.admin.address and weir.admin.port")
-                .thenApply(bound -> {
-                    server.binding.complete(bound);
-                    server.address.bound(addressOf(listening.address(), bound));
-                    return server;
-                });
+        return server.bind(builder).thenApply(bound -> {
+            server.binding.complete(bound);
+            server.address.bound(addressOf(listening.address(), bound));
+            return server;
+        });
     }
 
-    /** Serves the health checks in plaintext at an address of their own, too. Completes like {@link #bind}. */
-    public CompletionStage<HostPort> bindHealth(HostPort wanted) {
-        return bind(at(wanted), health::serveAlone, wanted, "the health check", "weir.health.address")
-                .thenApply(bound -> addressOf(wanted, bound));
+    public NodeHealth health() {
+        return health;
     }
 
     /** Serves everything from now on. */
@@ -101,15 +92,11 @@ public final class AdminServer {
         return Http.get(system).newServerAt(wanted.host(), wanted.port()).adaptSettings(this::settings);
     }
 
-    private CompletionStage<ServerBinding> bind(
-            ServerBuilder builder,
-            Function<HttpRequest, CompletionStage<HttpResponse>> handler,
-            HostPort wanted,
-            String what,
-            String setting) {
-        return builder.bind(handler).handle((bound, failure) -> {
+    private CompletionStage<ServerBinding> bind(ServerBuilder builder) {
+        return builder.bind(this::handle).handle((bound, failure) -> {
             if (bound == null) {
-                throw new CompletionException(cannotBind(what, wanted, setting, failure));
+                throw new CompletionException(cannotBind(
+                        "the admin API", listening.address(), "weir.admin.address and weir.admin.port", failure));
             }
             bound.addToCoordinatedShutdown(SHUTDOWN_GRACE, system);
             return bound;
@@ -138,7 +125,7 @@ public final class AdminServer {
         return settings.withParserSettings(settings.getParserSettings().withIncludeSslSessionAttribute(true));
     }
 
-    private static BindException cannotBind(String what, HostPort address, String setting, Throwable failure) {
+    public static BindException cannotBind(String what, HostPort address, String setting, Throwable failure) {
         Throwable cause = failure;
         while (cause.getCause() != null) {
             cause = cause.getCause();

@@ -21,9 +21,7 @@ import org.jspecify.annotations.Nullable;
  * {@code /health}: Pekko Management's checks (membership and any configured by the operator), plus the gateway's
  * readiness checks. Available from process start.
  */
-final class HealthResource {
-    static final String LIVE = "/health/live";
-    static final String READY = "/health/ready";
+final class HealthResource implements NodeHealth {
     static final String NO_MEMBER = "a cluster: this node is no member";
 
     private final ActorSystem<?> system;
@@ -44,33 +42,12 @@ final class HealthResource {
         ports = opened;
     }
 
-    /** Serves only GET and HEAD on the two health paths. */
-    CompletionStage<HttpResponse> serveAlone(HttpRequest request) {
-        return serve(
-                request,
-                new Problem(
-                        404,
-                        "not-found",
-                        "There is no such resource",
-                        "The available paths are " + LIVE + " and " + READY + "."));
-    }
-
     /** Serves the two paths while there is no admin API yet. */
     CompletionStage<HttpResponse> serveEarly(HttpRequest request) {
-        return serve(
-                request,
-                new Problem(
-                        503,
-                        "starting",
-                        "The node is starting",
-                        "Waiting for: " + String.join("; ", waitingFor()) + "."));
+        return TextBody.discard(request, system).thenCompose(done -> respond(request));
     }
 
-    private CompletionStage<HttpResponse> serve(HttpRequest request, Problem otherwise) {
-        return TextBody.discard(request, system).thenCompose(done -> respond(request, otherwise));
-    }
-
-    private CompletionStage<HttpResponse> respond(HttpRequest request, Problem otherwise) {
+    private CompletionStage<HttpResponse> respond(HttpRequest request) {
         String method = request.method().value();
         String path = request.getUri().path();
         if (method.equals("GET") || method.equals("HEAD")) {
@@ -81,31 +58,46 @@ final class HealthResource {
                 return ready();
             }
         }
-        HttpResponse response = AdminResponses.problem(ProblemReport.of(otherwise));
-        return CompletableFuture.completedFuture(
-                otherwise.status() == 503 ? response.addHeader(AdminResponses.header("Retry-After", "2")) : response);
+        Problem starting = new Problem(
+                503, "starting", "The node is starting", "Waiting for: " + String.join("; ", waitingFor()) + ".");
+        return CompletableFuture.completedFuture(AdminResponses.problem(ProblemReport.of(starting))
+                .addHeader(AdminResponses.header("Retry-After", "2")));
     }
 
     CompletionStage<HttpResponse> live() {
-        return checks.aliveResult().thenApply(result -> {
-            List<String> missing = missing(result);
-            lifecycle.stalled().ifPresent(missing::add);
-            return response(missing);
-        });
+        return liveness().thenApply(HealthResource::response);
     }
 
     CompletionStage<HttpResponse> ready() {
-        return readyAsMember()
-                .thenApply(response -> response.status().isFailure() && lifecycle.isReadyMeanwhile()
-                        ? AdminResponses.json(200, new ReadyReport(true, List.of(), true))
-                        : response);
+        return readiness().thenApply(HealthResource::response);
     }
 
-    private CompletionStage<HttpResponse> readyAsMember() {
+    private static HttpResponse response(ReadyReport report) {
+        return AdminResponses.json(report.ready() ? 200 : 503, report);
+    }
+
+    @Override
+    public CompletionStage<ReadyReport> liveness() {
+        return checks.aliveResult().thenApply(result -> {
+            List<String> missing = missing(result);
+            lifecycle.stalled().ifPresent(missing::add);
+            return report(missing);
+        });
+    }
+
+    @Override
+    public CompletionStage<ReadyReport> readiness() {
+        return readyAsMember()
+                .thenApply(report -> !report.ready() && lifecycle.isReadyMeanwhile()
+                        ? new ReadyReport(true, List.of(), true)
+                        : report);
+    }
+
+    private CompletionStage<ReadyReport> readyAsMember() {
         AdminServices opened = ports;
         List<String> own = ownMissing(opened);
         if (opened == null || !lifecycle.isServing()) {
-            return CompletableFuture.completedFuture(response(own));
+            return CompletableFuture.completedFuture(report(own));
         }
         return checks.readyResult().thenApply(result -> {
             List<String> missing = missing(result);
@@ -113,7 +105,7 @@ final class HealthResource {
                 missing.add(NO_MEMBER);
             }
             missing.addAll(own);
-            return response(missing);
+            return report(missing);
         });
     }
 
@@ -197,10 +189,9 @@ final class HealthResource {
         return missing;
     }
 
-    private HttpResponse response(List<String> missing) {
-        boolean good = missing.isEmpty();
+    private ReadyReport report(List<String> missing) {
         AdminServices opened = ports;
         boolean isolated = opened != null && opened.cluster().isolated();
-        return AdminResponses.json(good ? 200 : 503, new ReadyReport(good, missing, isolated));
+        return new ReadyReport(missing.isEmpty(), missing, isolated);
     }
 }

@@ -109,21 +109,6 @@ class HealthCheckTest {
         assertThat(send(server.address(), "GET /health/ready HTTP/1.0")).contains("[\"" + node.failure + "\"]");
     }
 
-    @Test
-    void anAddressOfTheirOwnServesNothingElse() throws IOException {
-        HostPort health = server.bindHealth(new HostPort("127.0.0.1", 0))
-                .toCompletableFuture()
-                .join();
-        assertThat(send(health, "GET /health/ready HTTP/1.0")).startsWith("HTTP/1.1 503");
-        start();
-        assertThat(send(health, "GET /health/ready HTTP/1.0")).startsWith("HTTP/1.1 200");
-        assertThat(send(health, "HEAD /health/live HTTP/1.0")).startsWith("HTTP/1.1 200");
-        for (String other :
-                new String[] {"GET /v1/cluster HTTP/1.0", "GET /metrics HTTP/1.0", "PUT /health/live HTTP/1.0"}) {
-            assertThat(send(health, other)).startsWith("HTTP/1.1 404");
-        }
-    }
-
     /** @param request its lines with a bar between them */
     private static String send(HostPort address, String request) throws IOException {
         try (Socket socket = new Socket(address.host(), address.port())) {
