@@ -249,6 +249,12 @@ POST /v1/config/reload:
       description: fails with 409 if anyone gains access to a route
       schema: {type: boolean}
     confirm: roll back unless confirmed within this time, such as 5m
+    if-changed:
+      description: applies only the files that have changed since they were last in force from this node
+      schema: {type: boolean}
+    take-over:
+      description: also applies a file that has never been in force from this node
+      schema: {type: boolean}
   header: {X-Weir-Message: 'the reason, for the history', If-Match: 'the ETag of the revision, part or object'}
   responses:
     200: {description: applies the configuration file of this node, application/json: ConfigChange}

@@ -30,8 +30,12 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the admin API. Follows no redirect and repeats no change. Every failure is a {@link CliException}. */
-record Api(Connection connection) {
+/**
+ * Calls the admin API. Follows no redirect and repeats no change. Every failure is a {@link CliException}.
+ *
+ * @param files the names under which the mistakes of parts are reported
+ */
+record Api(Connection connection, Map<String, String> files) {
     static final String JSON = "application/json";
     private static final int CONNECT_MILLIS = 5_000;
     private static final int READ_MILLIS = 30_000;
@@ -229,9 +233,11 @@ record Api(Connection connection) {
             }
         }
         for (JsonNode mistake : problem.path("errors")) {
-            details.add(mistake.path("part").asText("main") + ":" + Json.text(mistake, "line") + ":"
-                    + Json.text(mistake, "column") + optional(": ", mistake, "path")
-                    + optional(": ", mistake, "message") + optional("; expected ", mistake, "expected"));
+            String part = mistake.path("part").asText("main");
+            details.add(
+                    mistake.path("file").asText(files.getOrDefault(part, part)) + ":" + Json.text(mistake, "line") + ":"
+                            + Json.text(mistake, "column") + optional(": ", mistake, "path")
+                            + optional(": ", mistake, "message") + optional("; expected ", mistake, "expected"));
         }
         return new CliException(
                 status, Json.text(problem, "title") + asCommands(optional(": ", problem, "detail")), details);

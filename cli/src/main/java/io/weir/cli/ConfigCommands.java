@@ -53,11 +53,18 @@ final class ConfigCommands {
                         call -> new Change(
                                         call,
                                         "POST",
-                                        "/v1/config/reload",
+                                        call.withQuery("/v1/config/reload", "if-changed", "take-over"),
                                         Map.of("If-Match", etag(call.api().get(PARTS))),
                                         "")
                                 .reviewAndApply(),
-                        Change.options(Command.YES, AccessCommand.NO_NEW_ACCESS)),
+                        Change.options(
+                                new Option(
+                                        "--if-changed",
+                                        "only files that have changed since they were last in force from this node"),
+                                new Option("--take-over", "also a file that has never been in force from this node"),
+                                LocalNode.SETTINGS,
+                                Command.YES,
+                                AccessCommand.NO_NEW_ACCESS)),
                 new Command(
                         "edit",
                         "",
@@ -137,6 +144,10 @@ final class ConfigCommands {
 
     static String read(Invocation call, String file) {
         String text = call.terminal().read(file);
+        if (text.isBlank()) {
+            throw new CliException(
+                    file + ": is empty (expected a configuration; to delete a part: weir delete part NAME)");
+        }
         try {
             return call.has("env") ? new EnvironmentText(call.terminal().environment()).fill(text, file) : text;
         } catch (IllegalArgumentException e) {
@@ -159,6 +170,7 @@ final class ConfigCommands {
         }
         JsonNode live = call.api().get(PARTS);
         if (texts.size() > 1) {
+            call.operands().forEach(file -> call.noteFile(stem(file), file));
             return new Change(
                     call, "PATCH", PARTS, Map.of("Content-Type", Api.JSON, "If-Match", etag(live)), Json.write(texts));
         }
@@ -170,6 +182,7 @@ final class ConfigCommands {
             call.terminal()
                     .note(call.operand(0) + " stands for the part " + part + ". For a new part, add --part " + name);
         }
+        call.noteFile(part, call.operand(0));
         return ofPart(call, part, texts.path(name).asText(), etags.getOrDefault(part, etag(live)));
     }
 

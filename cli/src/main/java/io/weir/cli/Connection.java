@@ -54,8 +54,8 @@ record Connection(String server, String token, Optional<SSLContext> tls) {
         Optional<String> identity =
                 Optional.ofNullable(settings.get("cert-file")).map(terminal::read);
         Optional<LocalNode> local = wanted == null
-                ? Optional.of(LocalNode.choose(terminal))
-                : tokenFile.isPresent() ? Optional.empty() : LocalNode.at(terminal, checked(wanted));
+                ? Optional.of(LocalNode.choose(call))
+                : tokenFile.isPresent() ? Optional.empty() : LocalNode.at(call, checked(wanted));
         String server = checked(wanted == null ? local.orElseThrow().url() : wanted);
         String token = tokenFile.isEmpty() && identity.isPresent()
                 ? ""

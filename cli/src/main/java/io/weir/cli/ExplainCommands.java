@@ -102,6 +102,7 @@ final class ExplainCommands {
         Terminal terminal = call.terminal();
         String text = ConfigCommands.read(call, call.operand(0));
         String part = ConfigCommands.partOfFile(call, call.api().get("/v1/config/parts"));
+        call.noteFile(part, call.operand(0));
         JsonNode result = call.api()
                 .send(
                         "POST",

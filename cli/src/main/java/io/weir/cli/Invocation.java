@@ -19,6 +19,7 @@ final class Invocation {
     private final List<String> operands = new ArrayList<>();
     private final Map<String, List<String>> options = new HashMap<>();
     private final Set<String> warned = new HashSet<>();
+    private final Map<String, String> filesByPart = new HashMap<>();
     private @Nullable Api api;
 
     Invocation(Command command, List<String> arguments, Terminal terminal) {
@@ -102,9 +103,16 @@ final class Invocation {
 
     Api api() {
         if (api == null) {
-            api = new Api(Connection.of(this));
+            api = new Api(Connection.of(this), filesByPart);
         }
         return api;
+    }
+
+    /** Mistakes in that part are then reported with the name of its file. */
+    void noteFile(String part, String file) {
+        if (!file.equals("-")) {
+            filesByPart.put(part, file);
+        }
     }
 
     List<String> operands() {

@@ -2,6 +2,9 @@ package io.weir.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -23,14 +26,18 @@ import java.util.Optional;
  */
 record LocalNode(Path place, Path folder, String url, String certificate) {
     private static final Path PACKAGED = Path.of("/var/lib/weir");
+    private static final String DATA_DIR = "weir.node.data-dir";
+    static final Command.Option SETTINGS =
+            new Command.Option("--config FILE", "finds the node by the data directory in these node settings");
 
-    static LocalNode choose(Terminal terminal) {
-        List<LocalNode> nodes = all(terminal);
+    static LocalNode choose(Invocation call) {
+        Terminal terminal = call.terminal();
+        Optional<String> named = namedFolder(call);
+        List<LocalNode> nodes = all(terminal, named);
         if (nodes.isEmpty()) {
             throw new CliException(
                     0,
-                    "no running node found in "
-                            + terminal.variable("WEIR_NODE_DATA_DIR").orElse("./weir-data, " + PACKAGED + " or a demo"),
+                    "no running node found in " + named.orElse("./weir-data, " + PACKAGED + " or a demo"),
                     List.of("Run this as the node's user, or use --server URL with --token-file FILE."));
         }
         LocalNode first = nodes.get(0);
@@ -49,13 +56,36 @@ record LocalNode(Path place, Path folder, String url, String certificate) {
         return first;
     }
 
-    static Optional<LocalNode> at(Terminal terminal, String url) {
-        return all(terminal).stream().filter(node -> node.url.equals(url)).findFirst();
+    static Optional<LocalNode> at(Invocation call, String url) {
+        return all(call.terminal(), namedFolder(call)).stream()
+                .filter(node -> node.url.equals(url))
+                .findFirst();
     }
 
-    private static List<LocalNode> all(Terminal terminal) {
+    /** As for a node, the variable takes precedence over the settings. */
+    private static Optional<String> namedFolder(Invocation call) {
+        return call.terminal().variable("WEIR_NODE_DATA_DIR").or(() -> call.option("config")
+                .flatMap(file -> dataDirectory(call.terminal(), file)));
+    }
+
+    private static Optional<String> dataDirectory(Terminal terminal, String file) {
+        String text = terminal.read(file);
+        Path path = terminal.folder().resolve(file);
+        try {
+            // The library reads only UTF-8, but needs the file to find what that includes.
+            Config settings = (new String(Files.readAllBytes(path), UTF_8).endsWith(text)
+                            ? ConfigFactory.parseFile(path.toFile())
+                            : ConfigFactory.parseString(text))
+                    .resolve();
+            return settings.hasPath(DATA_DIR) ? Optional.of(settings.getString(DATA_DIR)) : Optional.empty();
+        } catch (IOException | ConfigException e) {
+            throw new CliException("cannot read " + file, e);
+        }
+    }
+
+    private static List<LocalNode> all(Terminal terminal, Optional<String> named) {
         List<LocalNode> nodes = new ArrayList<>();
-        for (Path place : places(terminal)) {
+        for (Path place : places(terminal, named)) {
             List<Path> folders = new ArrayList<>(List.of(place));
             folders.addAll(children(place, ""));
             for (Path folder : folders) {
@@ -67,8 +97,7 @@ record LocalNode(Path place, Path folder, String url, String certificate) {
         return nodes;
     }
 
-    private static List<Path> places(Terminal terminal) {
-        Optional<String> named = terminal.variable("WEIR_NODE_DATA_DIR");
+    private static List<Path> places(Terminal terminal, Optional<String> named) {
         if (named.isPresent()) {
             return List.of(terminal.folder().resolve(named.get()));
         }

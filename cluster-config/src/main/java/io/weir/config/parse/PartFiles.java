@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -22,6 +23,16 @@ public final class PartFiles {
     private final Map<String, String> texts = new LinkedHashMap<>();
 
     private PartFiles() {}
+
+    /** A shell empties the target of {@code >} before the command starts, and leaves it so if the command fails. */
+    public static final class EmptyFileException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        EmptyFileException(Path file, String part) {
+            super(file + ": is empty (expected a configuration"
+                    + (part.equals(Parts.MAIN) ? "" : "; to delete the part " + part + ", delete the file") + ")");
+        }
+    }
 
     /**
      * @param fill changes the text of a file first
@@ -40,11 +51,16 @@ public final class PartFiles {
             if (ValueParsers.name(name).isEmpty()) {
                 throw new IOException(file + ": cannot name a part (expected " + ValueParsers.NAME + ")");
             }
+            String text;
             try {
-                parts.texts.put(name, fill.apply(NamedFiles.read(file), file));
+                text = NamedFiles.read(file);
             } catch (IOException e) {
                 throw new IOException(NamedFiles.unreadable(file, e), e);
             }
+            if (text.isBlank()) {
+                throw new EmptyFileException(file, name);
+            }
+            parts.texts.put(name, fill.apply(text, file));
         }
         return parts;
     }
@@ -57,9 +73,7 @@ public final class PartFiles {
     public static List<Path> inFolder(Path folder) throws IOException {
         List<Path> files;
         try (Stream<Path> entries = Files.list(folder)) {
-            files = entries.filter(file -> IN_FOLDER
-                            .matcher(String.valueOf(file.getFileName()))
-                            .matches())
+            files = entries.filter(PartFiles::isPart)
                     .filter(file -> !Files.isDirectory(file))
                     .sorted()
                     .toList();
@@ -70,6 +84,11 @@ public final class PartFiles {
             throw new IOException(folder + ": has no part main (expected a file weir.yaml or main.yaml in the folder)");
         }
         return files;
+    }
+
+    /** Whether a file of this name counts in a folder. */
+    public static boolean isPart(Path file) {
+        return IN_FOLDER.matcher(String.valueOf(file.getFileName())).matches();
     }
 
     /** By part. */
@@ -91,10 +110,13 @@ public final class PartFiles {
         return Objects.requireNonNull(files.get(Parts.MAIN));
     }
 
+    public Optional<Path> file(String part) {
+        return Optional.ofNullable(files.get(part.isEmpty() ? Parts.MAIN : part));
+    }
+
     /** A part that has none of these files keeps its name. */
-    String fileOf(String part) {
-        Path file = files.get(part.isEmpty() ? Parts.MAIN : part);
-        return file == null ? part : file.toString();
+    public String fileOf(String part) {
+        return file(part).map(Path::toString).orElse(part);
     }
 
     String names() {

@@ -24,6 +24,7 @@ import io.weir.node.cluster.LastingCalls;
 import io.weir.node.cluster.SentMessages;
 import io.weir.node.cluster.Voters;
 import io.weir.node.configuration.ConfigControl;
+import io.weir.node.configuration.StartFiles;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
@@ -133,7 +134,7 @@ final class ControlWiring {
                 system, () -> EdgeRoster.announce(system, () -> config.live().revision()));
         ClusterLog.get(system).watchRevision(config::isCurrent);
         config.onActivate(ClusterLog.get(system)::activated);
-        config.watchStartFile(settings);
+        config.watchStartFile(settings, node.get(StartFiles.class));
         membership.watch(new PauseDetector(
                 snapshots.freshness(),
                 revocations.index().freshness(),

@@ -10,6 +10,7 @@ import io.weir.node.support.NodeEnvironment;
 import io.weir.node.testkit.KeepAliveClient;
 import io.weir.node.testkit.Pebble;
 import io.weir.node.testkit.Ports;
+import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.TestClock;
 import io.weir.policy.api.testkit.Await;
 import java.io.ByteArrayOutputStream;
@@ -21,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +71,8 @@ class FirstStartTest {
             Await.until(() -> cli("status"), () -> !cli("status").contains("has changed"));
 
             Files.writeString(file, main("third") + "routs: []\n");
-            assertThat(cli("reload")).contains(":4:1", "did you mean routes?");
+            assertThat(cli("reload")).contains(file + ":4:1", "did you mean routes?");
+            assertThat(cli("apply weir.yaml")).contains("weir.yaml:4:1");
             assertThat(node.terminate()).isZero();
         }
         Files.writeString(file, main("third"));
@@ -78,6 +81,85 @@ class FirstStartTest {
             Files.delete(file);
             assertThat(cli("reload")).contains("weir.yaml does not exist");
             assertThat(node.isAlive()).isTrue();
+        }
+    }
+
+    /** Runs the unit's {@code ExecReload}, which has to find the node by its settings. */
+    private String reloadService() throws IOException {
+        Files.writeString(folder.resolve("node.conf"), "weir { node.data-dir = \"" + folder.resolve("data") + "\" }\n");
+        return cli(
+                Map.of("XDG_CONFIG_HOME", folder.toString()),
+                Files.readString(Repository.path("packaging/weir.service"))
+                        .replaceFirst("(?s).*\nExecReload=\\S+ ([^\n]*).*", "$1")
+                        .replace("/etc/weir/", ""));
+    }
+
+    /** A node serves a revision a moment before it accepts changes that are based on it. */
+    private void awaitSettled(String body) {
+        awaitBody("/", body);
+        Await.until(
+                () -> cli("status"), () -> cli("reload --take-over --dry-run").contains("Dry run"));
+    }
+
+    @Test
+    void theReloadOfTheServiceAppliesOnlyAFileThatHasChanged() throws IOException {
+        Path file = Files.writeString(folder.resolve("weir.yaml"), main("sample"));
+        Files.writeString(folder.resolve("real.yaml"), main("real"));
+        try (EmbeddedNode node = start("--set", "weir.node.document=" + file)) {
+            awaitSettled("sample");
+            assertThat(cli("apply real.yaml")).contains("Revision 2 is live.");
+
+            assertThat(reloadService()).isEqualTo("No changes.\n");
+            assertThat(body("/")).isEqualTo("real");
+            assertThat(node.output()).doesNotContain("weir reload");
+
+            assertThat(cli("reload --yes")).contains("Revision 3 is live.");
+            assertThat(body("/")).isEqualTo("sample");
+            assertThat(cli("history")).contains("reload of " + file + " on ");
+
+            Files.writeString(file, main("edited"));
+            assertThat(reloadService()).contains("Revision 4 is live.");
+            assertThat(cli("apply real.yaml")).contains("Revision 5 is live.");
+            assertThat(reloadService()).isEqualTo("No changes.\n");
+            assertThat(body("/")).isEqualTo("real");
+        }
+    }
+
+    @Test
+    void aFileThatWasNeverInForceNeedsATakeOver() throws IOException {
+        Files.writeString(folder.resolve("real.yaml"), main("real"));
+        try (EmbeddedNode node = start()) {
+            Await.until(node::output, () -> cli("apply real.yaml --dry-run").contains("Dry run"));
+            assertThat(cli("apply real.yaml")).contains("Revision 1 is live.");
+            assertThat(node.terminate()).isZero();
+        }
+        Path file = Files.writeString(folder.resolve("weir.yaml"), main("sample"));
+        try (EmbeddedNode node = start(file.toString())) {
+            Await.until(node::output, () -> node.output().contains("has never been in force from this node"));
+            awaitSettled("real");
+            assertThat(reloadService()).contains(file + " may be an old copy");
+            assertThat(cli("reload --yes")).contains(file + " may be an old copy");
+            assertThat(cli("key new acme")).contains("revision 2").doesNotContain("warning: the file");
+            assertThat(body("/")).isEqualTo("real");
+            assertThat(node.output() + cli("status")).doesNotContain("weir reload", "--take-over");
+
+            assertThat(cli("reload --take-over --yes")).contains("Revision 3 is live.");
+            assertThat(body("/")).isEqualTo("sample");
+            assertThat(cli("reload")).contains("No changes.");
+        }
+    }
+
+    @Test
+    void aNewKeyHasAWarningIfTheFileWouldDeleteIt() throws IOException {
+        Path file = Files.writeString(folder.resolve("weir.yaml"), main("first"));
+        try (EmbeddedNode node = start(file.toString(), "--watch")) {
+            awaitSettled("first");
+            assertThat(cli("key new acme")).contains("warning: the file " + file + " on ", "--stored");
+            assertThat(cli("key new lasting --stored")).doesNotContain("warning: the file");
+
+            Files.move(Files.writeString(folder.resolve("next"), main("second")), file, StandardCopyOption.ATOMIC_MOVE);
+            Await.until(node::output, () -> node.output().contains("which has deleted consumers/acme"));
+            assertThat(cli("get consumers")).contains("lasting");
         }
     }
 
@@ -200,13 +282,18 @@ class FirstStartTest {
     }
 
     private String cli(String line) {
+        return cli(
+                Map.of(
+                        "WEIR_SERVER",
+                        "http://127.0.0.1:" + ports.get(2),
+                        "WEIR_TOKEN_FILE",
+                        folder.resolve("data/admin-token").toString()),
+                line);
+    }
+
+    private String cli(Map<String, String> environment, String line) {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(output, true, UTF_8);
-        Map<String, String> environment = Map.of(
-                "WEIR_SERVER",
-                "http://127.0.0.1:" + ports.get(2),
-                "WEIR_TOKEN_FILE",
-                folder.resolve("data/admin-token").toString());
         Cli.run(
                 new Terminal(InputStream.nullInputStream(), out, out, environment, folder, false, false),
                 line.split(" "));

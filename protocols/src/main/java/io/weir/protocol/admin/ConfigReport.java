@@ -45,6 +45,13 @@ public record ConfigReport(
         changes = List.copyOf(changes);
     }
 
+    /** For a request that has nothing to change. */
+    public static ConfigReport unchanged(long revision, String hash, boolean dryRun) {
+        List<String> none = List.of();
+        return new ConfigReport(
+                revision, hash, dryRun, none, none, none, List.of(), "", null, List.of(), null, null, null, null, null);
+    }
+
     /**
      * An API key that no consumer has any longer.
      *

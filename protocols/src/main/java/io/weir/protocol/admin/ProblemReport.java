@@ -3,6 +3,8 @@ package io.weir.protocol.admin;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.weir.protocol.http.Problem;
 import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An admin API error (RFC 9457, {@code application/problem+json}). Empty members are omitted.
@@ -52,6 +54,20 @@ public record ProblemReport(
         return new ProblemReport(type, title, status, detail, field, expected, node, newErrors);
     }
 
+    /** @param fileOfPart gives the file that a part was read from */
+    public ProblemReport inFiles(UnaryOperator<String> fileOfPart) {
+        return with(errors.stream()
+                .map(one -> new DocumentMistake(
+                        one.line,
+                        one.column,
+                        one.path,
+                        one.message,
+                        one.expected,
+                        one.part,
+                        fileOfPart.apply(one.part)))
+                .toList());
+    }
+
     /**
      * A configuration error.
      *
@@ -60,6 +76,14 @@ public record ProblemReport(
      * @param path the field, e.g. {@code upstreams[2].timeouts.connect}; empty for the root
      * @param expected describes valid values; may be empty
      * @param part the part of the configuration; empty for the syntax of a single object in the request
+     * @param file the node's file that has the part; only after a reload
      */
-    public record DocumentMistake(int line, int column, String path, String message, String expected, String part) {}
+    public record DocumentMistake(
+            int line,
+            int column,
+            String path,
+            String message,
+            String expected,
+            String part,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String file) {}
 }

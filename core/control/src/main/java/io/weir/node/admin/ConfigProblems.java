@@ -93,7 +93,7 @@ public final class ConfigProblems {
         return new AdminException(ProblemReport.of(problem)
                 .with(invalid.mistakes().stream()
                         .map(one -> new ProblemReport.DocumentMistake(
-                                one.line(), one.column(), one.path(), one.message(), one.expected(), one.file()))
+                                one.line(), one.column(), one.path(), one.message(), one.expected(), one.file(), null))
                         .toList()));
     }
 

@@ -4,7 +4,6 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.protocol.cluster.ConfigMark;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -70,12 +69,6 @@ public interface ConfigService {
      * @param isStored whether there is a consumer of that name outside of the configuration
      */
     List<String> warnings(GatewayConfig document, Predicate<String> isStored);
-
-    /**
-     * What the files of {@code weir.node.document} have now, by part. The text of a part whose file has been deleted is empty. There is no
-     * part if the node has no such setting. Blocks.
-     */
-    Map<String, String> startFileTexts() throws IOException;
 
     /** This node's live configuration. */
     Live live();

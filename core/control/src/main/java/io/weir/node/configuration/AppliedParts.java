@@ -5,23 +5,26 @@ import io.weir.node.support.DamagedException;
 import io.weir.node.support.FileCheck;
 import io.weir.node.support.Quarantine;
 import io.weir.node.support.SealedFile;
+import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The hashes that the files of {@code weir.node.document} had when they were last in force, by part. With them, a restart does not undo
- * later changes over the admin API. A deleted file stays as an empty one, because a rollback can restore its part. Thread-safe; blocks.
+ * The hashes that the files of {@code weir.node.document} had when they were last in force, by part. With them, neither a restart nor the reload
+ * of the service undoes later changes over the admin API. A deleted file stays as an empty one, because a rollback can restore its part. Thread-safe; blocks.
  */
 final class AppliedParts {
     private static final Logger LOG = LoggerFactory.getLogger(AppliedParts.class);
+    private static final String DELETED = Sha256.hex("");
 
     /** Only the hash, as earlier releases read it. */
     private final SealedFile main;
@@ -29,7 +32,7 @@ final class AppliedParts {
     /** A line with the name and the hash of each other part. */
     private final SealedFile others;
 
-    private @Nullable Map<String, String> hashes;
+    private volatile @Nullable Map<String, String> hashes;
 
     AppliedParts(Path dataDir) {
         main = SealedFile.ofText(dataDir.resolve("applied-document"), text -> text.matches("\\p{XDigit}{64}"));
@@ -37,7 +40,7 @@ final class AppliedParts {
     }
 
     /** @param present the hashes of the files. After damage they count as applied, because applying them again could undo later changes */
-    synchronized Map<String, String> read(Map<String, String> present) throws IOException {
+    synchronized Map<String, String> read(Supplier<Map<String, String>> present) throws IOException {
         if (hashes != null) {
             return hashes;
         }
@@ -46,7 +49,7 @@ final class AppliedParts {
             main.read().ifPresent(hash -> found.put(Parts.MAIN, text(hash)));
         } catch (DamagedException e) {
             setAside(main, e);
-            found.put(Parts.MAIN, present.getOrDefault(Parts.MAIN, ""));
+            found.put(Parts.MAIN, present.get().getOrDefault(Parts.MAIN, ""));
         }
         try {
             others.read().ifPresent(lines -> text(lines)
@@ -55,7 +58,7 @@ final class AppliedParts {
                     .forEach(line -> found.put(line[0], line[1])));
         } catch (DamagedException e) {
             setAside(others, e);
-            present.forEach((part, hash) -> {
+            present.get().forEach((part, hash) -> {
                 if (!part.equals(Parts.MAIN)) {
                     found.put(part, hash);
                 }
@@ -79,10 +82,30 @@ final class AppliedParts {
         return new String(bytes, StandardCharsets.US_ASCII);
     }
 
-    synchronized void remember(Map<String, String> next) {
-        if (!next.equals(hashes)) {
-            hashes = Map.copyOf(next);
-            store(next);
+    /** Whether the part was last in force from a file that existed. False before the first {@link #read}. Never blocks. */
+    boolean hasFile(String part) {
+        Map<String, String> known = hashes;
+        return known != null && !known.getOrDefault(part, DELETED).equals(DELETED);
+    }
+
+    /** The hashes of the other parts stay. */
+    synchronized void remember(Map<String, String> inForce) {
+        try {
+            Map<String, String> next = new TreeMap<>(read(() -> inForce));
+            next.putAll(inForce);
+            if (!next.equals(hashes)) {
+                hashes = next;
+                store(next);
+            }
+        } catch (IOException e) {
+            LOG.warn("{} cannot be read: {}", main.path(), e.toString());
+        }
+    }
+
+    /** For the first configuration of a cluster. A later text may have been applied before this is called. */
+    synchronized void rememberFirst(Map<String, String> inForce) {
+        if (!hasFile(Parts.MAIN)) {
+            remember(inForce);
         }
     }
 

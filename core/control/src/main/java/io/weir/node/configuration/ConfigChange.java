@@ -9,7 +9,9 @@ import io.weir.node.admin.ConfigService.Outcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * A requested change of the configuration.
@@ -43,7 +45,16 @@ record ConfigChange(
             List<String> warnings,
             Optional<Pending> pending,
             Configuration before,
-            Configuration after) {}
+            Configuration after) {
+
+        /** The names of the consumers that this request has changed. */
+        Set<String> consumers() {
+            return changes.stream()
+                    .filter(change -> change.kind() == ResourceChange.Kind.CONSUMER)
+                    .map(ResourceChange::name)
+                    .collect(Collectors.toSet());
+        }
+    }
 
     /** A revision has one author and one message, and the result of one change must not depend on another that may still fail. */
     boolean canShareRevisionWith(ConfigChange other) {

@@ -47,7 +47,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -87,7 +86,8 @@ public final class ConfigChanges {
             ClusterUsage usage,
             ConsumerStore consumers,
             ChangeChecks checks,
-            Rollbacks rollbacks) {}
+            Rollbacks rollbacks,
+            StartFiles startFiles) {}
 
     ConfigChanges(ConfigService config, Services ports, PartIndex index, Executor blocking, NodeClock clock) {
         this.clock = clock;
@@ -104,9 +104,30 @@ public final class ConfigChanges {
                 .thenCompose(usage -> enqueue(new Waiting(change, usage, clock.nanos(), new CompletableFuture<>())))
                 .thenCompose(applied -> missing(applied.accepted())
                         .thenCombineAsync(
-                                afterRollback(change, applied),
+                                change.target().isPresent() ? ofKeysInFiles(applied) : afterRollback(change, applied),
                                 (missing, notes) -> response(call, change.options(), applied, missing, notes),
                                 blocking));
+    }
+
+    /** Warns of new API keys in a part that a node's file replaces. */
+    private CompletionStage<List<String>> ofKeysInFiles(Applied applied) {
+        Set<String> consumers = applied.consumers();
+        if (consumers.isEmpty()
+                || ConfigDiff.removedKeys(
+                                applied.after().document(), applied.before().document())
+                        .stream()
+                        .noneMatch(added -> consumers.contains(added.consumer()))) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return ports.startFiles()
+                .having(Set.copyOf(
+                        applied.after().parts().changedSince(applied.before().parts())))
+                .thenApply(files -> files.stream()
+                        .limit(1)
+                        .map(
+                                file -> "the file " + file + " lacks this key, and deletes it when it is next applied."
+                                        + " To keep the key, add its hash to the file, or make a new consumer with weir key new --stored")
+                        .toList());
     }
 
     /** What the features report about a rollback; empty after any other change. */
@@ -444,11 +465,7 @@ public final class ConfigChanges {
                 applied.changes().stream().map(ResourceChange::toString).toList();
         call.attempt().changed(lines);
         long revision = applied.accepted().revision();
-        // The revision may also have the changes of other requests.
-        Set<String> own = applied.changes().stream()
-                .filter(change -> change.kind() == ResourceChange.Kind.CONSUMER)
-                .map(ResourceChange::name)
-                .collect(Collectors.toSet());
+        Set<String> own = applied.consumers();
         RestoredAccess restored = options.dryRun() ? withHistory(restored(applied.before(), applied.after())) : null;
         ChangeEffects effects = restored == null ? null : effects(applied.before(), applied.after(), restored);
         HttpResponse response = AdminResponses.json(

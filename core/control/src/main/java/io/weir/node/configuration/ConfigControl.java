@@ -47,16 +47,18 @@ public final class ConfigControl implements ConfigService {
     private final ConfigProposer proposer;
     private final RevisionWarnings warnings = new RevisionWarnings();
     private final Map<String, String> initialHashes;
+    private final AppliedParts appliedParts;
     private final AtomicBoolean proposingInitial = new AtomicBoolean();
     private final AtomicBoolean reportedNone = new AtomicBoolean();
     private final CompletableFuture<String> initialRefusal = new CompletableFuture<>();
     private volatile String initialObstacle = "";
-    private volatile Optional<StartFile> startFile = Optional.empty();
 
     private ConfigControl(
-            ActorSystem<?> system, NodeCalls calls, RevisionStore store, Stager stager, Optional<Configuration> initial)
+            ActorSystem<?> system, NodeCalls calls, Path dataDir, Stager stager, Optional<Configuration> initial)
             throws IOException {
         this.system = system;
+        RevisionStore store = RevisionStore.open(dataDir.resolve(FOLDER));
+        appliedParts = new AppliedParts(dataDir);
         initialHashes =
                 initial.map(first -> StartFile.hashes(first.parts().texts())).orElse(Map.of());
         this.calls = calls;
@@ -79,8 +81,7 @@ public final class ConfigControl implements ConfigService {
     public static ConfigControl start(
             ActorSystem<?> system, NodeCalls calls, Path dataDir, Stager stager, Optional<Configuration> initial)
             throws IOException {
-        ConfigControl control =
-                new ConfigControl(system, calls, RevisionStore.open(dataDir.resolve(FOLDER)), stager, initial);
+        ConfigControl control = new ConfigControl(system, calls, dataDir, stager, initial);
         control.follower.start(() -> initial.ifPresentOrElse(control::proposeInitial, control::reportNoConfiguration));
         return control;
     }
@@ -96,7 +97,9 @@ public final class ConfigControl implements ConfigService {
     private void proposeInitial(Configuration document) {
         if (proposingInitial.compareAndSet(false, true)) {
             put(document, OptionalLong.of(0), false, "weir.node.document").whenComplete((outcome, failure) -> {
-                if (outcome instanceof Outcome.Refused refused) {
+                if (outcome instanceof Outcome.Accepted) {
+                    blocking.execute(() -> appliedParts.rememberFirst(initialHashes));
+                } else if (outcome instanceof Outcome.Refused refused) {
                     String reason = "weir.node.document cannot be used on " + refused.node() + ": " + refused.reason();
                     LOG.error(reason);
                     liveState.initialRefused(reason);
@@ -151,21 +154,6 @@ public final class ConfigControl implements ConfigService {
         return warnings.of(document, isStored);
     }
 
-    /** Whether {@code weir.node.document} has changed and is not in force, for {@code weir status}. */
-    Optional<String> startFileWarning() {
-        return startFile.flatMap(StartFile::warning);
-    }
-
-    @Override
-    public Map<String, String> startFileTexts() throws IOException {
-        Optional<StartFile> file = startFile;
-        try {
-            return file.isPresent() ? file.get().texts() : Map.of();
-        } catch (StartFile.InvalidConfigException e) {
-            throw new IOException(e.getMessage(), e);
-        }
-    }
-
     /** Completes with the reason if a node cannot use the first configuration of the cluster. */
     public CompletionStage<String> whenInitialRefused() {
         return initialRefusal.minimalCompletionStage();
@@ -177,9 +165,13 @@ public final class ConfigControl implements ConfigService {
     }
 
     /** Follows {@code weir.node.document}, if it is set. */
-    public void watchStartFile(NodeSettings settings) {
-        startFile = settings.document().map(file -> new StartFile(file, initialHashes, settings, this));
-        startFile.ifPresent(file -> Periodic.startBlocking(system, "start-file", WatchedFiles.INTERVAL, file::poll));
+    public void watchStartFile(NodeSettings settings, StartFiles all) {
+        if (settings.document().isPresent()) {
+            StartFile file = new StartFile(settings, initialHashes, appliedParts, this, NodeScope.clock(system));
+            all.setOwn(file);
+            system.getWhenTerminated().thenRun(file::close);
+            Periodic.startBlocking(system, "start-file", WatchedFiles.INTERVAL, file::poll);
+        }
     }
 
     /**
@@ -214,10 +206,7 @@ public final class ConfigControl implements ConfigService {
     /** Reads this node's files, and gets the content of damaged ones again. Blocks. */
     public void verify(FileCheck check) throws IOException {
         staging.store().verify(check);
-        Optional<StartFile> file = startFile;
-        if (file.isPresent()) {
-            file.get().verify(check);
-        }
+        appliedParts.verify(check);
     }
 
     @Override

@@ -23,7 +23,6 @@ import io.weir.node.admin.TextBody;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.protocol.admin.PartsReport;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -46,6 +45,7 @@ public final class ConfigResource implements AdminExtension {
     private final PartIndex index = new PartIndex();
     private final ConfigChanges changes;
     private final ConsumerStore consumers;
+    private final StartFiles startFiles;
 
     /** @param blocking parses and renders configurations, which is slow for large ones */
     public ConfigResource(
@@ -54,6 +54,7 @@ public final class ConfigResource implements AdminExtension {
         this.config = config;
         this.blocking = blocking;
         consumers = services.consumers();
+        startFiles = services.startFiles();
         changes = new ConfigChanges(config, services, index, blocking, NodeScope.clock(system));
     }
 
@@ -69,12 +70,6 @@ public final class ConfigResource implements AdminExtension {
                         this::put)
                 .alsoForParts()
                 .add("GET", "/v1/config/schema", AdminRole.VIEWER, "the JSON Schema of configurations", this::schema)
-                .add(
-                        "POST",
-                        "/v1/config/reload",
-                        AdminRole.ADMIN,
-                        "applies the configuration file of this node",
-                        this::reload)
                 .add("GET", "/v1/config/parts", AdminRole.VIEWER, "lists the parts", this::list)
                 .addWithBody(
                         "PATCH",
@@ -89,6 +84,7 @@ public final class ConfigResource implements AdminExtension {
                 .add("DELETE", PART, AdminRole.ADMIN, "deletes a part", this::delete)
                 .alsoForParts();
         new ConsumerMove(config, changes, consumers, index, blocking).register(routes);
+        new ReloadResource(config, changes, startFiles, blocking).register(routes);
         new HistoryResource(config, changes, blocking).register(routes);
         new ObjectResource(system, config, changes, index, blocking).register(routes);
     }
@@ -248,36 +244,6 @@ public final class ConfigResource implements AdminExtension {
                         call,
                         new ConfigChange(
                                 options, Optional.empty(), parts -> patched(call, parts, SyntaxNodes.fields(body)))));
-    }
-
-    private CompletionStage<HttpResponse> reload(AdminRequest call) {
-        call.allowQuery("dry-run", "no-new-access", "confirm");
-        ChangeOptions options = ChangeOptions.of(call).ofRevision();
-        return CompletableFuture.supplyAsync(this::startFileTexts, blocking)
-                .thenCompose(texts -> submit(call, options, parts -> {
-                    texts.keySet().forEach(part -> ConfigChanges.requireSettled(call, parts, part));
-                    return parts.with(texts);
-                }));
-    }
-
-    private Map<String, String> startFileTexts() {
-        try {
-            Map<String, String> texts = config.startFileTexts();
-            if (texts.isEmpty()) {
-                throw AdminException.of(
-                        409,
-                        "no-configuration-file",
-                        "The node has no configuration file",
-                        "It was started without weir.node.document. Send a file with weir apply FILE.");
-            }
-            return texts;
-        } catch (IOException e) {
-            throw AdminException.of(
-                    409,
-                    "no-configuration-file",
-                    "The node cannot read its configuration file",
-                    String.valueOf(e.getMessage()));
-        }
     }
 
     private static Parts patched(AdminRequest call, Parts parts, Map<String, SyntaxNode> texts) {

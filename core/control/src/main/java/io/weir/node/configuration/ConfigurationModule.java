@@ -12,12 +12,14 @@ public final class ConfigurationModule implements NodeModule {
     @Override
     public void start(NodeContext node) {
         node.provide(Rollbacks.class, new Rollbacks());
+        node.provide(StartFiles.class, new StartFiles(node.calls()));
     }
 
     @Override
     public void open(NodeContext node) {
         node.get(ConfigControl.class).watch(node.get(ClusterUsage.class), node.get(Rollbacks.class));
-        node.addWarning(node.get(ConfigControl.class)::startFileWarning);
+        StartFiles files = node.get(StartFiles.class);
+        node.addWarning(() -> files.own().flatMap(StartFile::warning));
         node.get(ConfigControl.class).logWarnings(node.get(StoredConsumers.class)::has);
     }
 
@@ -29,7 +31,8 @@ public final class ConfigurationModule implements NodeModule {
                 admin.get(ClusterUsage.class),
                 consumers,
                 admin.changes(),
-                admin.get(Rollbacks.class));
+                admin.get(Rollbacks.class),
+                admin.get(StartFiles.class));
         admin.add(admin.provide(
                 ConfigResource.class, new ConfigResource(admin.system(), admin.config(), services, admin.blocking())));
         admin.add(new RouteResource(admin.config()));

@@ -1,7 +1,11 @@
 package io.weir.node.configuration;
 
+import io.weir.config.access.Access;
+import io.weir.config.access.AccessGains;
+import io.weir.config.change.ConfigDiff;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.DocumentMode;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.Conflicts;
@@ -10,55 +14,90 @@ import io.weir.config.parse.PartFiles;
 import io.weir.config.parse.Parts;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Outcome;
-import io.weir.node.support.FileCheck;
 import io.weir.node.support.WatchedFiles;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
- * Follows {@code weir.node.document}, a file or a folder of parts: applies its changes, or reports them. One thread at a time, unless noted.
+ * Follows {@code weir.node.document}, a file or a folder of parts: applies its changes, or reports them. A file that nobody has changed
+ * never replaces a revision by itself. One thread at a time, unless noted.
  */
 public final class StartFile {
     private static final Logger LOG = LoggerFactory.getLogger(StartFile.class);
     private static final String SETTING = "weir.node.document";
+    private static final int MIN_RETRY_POLLS = 2;
+    private static final int MAX_RETRY_POLLS = 60;
+    private static final int MAX_NAMED = 10;
+    private static final long NEVER = Long.MAX_VALUE;
 
     private final Path path;
+    private final String node;
     private final DocumentMode mode;
     private final ConfigService config;
+    private final InstantSource clock;
     private final AppliedParts applied;
-    private final WatchedFiles watch = new WatchedFiles();
+    private final PartWatch watch;
 
     /** The hashes of the files when this node started. Empty until it has read them. */
     private Map<String, String> atStart;
 
-    private boolean due = true;
-    private boolean stale;
-    private long checkedRevision;
+    private long polls;
+    private long changedAtPoll;
+    private long nextAttemptPoll;
+
+    /** Whether another node was first with a revision in the last attempt. */
+    private boolean wasStale;
 
     /** The live texts of the changed parts when the change was noticed. A repeated attempt replaces no later text. */
     private Optional<Map<String, String>> base = Optional.empty();
 
+    /** The texts that are not in force. A revision from elsewhere may bring them, as after {@code weir apply} of the same file. */
+    private Map<String, String> awaited = Map.of();
+
+    private long checkedRevision;
+
+    /** What the log has about the present contents, so that a repeated attempt does not repeat it. */
+    private String logged = "";
+
     private volatile String warning = "";
 
+    /** Set after a reload, whose revision may be replaced before the next poll sees it. */
+    private final AtomicBoolean reloaded = new AtomicBoolean();
+
+    /** @param texts by part; that of a part whose file has been deleted is empty */
+    record Reading(PartFiles files, Map<String, String> texts, FileComparison comparison) {}
+
     /** @param atStart the hashes of the {@linkplain #initial first configuration}, if there was one */
-    StartFile(Path path, Map<String, String> atStart, NodeSettings settings, ConfigService config) {
+    StartFile(
+            NodeSettings settings,
+            Map<String, String> atStart,
+            AppliedParts applied,
+            ConfigService config,
+            InstantSource clock) {
+        path = settings.document().orElseThrow();
+        node = settings.name();
+        mode = settings.documentMode();
         this.atStart = atStart;
-        this.path = path;
-        this.mode = settings.documentMode();
+        this.applied = applied;
         this.config = config;
-        applied = new AppliedParts(settings.dataDir());
-        watch.add(path);
+        this.clock = clock;
+        watch = new PartWatch(path, mode == DocumentMode.ALWAYS);
     }
 
     /**
@@ -89,7 +128,9 @@ public final class StartFile {
             return PartFiles.read(
                     Files.isDirectory(path) ? PartFiles.inFolder(path) : List.of(path), (text, file) -> text);
         } catch (IOException e) {
-            throw new InvalidConfigException(List.of(SETTING + ": " + e.getMessage()));
+            InvalidConfigException invalid = new InvalidConfigException(List.of(SETTING + ": " + e.getMessage()));
+            invalid.initCause(e);
+            throw invalid;
         }
     }
 
@@ -108,148 +149,231 @@ public final class StartFile {
                 .orElseThrow(() -> new InvalidConfigException(files.describe(result.mistakes())));
     }
 
-    /**
-     * The texts that the files have now, by part. That of a part whose file has been deleted is empty. Any thread; blocks.
-     *
-     * @throws InvalidConfigException if a file cannot be read
-     */
-    Map<String, String> texts() throws IOException {
-        return texts(files(path));
-    }
-
-    private Map<String, String> texts(PartFiles files) throws IOException {
-        Map<String, String> texts = new HashMap<>(files.texts());
-        if (Files.isDirectory(path)) {
-            applied.read(hashes(files.texts())).keySet().forEach(part -> texts.putIfAbsent(part, ""));
-        }
-        return texts;
-    }
-
     static Map<String, String> hashes(Map<String, String> texts) {
         return texts.entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, part -> Sha256.hex(part.getValue())));
     }
 
+    /** The file and its node, for messages. Any thread. */
+    String name() {
+        return path + " on " + node;
+    }
+
+    /** Whether one of these parts has been in force from a file of this node. Any thread; never blocks. */
+    boolean hasAny(Set<String> parts) {
+        return parts.stream().anyMatch(applied::hasFile);
+    }
+
+    /**
+     * Reads the files, and notes those whose texts are live. Any thread; blocks.
+     *
+     * @throws InvalidConfigException if a file is empty or cannot be read
+     */
+    Reading read(ConfigService.Live live) throws IOException {
+        PartFiles files = files(path);
+        Map<String, String> known = applied.read(() -> hashes(files.texts()));
+        Map<String, String> texts = new HashMap<>(files.texts());
+        if (Files.isDirectory(path)) {
+            known.keySet().forEach(part -> texts.putIfAbsent(part, ""));
+        }
+        FileComparison comparison =
+                FileComparison.of(texts, known, live.configuration().parts(), live.revision());
+        applied.remember(comparison.inForce());
+        return new Reading(files, texts, comparison);
+    }
+
+    /** Any thread; blocks. */
+    void wasReloaded(Reading reading) {
+        applied.remember(reading.comparison().hashes());
+        reloaded.set(true);
+    }
+
     /** Blocks while a change is applied. */
     public void poll() {
-        stale = false;
+        polls++;
+        boolean wasReloaded = reloaded.getAndSet(false);
+        if (watch.poll() || wasReloaded) {
+            changedAtPoll = polls;
+            nextAttemptPoll = polls;
+            base = Optional.empty();
+            logged = "";
+        }
+        wasStale = false;
         check();
-        if (stale) {
+        if (wasStale) {
             check(); // at once, while the other nodes wait for this one
         }
     }
 
     private void check() {
-        if (hasChanged()) {
-            due = true;
-            base = Optional.empty();
-        }
         ConfigService.Live live = config.live();
-        // A new revision may have the text of the file, as after weir reload.
-        boolean mayBeSettled = !warning.isEmpty() && live.revision() != checkedRevision;
-        if (!due && !mayBeSettled
+        boolean isDue = polls >= nextAttemptPoll;
+        if (!isDue && (awaited.isEmpty() || live.revision() == checkedRevision)
                 || !config.ready()
                 || Parts.pendingOf(live.configuration().text()).isPresent()) {
             return; // the rollback of a pending change could undo the file
         }
-        boolean mayApply = due;
-        due = false;
         checkedRevision = live.revision();
+        if (!isDue && !hasAnyAwaitedText(live)) {
+            return;
+        }
+        nextAttemptPoll = NEVER;
         try {
-            follow(files(path), live, mayApply);
+            follow(live);
         } catch (IOException | RuntimeException e) {
-            if (mayApply) {
-                notApplied(String.valueOf(e.getMessage()));
-            }
+            notApplied(e, live.revision());
+            retryLater();
         }
     }
 
-    private boolean hasChanged() {
-        try {
-            if (Files.isDirectory(path)) {
-                PartFiles.inFolder(path).forEach(watch::add);
-            }
-        } catch (IOException e) {
-            // The folder is watched too, and reading its files reports the cause.
-        }
-        return !watch.poll().isEmpty();
-    }
-
-    private void follow(PartFiles files, ConfigService.Live live, boolean mayApply) throws IOException {
-        Map<String, String> hashes = hashes(files.texts());
-        atStart = atStart.isEmpty() ? hashes : atStart;
+    private boolean hasAnyAwaitedText(ConfigService.Live live) {
         Parts parts = live.configuration().parts();
-        Map<String, String> texts = texts(files);
-        Map<String, String> known = new HashMap<>(applied.read(hashes));
+        return awaited.entrySet().stream().anyMatch(part -> part.getValue().equals(parts.text(part.getKey())));
+    }
+
+    /** The cause may lie elsewhere, such as in a file that is still being copied. An attempt occupies all nodes, so the pauses grow. */
+    private void retryLater() {
+        nextAttemptPoll = polls + Math.max(MIN_RETRY_POLLS, Math.min(MAX_RETRY_POLLS, (polls - changedAtPoll) / 4));
+    }
+
+    private void follow(ConfigService.Live live) throws IOException {
+        Parts parts = live.configuration().parts();
         // The file may have been edited between the start and the first look at it.
-        atStart.forEach((part, hash) -> {
-            if (live.revision() > 0 && hash.equals(Sha256.hex(parts.text(part)))) {
-                known.putIfAbsent(part, hash);
-            }
-        });
-        Map<String, String> changed = new HashMap<>();
-        texts.forEach((part, text) -> {
-            if (live.revision() > 0 && text.equals(parts.text(part))) {
-                known.put(part, Sha256.hex(text));
-            } else if (live.revision() == 0 || !Sha256.hex(text).equals(known.get(part))) {
-                changed.put(part, text);
-            }
-        });
-        applied.remember(known);
-        if (changed.isEmpty()) {
+        if (live.revision() > 0
+                && !atStart.isEmpty()
+                && applied.read(() -> atStart).isEmpty()
+                && atStart.entrySet().stream()
+                        .allMatch(part -> part.getValue().equals(Sha256.hex(parts.text(part.getKey()))))) {
+            applied.remember(atStart);
+        }
+        Reading reading = read(live);
+        if (!watch.isSettled()) {
+            nextAttemptPoll = polls + 1;
+            return;
+        }
+        FileComparison comparison = reading.comparison();
+        Map<String, String> present = hashes(reading.files().texts());
+        atStart = atStart.isEmpty() ? present : atStart;
+        boolean isUntouched = present.equals(atStart);
+        awaited = comparison.edited();
+        if (awaited.isEmpty()) {
             warning = "";
-            if (mayApply && !parts.with(texts).equals(parts)) {
-                logDifference(live);
+            if (!comparison.differing().isEmpty()) {
+                log(
+                        Level.INFO,
+                        path + " has not changed since it was last in force, so the later revision " + live.revision()
+                                + " stays");
             }
             return;
         }
-        Configuration wanted = parse(files, parts, changed, config::read);
-        Map<String, String> replaced = changed.keySet().stream().collect(Collectors.toMap(part -> part, parts::text));
-        // A file that has never been in force here may be an old copy, on a node that was added later.
-        boolean edited = !known.isEmpty() || !hashes.equals(atStart);
-        boolean applies = live.revision() == 0
-                || mode == DocumentMode.ALWAYS
-                || mode == DocumentMode.RESTART && !known.isEmpty() && hashes.equals(atStart);
-        if (applies && mayApply && base.orElse(replaced).equals(replaced)) {
+        // Saving a watched file is an instruction, whatever its past.
+        if (!comparison.foreign().isEmpty() && (isUntouched || mode != DocumentMode.ALWAYS)) {
+            warning = isUntouched
+                    ? ""
+                    : path + " has changed, but is not used: it has never been in force from this node";
+            log(
+                    Level.INFO,
+                    path + " is not used: it has never been in force from this node, and the cluster has revision "
+                            + live.revision());
+            return;
+        }
+        Map<String, String> replaced = awaited.keySet().stream().collect(Collectors.toMap(part -> part, parts::text));
+        base = Optional.of(base.orElse(replaced));
+        Configuration wanted = parse(reading.files(), parts, awaited, config::read);
+        boolean isAutomatic =
+                live.revision() == 0 || mode == DocumentMode.ALWAYS || mode == DocumentMode.RESTART && isUntouched;
+        if (isAutomatic && base.get().equals(replaced)) {
             Conflicts.requireNoNew(live.document(), wanted, path.toString());
-            boolean first = base.isEmpty();
-            base = Optional.of(replaced);
-            apply(wanted, hashes(texts), live.revision(), first);
+            if (!waitsForWriter(reading, live, wanted)) {
+                apply(reading, live, wanted);
+            }
         } else if (wanted.document().equals(live.document())) {
             warning = "";
         } else {
-            warning = edited ? path + " has changed, and is not in force. To apply it: weir reload" : "";
-            if (mayApply) {
-                logDifference(live);
-            }
+            warning = path + " has changed, and is not in force. To apply it: weir reload";
+            log(Level.WARN, warning);
         }
     }
 
-    private void logDifference(ConfigService.Live live) {
-        LOG.warn(
-                "{} differs from the stored revision {}, which is in force. To apply it: weir reload",
-                path,
-                live.revision());
+    /** The beginning of a file is often valid, and lacks the last policies and routes. */
+    private boolean waitsForWriter(Reading reading, ConfigService.Live live, Configuration wanted) {
+        Optional<Path> unfinished = awaited.keySet().stream()
+                .flatMap(part -> reading.files().file(part).stream())
+                .filter(watch::mayBeUnfinished)
+                .findFirst();
+        Optional<String> risk = unfinished.flatMap(file -> risk(live, wanted));
+        if (risk.isPresent()) {
+            warning = "";
+            nextAttemptPoll = polls + watch.pollsUntilFinished(unfinished.get());
+            log(
+                    Level.INFO,
+                    unfinished.get() + " was written in place, and the change " + risk.get()
+                            + ". It is applied when the file has been unchanged for " + WatchedFiles.QUIET_POLLS
+                            + " s; a renamed file is applied at once");
+        }
+        return risk.isPresent();
     }
 
-    private void apply(Configuration wanted, Map<String, String> hashes, long revision, boolean first) {
+    private Optional<String> risk(ConfigService.Live live, Configuration wanted) {
+        if (!deleted(live.document(), wanted.document()).isEmpty()) {
+            return Optional.of("deletes objects");
+        }
+        if (!AccessGains.between(
+                        new Access(live.document(), true), new Access(wanted.document(), true), clock.instant())
+                .isEmpty()) {
+            return Optional.of("opens access");
+        }
+        Parts parts = live.configuration().parts();
+        return awaited.entrySet().stream()
+                        .anyMatch(part ->
+                                parts.text(part.getKey()).stripTrailing().length()
+                                                > part.getValue().length()
+                                        && parts.text(part.getKey()).startsWith(part.getValue()))
+                ? Optional.of("only cuts off its end")
+                : Optional.empty();
+    }
+
+    private static List<String> deleted(GatewayConfig before, GatewayConfig after) {
+        return Stream.concat(
+                        ConfigDiff.between(before, after).stream()
+                                .filter(change -> change.what() == ConfigDiff.ResourceChange.ChangeType.REMOVED)
+                                .map(change -> change.report().section() + "/" + change.name()),
+                        ConfigDiff.removedKeys(before, after).stream()
+                                .map(key -> "the API key " + key.key() + " of " + key.consumer()))
+                .toList();
+    }
+
+    private void apply(Reading reading, ConfigService.Live live, Configuration wanted) {
         Outcome outcome = config.put(
-                        wanted, OptionalLong.of(revision), false, new ConfigService.Origin(SETTING, "", true))
+                        wanted,
+                        OptionalLong.of(live.revision()),
+                        false,
+                        new ConfigService.Origin(SETTING, name(), true))
                 .toCompletableFuture()
                 .join();
         if (outcome instanceof Outcome.Accepted) {
-            applied.remember(hashes);
+            applied.remember(reading.comparison().hashes());
+            awaited = Map.of();
             warning = "";
+            List<String> deleted = deleted(live.document(), wanted.document());
+            if (!deleted.isEmpty()) {
+                LOG.warn(
+                        "{} is applied, which has deleted {}{}",
+                        path,
+                        String.join(", ", deleted.subList(0, Math.min(deleted.size(), MAX_NAMED))),
+                        deleted.size() > MAX_NAMED ? " and " + (deleted.size() - MAX_NAMED) + " more" : "");
+            }
         } else if (outcome instanceof Outcome.Refused refused) {
-            notApplied("on " + refused.node() + ": " + refused.reason());
+            notApplied("on " + refused.node() + ": " + refused.reason(), live.revision());
+            retryLater();
         } else if (outcome instanceof Outcome.Cancelled) {
-            applied.remember(hashes);
-            notApplied(Outcome.Cancelled.REASON + ". Change the file to apply it again");
+            applied.remember(reading.comparison().hashes());
+            notApplied(Outcome.Cancelled.REASON + ". Change the file to apply it again", live.revision());
         } else {
-            due = true;
-            stale = outcome instanceof Outcome.Stale;
-            if (first && !stale) {
-                LOG.warn("{}: the cluster has not confirmed the change; it is tried again", path);
+            nextAttemptPoll = polls;
+            wasStale = outcome instanceof Outcome.Stale;
+            if (!wasStale) {
+                log(Level.WARN, path + ": the cluster has not confirmed the change; it is tried again");
             }
         }
     }
@@ -259,19 +383,32 @@ public final class StartFile {
         return Optional.of(warning).filter(text -> !text.isEmpty());
     }
 
-    /** Any thread. Writes a damaged file again. */
-    void verify(FileCheck check) throws IOException {
-        applied.verify(check);
+    private void notApplied(Exception failure, long revision) {
+        notApplied(String.valueOf(failure.getMessage()), revision);
+        if (failure.getCause() instanceof PartFiles.EmptyFileException empty) {
+            warning = empty.getMessage() + "; the configuration stays as it is";
+        }
     }
 
-    private void notApplied(String reason) {
-        long revision = config.live().revision();
-        LOG.warn(
-                "{} is not applied, and {}: {}",
-                path,
-                revision == 0 ? "the cluster has no configuration" : "the stored revision " + revision + " is in force",
-                reason);
+    private void notApplied(String reason, long revision) {
+        log(
+                Level.WARN,
+                path + " is not applied, and the "
+                        + (revision == 0 ? "cluster has no configuration" : "stored revision stays in force") + ": "
+                        + reason);
         warning = path + " cannot be applied. For the reason: weir reload --dry-run";
+    }
+
+    private void log(Level level, String line) {
+        if (!line.equals(logged)) {
+            logged = line;
+            LOG.atLevel(level).log(line);
+        }
+    }
+
+    /** Any thread. */
+    void close() {
+        watch.close();
     }
 
     /** The configuration file named in the settings is missing or invalid. */

@@ -9,6 +9,7 @@ import io.weir.config.parse.Warnings;
 import io.weir.node.admin.AdminServices.NodeInfo;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.configuration.Rollbacks;
+import io.weir.node.configuration.StartFiles;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
@@ -100,7 +101,8 @@ public final class FakeNode implements ClusterView, ConfigService {
     private final List<BooleanSupplier> readiness = new ArrayList<>(List.of(tokens::caughtUp));
     private NodeServices services = NodeServices.NONE
             .with(ConsumerStore.KeyCheck.class, key -> Optional.empty())
-            .with(Rollbacks.class, new Rollbacks());
+            .with(Rollbacks.class, new Rollbacks())
+            .with(StartFiles.class, new StartFiles(logCalls));
 
     /** Stands in for the services behind a feature's admin resources. It is found as {@link FakeServices} is. */
     public interface Feature {
@@ -110,11 +112,6 @@ public final class FakeNode implements ClusterView, ConfigService {
     public FakeNode() {
         live = new Live(12, Sha256.hex(DOCUMENT), Configuration.of(DOCUMENT));
         ServiceLoader.load(Feature.class).forEach(feature -> feature.addTo(this));
-    }
-
-    @Override
-    public Map<String, String> startFileTexts() {
-        return Map.of();
     }
 
     public <T> T get(Class<T> type) {

@@ -8,20 +8,28 @@ import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
 import io.weir.config.parse.Configuration;
+import io.weir.config.parse.Parts;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.testkit.DamageTrials;
+import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,12 +38,32 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StartFileTest {
     private static final String APPLIED = Sha256.hex("applied");
+    private static final String MAIN =
+            """
+            weir: 1
+            listeners: [{ name: public, address: "127.0.0.1:8080" }]
+            routes:
+              - { name: all, respond: { body: first } }
+            """;
+    private static final String ADMIN =
+            """
+            weir: 1
+            routes:
+              - name: admin
+                match: { path: /admin/** }
+                respond: { body: admin }
+                priority: 1
+            """;
+    private static final String UPSTREAM = "upstreams: [{ name: app, endpoints: [\"127.0.0.1:1\"] }]\n";
+
+    private final FakeNode node = new FakeNode();
+    private final List<StartFile> opened = new ArrayList<>();
 
     @TempDir
     private Path dataDir;
 
     private Map<String, String> applied(Map<String, String> present) throws IOException {
-        return new AppliedParts(dataDir).read(present);
+        return new AppliedParts(dataDir).read(() -> present);
     }
 
     private NodeSettings settings(Path document, String mode) throws SettingsException {
@@ -49,21 +77,183 @@ class StartFileTest {
                 "lone"));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aChangeIsTriedAgainUnlessARollbackHasCancelledIt(boolean cancelled) throws Exception {
-        NodeSettings settings = settings(Path.of("weir.yaml"), "always");
-        FakeNode node = new FakeNode();
-        node.outcome = CompletableFuture.completedFuture(
-                cancelled ? new Outcome.Cancelled() : new Outcome.Unavailable("no majority"));
+    private StartFile follow(Path path, String mode, Map<String, String> atStart) throws SettingsException {
         StartFile file =
-                new StartFile(Files.writeString(dataDir.resolve("weir.yaml"), "weir: 1\n"), Map.of(), settings, node);
-        file.poll();
-        assertThat(node.lastIfMatch).isPresent();
+                new StartFile(settings(path, mode), atStart, new AppliedParts(dataDir), node, InstantSource.system());
+        opened.add(file);
+        return file;
+    }
 
+    private StartFile follow(Path path, String mode) throws SettingsException {
+        return follow(path, mode, Map.of());
+    }
+
+    @AfterEach
+    void close() {
+        opened.forEach(StartFile::close);
+    }
+
+    private void setLive(Map<String, String> texts) {
+        String stored = Parts.of("").with(texts).stored();
+        node.live = new ConfigService.Live(
+                node.live.revision() + 1,
+                "",
+                new Configuration(stored, node.read(stored, "main").orThrow()));
+    }
+
+    /** The folder has {@link #MAIN} and {@link #ADMIN}, which are in force. */
+    private StartFile watchFolder() throws Exception {
+        Files.createDirectory(conf(""));
+        Files.writeString(conf("weir.yaml"), MAIN);
+        Files.writeString(conf("admin.yaml"), ADMIN);
+        setLive(Map.of("main", MAIN, "admin", ADMIN));
+        node.outcome = CompletableFuture.completedFuture(new Outcome.Accepted(20, ""));
+        StartFile file = follow(conf(""), "always");
+        assertThat(pollsUntilProposal(file)).isEmpty();
+        return file;
+    }
+
+    private Path conf(String name) {
+        return dataDir.resolve("conf").resolve(name);
+    }
+
+    /** Empty if nothing is proposed in 100 polls. */
+    private OptionalInt pollsUntilProposal(StartFile file) {
         node.lastIfMatch = OptionalLong.empty();
-        file.poll();
-        assertThat(node.lastIfMatch.isEmpty()).isEqualTo(cancelled);
+        for (int polls = 1; polls <= 100; polls++) {
+            file.poll();
+            if (node.lastIfMatch.isPresent()) {
+                return OptionalInt.of(polls);
+            }
+        }
+        return OptionalInt.empty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"unavailable, 1", "refused, 2", "cancelled, 0"})
+    void aChangeIsTriedAgainUnlessARollbackHasCancelledIt(String outcome, int polls) throws Exception {
+        StartFile file = watchFolder();
+        node.outcome = CompletableFuture.completedFuture(
+                switch (outcome) {
+                    case "unavailable" -> new Outcome.Unavailable("no majority");
+                    case "refused" -> new Outcome.Refused("node-2", "bad.txt does not exist");
+                    default -> new Outcome.Cancelled();
+                });
+        Files.writeString(conf("weir.yaml"), MAIN.replace("first", "second"));
+        assertThat(pollsUntilProposal(file)).hasValue(2);
+
+        assertThat(pollsUntilProposal(file).orElse(0)).isEqualTo(polls);
+    }
+
+    @Test
+    void theAttemptsBecomeRareAndReplaceNoLaterText() throws Exception {
+        StartFile file = watchFolder();
+        node.outcome = CompletableFuture.completedFuture(new Outcome.Refused("node-2", "bad.txt does not exist"));
+        Files.writeString(conf("weir.yaml"), MAIN.replace("first", "second"));
+        IntStream.range(0, 30)
+                .forEach(attempt -> assertThat(pollsUntilProposal(file)).isPresent());
+        assertThat(pollsUntilProposal(file)).hasValue(60);
+
+        setLive(Map.of("main", MAIN.replace("first", "third"), "admin", ADMIN));
+        assertThat(pollsUntilProposal(file)).isEmpty();
+        assertThat(file.warning().orElseThrow()).contains("has changed, and is not in force");
+    }
+
+    @Test
+    void aFileIsAppliedOnceThePartThatItNeedsIsThere() throws Exception {
+        StartFile file = watchFolder();
+        Files.writeString(conf("weir.yaml"), MAIN.replace("respond: { body: first }", "to: app"));
+        assertThat(pollsUntilProposal(file)).isEmpty();
+
+        setLive(Map.of("main", MAIN, "admin", ADMIN, "team", "weir: 1\n" + UPSTREAM));
+        assertThat(pollsUntilProposal(file)).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\n", "\ufeff"})
+    void anEmptyFileIsAMistakeAndOnlyAMissingOneDeletesItsPart(String text) throws Exception {
+        StartFile file = watchFolder();
+        Files.writeString(conf("admin.yaml"), text);
+        assertThat(pollsUntilProposal(file)).isEmpty();
+        assertThat(file.warning().orElseThrow()).startsWith(conf("admin.yaml") + ": is empty");
+        assertThatThrownBy(() -> file.read(node.live)).hasMessageContaining("admin.yaml: is empty");
+
+        Files.writeString(conf("admin.yaml"), ADMIN);
+        assertThat(pollsUntilProposal(file)).isEmpty();
+        assertThat(file.warning()).isEmpty();
+
+        Files.delete(conf("admin.yaml"));
+        assertThat(pollsUntilProposal(file)).hasValue(2);
+    }
+
+    private static String changed(String change) {
+        return switch (change) {
+            case "deletes" -> "weir: 1\n# no routes\n";
+            case "opens" -> ADMIN + "  - { name: other, match: { path: /other }, to: app }\n" + UPSTREAM;
+            case "cuts" -> ADMIN.replace("    priority: 1\n", "");
+            default -> ADMIN.replace("body: admin", "body: x");
+        };
+    }
+
+    /** The first poll sees the change, so the file has been unchanged for 10 s at the eleventh. */
+    @ParameterizedTest
+    @CsvSource({"deletes, 11", "opens, 11", "cuts, 11", "harmless, 2"})
+    void aRiskyChangeInPlaceWaits(String change, int polls) throws Exception {
+        StartFile file = watchFolder();
+        Files.writeString(conf("admin.yaml"), changed(change));
+        assertThat(pollsUntilProposal(file)).hasValue(polls);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"deletes", "opens", "cuts"})
+    void aRenamedFileDoesNotWait(String change) throws Exception {
+        StartFile file = watchFolder();
+        Files.move(
+                Files.writeString(conf(".admin.tmp"), changed(change)),
+                conf("admin.yaml"),
+                StandardCopyOption.ATOMIC_MOVE);
+        assertThat(pollsUntilProposal(file)).hasValue(2);
+    }
+
+    @Test
+    void aFileThatIsFinishedWithinTheWaitIsNoChange() throws Exception {
+        StartFile file = watchFolder();
+        for (String text : List.of(changed("deletes"), changed("cuts"))) {
+            Files.writeString(conf("admin.yaml"), text);
+            IntStream.range(0, 9).forEach(i -> file.poll());
+        }
+        assertThat(node.lastIfMatch).isEmpty();
+
+        Files.writeString(conf("admin.yaml"), ADMIN);
+        assertThat(pollsUntilProposal(file)).isEmpty();
+    }
+
+    @Test
+    void aNewFileThatIsWrittenUnderItsNameMayBeUnfinished() throws Exception {
+        Files.createDirectory(conf(""));
+        Files.writeString(conf("weir.yaml"), MAIN);
+        PartWatch watch = new PartWatch(conf(""), true);
+        try {
+            Files.move(Files.writeString(conf(".tmp"), ADMIN), conf("renamed.yaml"));
+            Files.writeString(conf("created.yaml"), ADMIN);
+            watch.poll();
+            Await.until(() -> "the kernel's events", () -> watch.mayBeUnfinished(conf("created.yaml")));
+            assertThat(watch.mayBeUnfinished(conf("renamed.yaml"))).isFalse();
+        } finally {
+            watch.close();
+        }
+    }
+
+    @Test
+    void aCopyWithTheSameSizeAndTimeIsNoticed() throws Exception {
+        StartFile file = watchFolder();
+        Path main = conf("weir.yaml");
+        FileTime modified = Files.getLastModifiedTime(main);
+        Object statusChanged = Files.getAttribute(main, "unix:ctime");
+        while (statusChanged.equals(Files.getAttribute(main, "unix:ctime"))) { // until the kernel's clock has ticked
+            Files.setLastModifiedTime(Files.writeString(main, MAIN.replace("first", "other")), modified);
+        }
+        assertThat(pollsUntilProposal(file)).isPresent();
     }
 
     /** A file that has never been in force on a node may be an old copy. */
@@ -74,15 +264,14 @@ class StartFileTest {
         "always, true, true, false",
         "start, false, false, false",
         "restart, false, false, false",
-        "always, false, true, false"
+        "always, false, false, false"
     })
     void aFileThatDiffersAtTheStart(String mode, boolean wasInForce, boolean proposed, boolean warns) throws Exception {
         Path path = Files.writeString(dataDir.resolve("weir.yaml"), "weir: 1\n");
         if (wasInForce) {
             new AppliedParts(dataDir).remember(Map.of("main", APPLIED));
         }
-        FakeNode node = new FakeNode();
-        StartFile file = new StartFile(path, Map.of(), settings(path, mode), node);
+        StartFile file = follow(path, mode);
         file.poll();
 
         assertThat(node.lastIfMatch.isPresent()).isEqualTo(proposed);
@@ -90,11 +279,35 @@ class StartFileTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"start, false", "restart, false", "always, true"})
+    void anEditOfAFileThatWasNeverInForceIsOnlyAppliedByAWatch(String mode, boolean proposed) throws Exception {
+        Path path = Files.writeString(dataDir.resolve("weir.yaml"), MAIN);
+        StartFile file = follow(path, mode);
+        assertThat(pollsUntilProposal(file)).isEmpty();
+
+        Files.writeString(path, MAIN.replace("first", "second"));
+        assertThat(pollsUntilProposal(file).isPresent()).isEqualTo(proposed);
+        assertThat(file.warning().orElse("")).doesNotContain("reload");
+        assertThat(file.warning().isEmpty()).isEqualTo(proposed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"restart", "always"})
+    void anOldCopyOfAFolderDoesNotWinThroughTheFilesThatAreCurrent(String mode) throws Exception {
+        Files.createDirectory(conf(""));
+        Files.writeString(conf("weir.yaml"), MAIN);
+        Files.writeString(conf("admin.yaml"), ADMIN);
+        setLive(Map.of("main", MAIN));
+        for (int start = 0; start < 2; start++) {
+            assertThat(pollsUntilProposal(follow(conf(""), mode))).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"start", "restart"})
     void anEditIsReportedUntilItsTextIsLive(String mode) throws Exception {
         Path path = Files.writeString(dataDir.resolve("weir.yaml"), FakeNode.DOCUMENT);
-        FakeNode node = new FakeNode();
-        StartFile file = new StartFile(path, Map.of(), settings(path, mode), node);
+        StartFile file = follow(path, mode);
         file.poll();
         assertThat(file.warning()).isEmpty();
 
@@ -116,11 +329,11 @@ class StartFileTest {
     void anEditBeforeTheFirstLookIsReported() throws Exception {
         Path path = Files.writeString(dataDir.resolve("weir.yaml"), "weir: 1\n");
         Map<String, String> atStart = StartFile.hashes(Map.of("main", FakeNode.DOCUMENT));
-        StartFile file = new StartFile(path, atStart, settings(path, "restart"), new FakeNode());
+        StartFile file = follow(path, "restart", atStart);
         file.poll();
 
         assertThat(file.warning()).contains(path + " has changed, and is not in force. To apply it: weir reload");
-        assertThat(new AppliedParts(dataDir).read(Map.of())).isEqualTo(atStart);
+        assertThat(applied(Map.of())).isEqualTo(atStart);
     }
 
     @Test

@@ -44,11 +44,18 @@ public final class FileSource {
 
     public synchronized void poll() {
         if (!watch.poll().isEmpty() || (pollsToRetry > 0 && --pollsToRetry == 0 && watch.isSettled())) {
-            reload();
+            replace();
         }
     }
 
+    /** Leaves a file that may be unfinished to {@link #poll}. */
     public synchronized void reload() {
+        if (loaded == null || !FileStamp.of(path).isShortened(loaded)) {
+            replace();
+        }
+    }
+
+    private void replace() {
         try {
             load(true);
         } catch (StagingException e) {
@@ -68,7 +75,7 @@ public final class FileSource {
             Runnable activate = loader.load(path, replaces);
             FileStamp after = FileStamp.of(path);
             // A rename does not disturb the file that is open.
-            if (!stamp.equals(after) && stamp.identity().equals(after.identity())) {
+            if (!stamp.equals(after) && stamp.isSameFile(after)) {
                 throw new StagingException(status.name() + ": has changed while it was read");
             }
             activate.run();

@@ -3,25 +3,43 @@ package io.weir.node.support;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * File metadata that reveals changes without reading the file. Symlinks are followed, to detect swapped links (as in
  * Kubernetes volumes) as well as files replaced by an editor.
  *
  * @param identity the inode; empty if the file does not exist
+ * @param statusChanged no program can set it. So it also shows {@code chown}, {@code chmod}, and a copy that keeps size and time
  */
-public record FileStamp(String identity, long bytes, FileTime modified) {
-    private static final FileStamp MISSING = new FileStamp("", 0, FileTime.fromMillis(0));
+public record FileStamp(String identity, long bytes, FileTime modified, FileTime statusChanged) {
+    private static final FileStamp MISSING = new FileStamp("", 0, FileTime.fromMillis(0), FileTime.fromMillis(0));
+    private static final String ATTRIBUTES = "fileKey,size,lastModifiedTime";
 
     public static FileStamp of(Path path) {
+        boolean isUnix = path.getFileSystem().supportedFileAttributeViews().contains("unix");
         try {
-            BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+            Map<String, Object> found = Files.readAttributes(path, isUnix ? "unix:ctime," + ATTRIBUTES : ATTRIBUTES);
+            FileTime modified = (FileTime) Objects.requireNonNull(found.get("lastModifiedTime"));
             return new FileStamp(
-                    String.valueOf(attributes.fileKey()), attributes.size(), attributes.lastModifiedTime());
+                    String.valueOf(found.get("fileKey")),
+                    (Long) Objects.requireNonNull(found.get("size")),
+                    modified,
+                    (FileTime) found.getOrDefault("ctime", modified));
         } catch (IOException e) {
             return MISSING;
         }
+    }
+
+    /** Whether both are of one file, so that any difference was made in place. */
+    public boolean isSameFile(FileStamp other) {
+        return !identity.isEmpty() && identity.equals(other.identity);
+    }
+
+    /** Whether the file was written in place, and has less than before. */
+    public boolean isShortened(FileStamp before) {
+        return isSameFile(before) && bytes < before.bytes;
     }
 }

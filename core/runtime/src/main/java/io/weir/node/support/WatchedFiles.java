@@ -7,15 +7,23 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Notices changes of files, whether they are replaced or edited in place. One thread at a time. */
 public final class WatchedFiles {
     public static final Duration INTERVAL = Duration.ofSeconds(1);
 
+    /** How long a file that may be unfinished has to stay unchanged, in intervals. */
+    public static final int QUIET_POLLS = 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(WatchedFiles.class);
     private static final ThreadLocal<WatchedFiles> RECORDING = new ThreadLocal<>();
 
     private Map<Path, FileStamp> reported = new TreeMap<>();
     private Map<Path, FileStamp> seen = Map.of();
+    /** How many polls in a row have found {@link #seen} again. */
+    private long quietPolls;
     /** What the last recording that succeeded has read. */
     private Map<Path, Contents> used = Map.of();
 
@@ -114,13 +122,29 @@ public final class WatchedFiles {
         return substituted;
     }
 
-    /** The files that have changed. They are reported once, when two calls in a row see the same, so that none is half written. */
+    /**
+     * The files that have changed. They are reported once, when two calls in a row see the same. A file that has become shorter in place
+     * may still be being written, and must stay unchanged for {@link #QUIET_POLLS}.
+     */
     public List<Path> poll() {
         Map<Path, FileStamp> now = new TreeMap<>();
         reported.keySet().forEach(file -> now.put(file, FileStamp.of(file)));
-        boolean settled = now.equals(seen);
+        quietPolls = now.equals(seen) ? quietPolls + 1 : 0;
         seen = now;
-        if (!settled) {
+        if (quietPolls == 0 || now.equals(reported)) {
+            return List.of();
+        }
+        List<Path> shortened = now.entrySet().stream()
+                .filter(file -> file.getValue().isShortened(Objects.requireNonNull(reported.get(file.getKey()))))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!shortened.isEmpty() && quietPolls < QUIET_POLLS) {
+            if (quietPolls == 1) {
+                LOG.info(
+                        "{} was written in place and has become shorter. It is read when it has been unchanged for {} s; a renamed file is read at once",
+                        shortened.get(0),
+                        QUIET_POLLS);
+            }
             return List.of();
         }
         List<Path> changed = now.keySet().stream()

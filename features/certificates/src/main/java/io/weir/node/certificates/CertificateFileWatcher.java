@@ -7,6 +7,7 @@ import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.support.FileStamp;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -22,6 +23,9 @@ import org.slf4j.LoggerFactory;
  */
 final class CertificateFileWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateFileWatcher.class);
+
+    /** The cause of a failure may lie outside of the files, as with a lack of file descriptors. */
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(30);
 
     private final CertificateFiles files;
     private final ActiveCertificates active;
@@ -83,8 +87,14 @@ final class CertificateFileWatcher {
                 LOG.info("certificate {}: its files have changed and are in use", name);
             }
         } catch (UnusableCertificateException e) {
+            Instant retry = time.plus(RETRY_AFTER);
+            active.replace(
+                    held,
+                    held.reloadFailed(now, e.reason()).readAgainAt(validFrom.isBefore(retry) ? validFrom : retry));
+            if (now.equals(held.marks()) && e.reason().equals(held.problem())) {
+                return;
+            }
             failures.incrementAndGet();
-            active.replace(held, held.reloadFailed(now, e.reason()).readAgainAt(validFrom));
             LOG.error(
                     "certificate {}: its files have changed and cannot be used: {}; the last good ones stay in use",
                     name,

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param marks file stamps taken before the last read
  * @param changing the latest stamps; equal to {@code marks} if unchanged
  * @param problem why the newest texts are not used, or a warning; empty if none
- * @param readAgain when its unchanged texts become valid; {@link Instant#MAX} if they wait for no date
+ * @param readAgain when its unchanged texts are read again, after a failure; otherwise {@link Instant#MAX}
  */
 record LoadedCertificate(
         Certificate declared,

@@ -9,6 +9,7 @@ import io.weir.node.state.DataSource;
 import io.weir.node.state.DataSources;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.SourceCopies;
+import io.weir.node.support.WatchedFiles;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestClock;
@@ -22,6 +23,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -119,14 +121,38 @@ final class AddressListTest {
                 .hasMessageContaining("truncated");
     }
 
+    private static void poll(AddressList list, int times) {
+        for (int i = 0; i < times; i++) {
+            list.poll(Instant.EPOCH, HOUR);
+        }
+    }
+
+    @Test
+    void aFileThatBecomesShorterInPlaceWaitsAndOthersDoNot() throws IOException {
+        AddressList list = inFile("10.0.0.1\n10.0.0.2\n".getBytes(StandardCharsets.UTF_8));
+        Path file = Files.writeString(folder.resolve("list"), "10.0.0.1\n");
+        poll(list, WatchedFiles.QUIET_POLLS);
+        list.reopen();
+        assertThat(has(list, "10.0.0.2")).isTrue();
+        poll(list, 1);
+        assertThat(has(list, "10.0.0.2")).isFalse();
+
+        Files.writeString(file, "10.0.0.1\n10.0.0.3\n");
+        poll(list, 2);
+        assertThat(has(list, "10.0.0.3")).isTrue();
+
+        Files.move(Files.writeString(folder.resolve("next"), "10.0.0.1\n"), file, StandardCopyOption.ATOMIC_MOVE);
+        poll(list, 2);
+        assertThat(has(list, "10.0.0.3")).isFalse();
+    }
+
     @Test
     void aFileMayStartEmptyButIsEmptiedOnlyOnPurpose() throws IOException {
         AddressList list = inFile(new byte[0]);
         List<String> states = new ArrayList<>();
         for (String text : List.of("10.0.0.1\n", "", "192.0.2.0/2", "11.0.0.1\noops\n", "# empty\n")) {
             Files.writeString(folder.resolve("list"), text);
-            list.poll(Instant.EPOCH, HOUR);
-            list.poll(Instant.EPOCH, HOUR);
+            poll(list, 1 + WatchedFiles.QUIET_POLLS);
             AddressList restarted =
                     new FileList("list", folder.resolve("list"), folder.resolve("copy"), InstantSource.system());
             restarted.open(DataSource.Purpose.DECIDED);

@@ -50,11 +50,6 @@ final class SampleNode implements ClusterView, ConfigService, HealthService {
     }
 
     @Override
-    public Map<String, String> startFileTexts() {
-        return Map.of();
-    }
-
-    @Override
     public String failure() {
         return "";
     }

@@ -1,0 +1,163 @@
+package io.weir.node.configuration;
+
+import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
+
+import io.weir.config.parse.PartFiles;
+import io.weir.node.support.FileStamp;
+import io.weir.node.support.WatchedFiles;
+import java.io.IOException;
+import java.nio.file.ClosedWatchServiceException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.WatchEvent;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Notices changes of a configuration file or a folder of parts, and whether a file was written in place. One thread at a time. */
+final class PartWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(PartWatch.class);
+
+    private final Path path;
+
+    /** A new file may have been renamed, or be created under its name and still grow. Only the kernel's events tell these apart. */
+    private final Optional<WatchService> events;
+
+    private @Nullable WatchKey folderKey;
+
+    /** The names of the files that have been written to since they were created or renamed. */
+    private final Set<Path> written = new HashSet<>();
+
+    private Map<Path, FileStamp> seen;
+    private Map<Path, FileStamp> reported;
+
+    /** The files that have changed within the last {@link WatchedFiles#QUIET_POLLS}. */
+    private final Map<Path, Change> recent = new HashMap<>();
+
+    private long polls;
+
+    private record Change(long poll, boolean keptInode) {}
+
+    /** @param tellsRenames whether {@link #mayBeUnfinished} is needed */
+    PartWatch(Path path, boolean tellsRenames) {
+        this.path = path;
+        events = tellsRenames ? newWatchService() : Optional.empty();
+        register();
+        seen = stamps();
+        reported = seen;
+    }
+
+    private Optional<WatchService> newWatchService() {
+        try {
+            return Optional.of(path.getFileSystem().newWatchService());
+        } catch (IOException e) {
+            LOG.warn(
+                    "{}: a new file counts as complete at once, because inotify is not available: {}",
+                    path,
+                    e.toString());
+            return Optional.empty();
+        }
+    }
+
+    /** Also after each change, because a link may lead to another folder now. */
+    private void register() {
+        Path folder = Files.isDirectory(path) ? path : path.toAbsolutePath().getParent();
+        if (events.isEmpty() || folder == null) {
+            return;
+        }
+        try {
+            WatchKey key = folder.register(events.get(), ENTRY_CREATE, ENTRY_MODIFY);
+            if (folderKey != null && !folderKey.equals(key)) {
+                folderKey.cancel();
+                written.clear();
+            }
+            folderKey = key;
+        } catch (IOException | ClosedWatchServiceException e) {
+            LOG.debug("{} cannot be watched: {}", folder, e.toString()); // reading its files reports a missing folder
+        }
+    }
+
+    private Map<Path, FileStamp> stamps() {
+        List<Path> files;
+        try {
+            files = Files.isDirectory(path) ? PartFiles.inFolder(path) : List.of(path);
+        } catch (IOException e) {
+            files = List.of(path); // reading the files reports the cause
+        }
+        Map<Path, FileStamp> stamps = new HashMap<>();
+        files.forEach(file -> stamps.put(file, FileStamp.of(file)));
+        return stamps;
+    }
+
+    /** Whether the files have changed. A change is reported once, when two calls in a row see the same. */
+    boolean poll() {
+        polls++;
+        Map<Path, FileStamp> now = stamps();
+        readEvents();
+        recent.values().removeIf(change -> polls - change.poll >= WatchedFiles.QUIET_POLLS);
+        if (!now.equals(seen)) {
+            now.forEach((file, stamp) -> {
+                FileStamp before = seen.get(file);
+                if (!stamp.equals(before)) {
+                    recent.put(file, new Change(polls, before != null && stamp.isSameFile(before)));
+                }
+            });
+            seen = now;
+            register();
+            return false;
+        }
+        boolean changed = !now.equals(reported);
+        reported = now;
+        return changed;
+    }
+
+    private void readEvents() {
+        for (WatchEvent<?> event : folderKey == null ? List.<WatchEvent<?>>of() : folderKey.pollEvents()) {
+            if (!(event.context() instanceof Path name)) {
+                seen.keySet().forEach(file -> written.add(file.getFileName())); // events were lost
+            } else if (event.kind() == ENTRY_CREATE) {
+                written.remove(name);
+            } else if (PartFiles.isPart(name) || name.equals(path.getFileName())) {
+                written.add(name);
+            }
+        }
+    }
+
+    /** Whether the files are as {@link #poll} has last reported them. Call it after reading them. */
+    boolean isSettled() {
+        return stamps().equals(reported);
+    }
+
+    /** Whether the file was written in place so recently that more may follow. */
+    boolean mayBeUnfinished(Path file) {
+        readEvents();
+        Change change = recent.get(file);
+        return change != null && (change.keptInode || written.contains(file.getFileName()));
+    }
+
+    /** For a file that {@link #mayBeUnfinished}. */
+    long pollsUntilFinished(Path file) {
+        return Objects.requireNonNull(recent.get(file)).poll + WatchedFiles.QUIET_POLLS - polls;
+    }
+
+    /** Any thread. */
+    void close() {
+        try {
+            if (events.isPresent()) {
+                events.get().close();
+            }
+        } catch (IOException e) {
+            LOG.debug("the watch of {} cannot be closed: {}", path, e.toString());
+        }
+    }
+}

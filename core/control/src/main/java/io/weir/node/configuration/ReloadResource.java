@@ -1,0 +1,117 @@
+package io.weir.node.configuration;
+
+import io.weir.node.admin.AdminException;
+import io.weir.node.admin.AdminRequest;
+import io.weir.node.admin.AdminResponses;
+import io.weir.node.admin.AdminRole;
+import io.weir.node.admin.AdminRoutes;
+import io.weir.node.admin.ChangeOptions;
+import io.weir.node.admin.ConfigProblems;
+import io.weir.node.admin.ConfigService;
+import io.weir.node.admin.ConfigService.Live;
+import io.weir.node.support.Failures;
+import io.weir.protocol.admin.ConfigReport;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** {@code POST /v1/config/reload}. */
+final class ReloadResource {
+    private static final String NO_FILE = "no-configuration-file";
+
+    private final ConfigService config;
+    private final ConfigChanges changes;
+    private final StartFiles startFiles;
+    private final Executor blocking;
+
+    ReloadResource(ConfigService config, ConfigChanges changes, StartFiles startFiles, Executor blocking) {
+        this.config = config;
+        this.changes = changes;
+        this.startFiles = startFiles;
+        this.blocking = blocking;
+    }
+
+    void register(AdminRoutes routes) {
+        routes.add(
+                "POST",
+                "/v1/config/reload",
+                AdminRole.ADMIN,
+                "applies the configuration file of this node",
+                this::post);
+    }
+
+    private CompletionStage<HttpResponse> post(AdminRequest call) {
+        call.allowQuery("dry-run", "no-new-access", "confirm", "if-changed", "take-over");
+        StartFile file = startFiles
+                .own()
+                .orElseThrow(() -> AdminException.of(
+                        409,
+                        NO_FILE,
+                        "The node has no configuration file",
+                        "It was started without weir.node.document. Send a file with weir apply FILE."));
+        ChangeOptions options =
+                ChangeOptions.of(call, "reload of " + file.name()).ofRevision();
+        Live live = ConfigProblems.requireLive(config);
+        return CompletableFuture.supplyAsync(() -> read(file, live), blocking)
+                .thenCompose(reading -> apply(call, options, file, reading, live));
+    }
+
+    private static StartFile.Reading read(StartFile file, Live live) {
+        try {
+            return file.read(live);
+        } catch (IOException | StartFile.InvalidConfigException e) {
+            throw AdminException.of(
+                    409, NO_FILE, "The node cannot read its configuration file", String.valueOf(e.getMessage()));
+        }
+    }
+
+    private CompletionStage<HttpResponse> apply(
+            AdminRequest call, ChangeOptions options, StartFile file, StartFile.Reading reading, Live live) {
+        FileComparison comparison = reading.comparison();
+        if (!comparison.foreign().isEmpty() && !call.flag("take-over")) {
+            throw AdminException.of(
+                    409,
+                    "file-never-in-force",
+                    "The file has never been in force from this node",
+                    comparison.foreign().stream().map(reading.files()::fileOf).collect(Collectors.joining(", "))
+                            + " may be an old copy or a sample, so nothing was changed. Only --take-over replaces the"
+                            + " configuration of the whole cluster with it. To compare them: weir reload --take-over --dry-run");
+        }
+        Map<String, String> texts = call.flag("if-changed") ? comparison.edited() : reading.texts();
+        if (texts.isEmpty()) { // needs no other node
+            return CompletableFuture.completedFuture(
+                    AdminResponses.json(200, ConfigReport.unchanged(live.revision(), live.hash(), options.dryRun()))
+                            .addHeader(AdminResponses.header("ETag", ChangeOptions.entityTag(live.revision()))));
+        }
+        return changes.submit(call, new ConfigChange(options, Optional.empty(), parts -> {
+                    texts.keySet().forEach(part -> ConfigChanges.requireSettled(call, parts, part));
+                    return parts.with(texts);
+                }))
+                .handleAsync(
+                        (response, failure) -> {
+                            if (failure != null) {
+                                throw withFileNames(failure, reading);
+                            }
+                            if (!options.dryRun()) {
+                                file.wasReloaded(reading);
+                            }
+                            return response;
+                        },
+                        blocking);
+    }
+
+    private static RuntimeException withFileNames(Throwable failure, StartFile.Reading reading) {
+        Throwable cause = ConfigProblems.translate(Failures.unwrap(failure));
+        if (cause instanceof AdminException problem
+                && !problem.report().errors().isEmpty()) {
+            return new AdminException(problem.report().inFiles(reading.files()::fileOf));
+        }
+        return new CompletionException(cause);
+    }
+}
