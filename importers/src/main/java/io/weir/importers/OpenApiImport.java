@@ -20,7 +20,9 @@ import java.util.stream.Stream;
 
 /** Makes a route of each operation of an OpenAPI or Swagger description, with its security and the validation of requests. */
 final class OpenApiImport {
-    private static final String[] METHODS = {"get", "put", "post", "delete", "options", "head", "patch", "trace"};
+    private static final String[] METHODS = {
+        "get", "put", "post", "delete", "options", "head", "patch", "trace", "query"
+    };
     private static final Pattern ORIGIN = Pattern.compile("(https?)://([^/?#@{}]+)(/.*)?");
 
     /** The description sets no limits, so these are as high as the policy allows. */
@@ -120,7 +122,10 @@ final class OpenApiImport {
             draft.add("routes", path.name, path, route);
             return;
         }
-        for (Statement operation : path.all(METHODS)) {
+        List<Statement> others = path.child("additionalOperations").taken().children;
+        for (Statement operation :
+                Stream.concat(path.all(METHODS).stream(), others.stream()).toList()) {
+            String method = others.contains(operation) ? operation.name : operation.name.toUpperCase(Locale.ROOT);
             operation.child("tags").takenWhole();
             skipDocumentation(operation);
             operation.children.stream().filter(Statement::isOpen).forEach(Statement::takenWhole);
@@ -128,7 +133,7 @@ final class OpenApiImport {
                     "routes",
                     operation.text("operationId", operation.name + path.name),
                     operation,
-                    route(path, operation, List.of(operation.name.toUpperCase(Locale.ROOT))));
+                    route(path, operation, List.of(method)));
         }
     }
 

@@ -319,6 +319,13 @@ class ImportTest {
                 .hasMessageContainingAll("source.yaml:1: ", cause);
     }
 
+    @Test
+    void queryAndAdditionalOperationsGetRoutes() throws IOException {
+        String source = "openapi: 3.2.0\nservers: [{ url: 'http://orders.test' }]\n"
+                + "paths: { /a: { query: {}, additionalOperations: { COPY: {} } } }";
+        assertThat(convert(Format.OPENAPI, source).yaml()).contains("QUERY", "COPY");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -4,15 +4,24 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.Problem.Fault;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs body checks: small, cheap ones on the loop, the rest on workers with bounded concurrency. */
+/** Runs the checks of bodies and parameters: small, cheap ones on the loop, the rest on workers with bounded concurrency. */
 final class BodyCheckRunner {
     /** The largest body checked on the loop: parsed in 50 µs, and validated in 200 µs with most schemas. */
     private static final int SMALL = 16 * 1024;
 
     /** Two milliseconds at most. */
     private static final long LOOP_STEPS = 10_000;
+
+    /** About a millisecond. */
+    private static final long PARAMETER_STEPS = 4_000;
 
     /** A quarter of a second plus two seconds per megabyte: about 100 times the cost of typical schemas. */
     private static final long WORKER_STEPS = 1_000_000;
@@ -55,6 +64,46 @@ final class BodyCheckRunner {
             exchange.loop().execute(() -> exchange.resume(conclude(exchange, problem)));
         });
         return taken ? Filter.Outcome.WAIT : conclude(exchange, ValidationProblems.OVERLOADED);
+    }
+
+    /**
+     * Checks parameters, and calls {@code ifValid} on the loop.
+     *
+     * @param values is called only on the loop, and gives what {@link OpenApiParameter#check} takes
+     */
+    Filter.Outcome parameters(
+            FilterContext exchange,
+            List<OpenApiParameter> parameters,
+            Function<OpenApiParameter, @Nullable List<String>> values,
+            Supplier<Filter.Outcome> ifValid) {
+        List<Fault> faults = new ArrayList<>();
+        List<Supplier<List<Fault>>> costly = new ArrayList<>();
+        for (OpenApiParameter parameter : parameters) {
+            List<String> texts = values.apply(parameter);
+            List<Fault> found = parameter.check(texts, PARAMETER_STEPS);
+            if (OpenApiParameter.isTooCostly(found)) {
+                costly.add(() -> parameter.check(texts, WORKER_STEPS));
+            } else {
+                faults.addAll(found);
+            }
+        }
+        if (costly.isEmpty() || !faults.isEmpty()) {
+            return conclude(exchange, faults, ifValid);
+        }
+        CompletableFuture<List<Fault>> checked = new CompletableFuture<>();
+        boolean taken = workers.trySubmit(() -> checked.completeAsync(
+                () -> costly.stream().flatMap(check -> check.get().stream()).toList(), Runnable::run));
+        return taken
+                ? exchange.await(checked, found -> conclude(exchange, found, ifValid))
+                : conclude(exchange, ValidationProblems.OVERLOADED);
+    }
+
+    private static Filter.Outcome conclude(
+            FilterContext exchange, List<Fault> faults, Supplier<Filter.Outcome> ifValid) {
+        return faults.isEmpty()
+                ? ifValid.get()
+                : exchange.deny(ValidationProblems.BAD_PARAMETERS.withErrors(
+                        faults.subList(0, Math.min(faults.size(), BodySchema.MAX_FAULTS))));
     }
 
     private static Filter.Outcome conclude(FilterContext exchange, @Nullable Problem problem) {

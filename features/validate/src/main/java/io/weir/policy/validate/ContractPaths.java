@@ -5,7 +5,7 @@ import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.value.PercentEncoding;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,23 +26,21 @@ final class ContractPaths {
     /** @param first empty where the first segment has a parameter */
     private record PathBucket(int size, String first) {}
 
-    private record Entry(OpenApiPath template, EnumMap<Method, ContractReader.Operation> operations) {}
+    private record Entry(OpenApiPath template, Map<String, ContractReader.Operation> operations) {}
 
     /** The request's segments, and the operations of its path. */
-    record Match(String[] segments, EnumMap<Method, ContractReader.Operation> operations) {
+    record Match(String[] segments, Map<String, ContractReader.Operation> operations) {
         /** HEAD is GET without its content (RFC 9110 §9.3.2). */
-        ContractReader.@Nullable Operation operation(Method method) {
+        ContractReader.@Nullable Operation operation(String method) {
             ContractReader.Operation found = operations.get(method);
-            return found == null && method == Method.HEAD ? operations.get(Method.GET) : found;
+            return found == null && method.equals("HEAD") ? operations.get("GET") : found;
         }
 
         String allow() {
-            List<String> names = new ArrayList<>();
-            for (Method method : operations.keySet()) {
-                names.add(method.name());
-            }
-            if (operations.containsKey(Method.GET) && !operations.containsKey(Method.HEAD)) {
-                names.add(Method.HEAD.name());
+            List<String> names = new ArrayList<>(operations.keySet());
+            names.sort(Comparator.comparing(Method::of).thenComparing(Comparator.naturalOrder()));
+            if (operations.containsKey("GET") && !operations.containsKey("HEAD")) {
+                names.add("HEAD");
             }
             return String.join(", ", names);
         }
@@ -51,10 +49,12 @@ final class ContractPaths {
     /** Null: no such path is described. */
     @Nullable
     Match find(String path) {
-        if (!path.startsWith(base) || path.length() == base.length() || path.charAt(base.length()) != '/') {
+        if (!path.startsWith(base) || path.length() > base.length() && path.charAt(base.length()) != '/') {
             return null;
         }
-        String[] segments = path.substring(base.length() + 1).split("/", -1);
+        // Clients call the path / of a server with and without the slash.
+        String[] segments =
+                path.substring(Math.min(path.length(), base.length() + 1)).split("/", -1);
         Match found = segments[0].isEmpty() ? null : find(segments, segments[0]);
         return found == null ? find(segments, "") : found;
     }
@@ -78,9 +78,9 @@ final class ContractPaths {
         }
 
         /** Returns false if it replaces an operation that has the same requests. */
-        boolean add(Method method, ContractReader.Operation operation) {
+        boolean add(String method, ContractReader.Operation operation) {
             OpenApiPath template = operation.template();
-            return byShape.computeIfAbsent(template.shape(), shape -> new Entry(template, ContractReader.none()))
+            return byShape.computeIfAbsent(template.shape(), shape -> new Entry(template, new HashMap<>()))
                             .operations()
                             .put(method, operation)
                     == null;

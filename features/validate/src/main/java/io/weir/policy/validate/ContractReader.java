@@ -8,9 +8,7 @@ import io.weir.policy.validate.ContentReader.BodyContent;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.policy.validate.ContractPaths.OpenApiPath;
 import io.weir.policy.validate.OpenApiParameter.ParameterReader;
-import io.weir.protocol.http.Method;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -21,15 +19,9 @@ import java.util.Map;
  * warning. The first pass collects and checks all schemas; the second compiles them. Single use.
  */
 final class ContractReader {
-    private static final List<Method> METHODS = List.of(
-            Method.GET,
-            Method.PUT,
-            Method.POST,
-            Method.DELETE,
-            Method.OPTIONS,
-            Method.HEAD,
-            Method.PATCH,
-            Method.TRACE);
+    /** Those with a field of their own in a path. */
+    private static final List<String> METHODS =
+            List.of("GET", "PUT", "POST", "DELETE", "OPTIONS", "HEAD", "PATCH", "TRACE", "QUERY");
 
     private final ContractTree tree;
     private final Validation.OpenApi terms;
@@ -48,7 +40,7 @@ final class ContractReader {
     private record Draft(
             String pointer,
             OpenApiPath path,
-            Method method,
+            String method,
             List<ParameterReader.Draft> parameters,
             ContentReader.Draft content) {}
 
@@ -85,16 +77,27 @@ final class ContractReader {
         }
         ContractTree.Place item = found.get(0);
         ownServers(item);
-        for (Method method : METHODS) {
-            String name = method.name().toLowerCase(Locale.ROOT);
-            String at = Pointers.child(item.pointer(), name);
-            if (item.node().has(name) && !faults.tolerate(() -> operation(path, method, item, tree.follow(at)))) {
-                addUnchecked(at, path, method);
+        Map<String, String> operations = new LinkedHashMap<>();
+        for (String method : METHODS) {
+            String name = method.toLowerCase(Locale.ROOT);
+            if (item.node().has(name)) {
+                operations.put(method, Pointers.child(item.pointer(), name));
             }
         }
+        // OpenAPI 3.2, Path Item Object: these keys are methods as they are sent.
+        String others = Pointers.child(item.pointer(), "additionalOperations");
+        item.node()
+                .path("additionalOperations")
+                .fieldNames()
+                .forEachRemaining(method -> operations.putIfAbsent(method, Pointers.child(others, method)));
+        operations.forEach((method, at) -> {
+            if (!faults.tolerate(() -> operation(path, method, item, tree.follow(at)))) {
+                addUnchecked(at, path, method);
+            }
+        });
     }
 
-    private void addUnchecked(String pointer, OpenApiPath path, Method method) {
+    private void addUnchecked(String pointer, OpenApiPath path, String method) {
         drafts.add(new Draft(pointer, path, method, List.of(), ContentReader.Draft.ANY));
     }
 
@@ -109,7 +112,7 @@ final class ContractReader {
         }
     }
 
-    private void operation(OpenApiPath path, Method method, ContractTree.Place item, ContractTree.Place operation) {
+    private void operation(OpenApiPath path, String method, ContractTree.Place item, ContractTree.Place operation) {
         ownServers(operation);
         List<ContractTree.Place> places = new ArrayList<>(tree.items(item, "parameters", faults));
         places.addAll(tree.items(operation, "parameters", faults));
@@ -173,11 +176,6 @@ final class ContractReader {
 
     /** The parameters and body of an operation. */
     record Operation(OpenApiPath template, List<OpenApiParameter> parameters, BodyContent content) {}
-
-    /** By method. */
-    static EnumMap<Method, Operation> none() {
-        return new EnumMap<>(Method.class);
-    }
 
     /** The path of the first server. Empty, or a path without a trailing slash. */
     private String serversBasePath() throws SchemaException {

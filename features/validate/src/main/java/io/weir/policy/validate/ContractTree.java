@@ -41,8 +41,11 @@ final class ContractTree {
         return !root.has("openapi");
     }
 
-    boolean ignoresSiblingsOfReferences() {
-        return older;
+    /** Before 3.1, a reference stands alone. Many descriptions still write these keywords beside one, and mean them. */
+    void dropIgnoredSiblings(ObjectNode schema) {
+        if (older && schema.has("$ref")) {
+            schema.retain("$ref", "readOnly", "nullable", "x-nullable");
+        }
     }
 
     ObjectNode root() {

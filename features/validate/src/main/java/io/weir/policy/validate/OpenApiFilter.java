@@ -6,7 +6,6 @@ import io.weir.policy.api.support.ContentEncoding;
 import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
 import io.weir.policy.validate.ContentReader.BodyContent;
 import io.weir.protocol.http.HeaderName;
-import io.weir.protocol.http.Problem.Fault;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.Cookies;
 import io.weir.protocol.http.value.MediaType;
@@ -36,27 +35,14 @@ final class OpenApiFilter implements Filter {
         if (match == null) {
             return exchange.deny(ValidationProblems.NO_PATH);
         }
-        ContractReader.Operation operation = match.operation(head.method());
+        ContractReader.Operation operation = match.operation(head.methodText());
         if (operation == null) {
             exchange.response().addHeader("Allow", match.allow());
             return exchange.deny(ValidationProblems.NO_METHOD);
         }
-        List<Fault> faults =
-                parameters(operation, new RequestValues(exchange.current(), operation.template(), match.segments()));
-        if (!faults.isEmpty()) {
-            return exchange.deny(ValidationProblems.BAD_PARAMETERS.withErrors(faults));
-        }
-        return body(exchange, operation.content());
-    }
-
-    private static List<Fault> parameters(ContractReader.Operation operation, RequestValues values) {
-        List<Fault> faults = new ArrayList<>();
-        for (OpenApiParameter parameter : operation.parameters()) {
-            List<String> texts = values.of(parameter);
-            faults.addAll(
-                    texts == null ? List.of(parameter.fault("", "is not correctly encoded")) : parameter.check(texts));
-        }
-        return faults.size() <= BodySchema.MAX_FAULTS ? faults : faults.subList(0, BodySchema.MAX_FAULTS);
+        RequestValues values = new RequestValues(exchange.current(), operation.template(), match.segments());
+        return checks.parameters(
+                exchange, operation.parameters(), values::of, () -> body(exchange, operation.content()));
     }
 
     private Outcome body(FilterContext exchange, BodyContent content) {

@@ -34,8 +34,7 @@ record OpenApiParameter(
         Set<String> types,
         boolean array,
         BodySchema schema) {
-    /** About a millisecond, since parameters are checked on the loop. */
-    private static final long STEPS = 4_000;
+    private static final String TOO_COSTLY = "is too costly to validate";
 
     enum In {
         PATH,
@@ -44,8 +43,14 @@ record OpenApiParameter(
         COOKIE
     }
 
-    /** @param texts decoded, and already split if the array is not exploded */
-    List<Fault> check(List<String> texts) {
+    /**
+     * @param texts decoded, and already split if the array is not exploded; null if they are not correctly encoded
+     * @param maxSteps see {@link ValidationBudget}
+     */
+    List<Fault> check(@Nullable List<String> texts, long maxSteps) {
+        if (texts == null) {
+            return List.of(fault("", "is not correctly encoded"));
+        }
         if (texts.isEmpty()) {
             return required ? List.of(fault("", "is required")) : List.of();
         }
@@ -55,30 +60,35 @@ record OpenApiParameter(
         if (array) {
             ArrayNode items = JsonNodeFactory.instance.arrayNode(texts.size());
             texts.forEach(text -> items.add(TextValue.candidates(text, types).get(0)));
-            return faults(items);
+            return faults(items, maxSteps);
         }
         if (texts.size() > 1) {
             return List.of(fault("", "appears more than once"));
         }
         List<Fault> found = List.of();
         for (JsonNode candidate : TextValue.candidates(texts.get(0), types)) {
-            found = faults(candidate);
-            if (found.isEmpty()) {
+            found = faults(candidate, maxSteps);
+            if (found.isEmpty() || isTooCostly(found)) {
                 return found;
             }
         }
         return found;
     }
 
-    private List<Fault> faults(JsonNode value) {
-        List<Fault> found = schema.check(value, STEPS);
+    /** Whether this result of {@link #check} decides nothing. */
+    static boolean isTooCostly(List<Fault> faults) {
+        return !faults.isEmpty() && faults.get(0).detail().equals(TOO_COSTLY);
+    }
+
+    private List<Fault> faults(JsonNode value, long maxSteps) {
+        List<Fault> found = schema.check(value, maxSteps);
         if (found == null) {
-            return List.of(fault("", "is too costly to validate"));
+            return List.of(fault("", TOO_COSTLY));
         }
         return found.stream().map(inner -> fault(inner.place(), inner.detail())).toList();
     }
 
-    Fault fault(String pointer, String detail) {
+    private Fault fault(String pointer, String detail) {
         return new Fault(Fault.In.PARAMETER, EnumNames.of(in) + ":" + name + pointer, detail);
     }
 

@@ -22,38 +22,12 @@ import java.util.Set;
  * ({@code not}, {@code oneOf}) are relaxed too: no valid request is rejected because of a removal. Single use.
  */
 final class OpenApiSchemas {
-    /** Without effect on validation, and often malformed. */
-    private static final List<String> ANNOTATIONS = List.of(
-            "title",
-            "description",
-            "default",
-            "example",
-            "examples",
-            "deprecated",
-            "discriminator",
-            "xml",
-            "externalDocs",
-            "writeOnly",
-            "$comment",
-            "$schema",
-            "$id",
-            "id",
-            "collectionFormat");
-
-    private static final Set<String> KEYWORDS =
-            Set.of(("$ref $dynamicRef $anchor $dynamicAnchor $defs definitions type enum const format readOnly"
-                            + " multipleOf maximum exclusiveMaximum minimum exclusiveMinimum maxLength minLength pattern"
-                            + " items prefixItems contains maxContains minContains maxItems minItems uniqueItems unevaluatedItems"
-                            + " properties patternProperties additionalProperties propertyNames unevaluatedProperties required"
-                            + " maxProperties minProperties dependentRequired dependentSchemas allOf anyOf oneOf not if then else"
-                            + " contentMediaType contentEncoding contentSchema")
-                    .split(" "));
-
     private static final List<String> COMBINATIONS = List.of("$ref", "allOf", "anyOf", "oneOf");
 
     private final ContractTree tree;
     private final ObjectNode root;
     private final ContractErrors faults;
+    private final CombinedSchemas combined;
 
     /** The schemas that accept more than they describe. */
     private final Set<String> relaxed = new HashSet<>();
@@ -62,6 +36,7 @@ final class OpenApiSchemas {
         this.tree = tree;
         this.root = tree.root();
         this.faults = faults;
+        combined = new CombinedSchemas(tree);
     }
 
     /** Rewrites these schemas and all that they refer to. */
@@ -102,6 +77,7 @@ final class OpenApiSchemas {
         }
 
         private void visit(ObjectNode schema, String pointer) throws SchemaException {
+            warnOfOverlap(schema, pointer);
             translate(schema);
             removeUnsupported(schema, pointer);
             if (schema.has("$ref")) {
@@ -127,8 +103,8 @@ final class OpenApiSchemas {
         private void removeUnsupported(ObjectNode schema, String pointer) throws SchemaException {
             for (String keyword :
                     schema.properties().stream().map(Map.Entry::getKey).toList()) {
-                if (!KEYWORDS.contains(keyword) && !keyword.startsWith("x-")) {
-                    remove(schema, pointer, keyword, "is not a keyword of JSON Schema 2020-12");
+                if (SchemaChecker.isUnknown(keyword)) {
+                    remove(schema, pointer, keyword, SchemaChecker.UNKNOWN);
                 }
             }
             ObjectNode shallow = schema.deepCopy();
@@ -160,7 +136,8 @@ final class OpenApiSchemas {
                 changed |= removed.isContainerNode();
                 faults.unchecked(Pointers.child(pointer, keyword), why);
                 // An unknown keyword has no effect for other validators either.
-                if (KEYWORDS.contains(keyword) || keyword.matches("dependencies|additionalItems|\\$recursiveRef")) {
+                if (SchemaChecker.KEYWORDS.contains(keyword)
+                        || keyword.matches("dependencies|additionalItems|\\$recursiveRef")) {
                     relaxed.add(pointer);
                 }
                 if (keyword.matches("properties|patternProperties")) {
@@ -215,20 +192,30 @@ final class OpenApiSchemas {
         }
     }
 
+    private void warnOfOverlap(ObjectNode schema, String pointer) {
+        List<Integer> branches = combined.overlap(schema);
+        if (!branches.isEmpty()) {
+            faults.warn(
+                    Pointers.child(pointer, "oneOf"),
+                    "values of branch " + branches.get(0) + " can match branch " + branches.get(1)
+                            + " too, and are then rejected, because the discriminator does not choose a branch;"
+                            + " give its property an enum or const in each branch, or use anyOf");
+        }
+    }
+
     /** Idempotent. Descriptions mix the forms of all versions, so each is read wherever it has only one meaning. */
     private void translate(ObjectNode schema) {
         boolean nullable =
                 schema.path("nullable").asBoolean() || schema.path("x-nullable").asBoolean();
         schema.remove(List.of("nullable", "x-nullable"));
-        schema.remove(ANNOTATIONS);
-        if (schema.has("$ref") && tree.ignoresSiblingsOfReferences()) {
-            schema.retain("$ref");
-        }
+        schema.remove(SchemaChecker.ANNOTATIONS);
+        tree.dropIgnoredSiblings(schema);
         if (schema.path("type").asText().equals("file")) {
             schema.remove("type");
         }
         exclusive(schema, "minimum", "exclusiveMinimum");
         exclusive(schema, "maximum", "exclusiveMaximum");
+        combined.makeReadOnlyMembersOptional(schema);
         optionalMembers(schema);
         if (nullable) {
             allowNull(schema);
@@ -259,13 +246,13 @@ final class OpenApiSchemas {
         }
     }
 
-    /** Requests need not have members that are {@code readOnly}. Swagger 2.0 has no null: clients send it for absent members. */
+    /** Swagger 2.0 has no null: clients send it for absent members. */
     private void optionalMembers(ObjectNode schema) {
         Set<String> needed = new HashSet<>();
         if (schema.get("required") instanceof ArrayNode required) {
             for (int i = required.size() - 1; i >= 0; i--) {
                 String name = required.get(i).asText();
-                if (isReadOnly(schema.path("properties").path(name)) || !needed.add(name)) {
+                if (!needed.add(name)) {
                     required.remove(i);
                 }
             }
@@ -277,12 +264,5 @@ final class OpenApiSchemas {
                 optional.put("x-nullable", true);
             }
         }
-    }
-
-    private boolean isReadOnly(JsonNode member) {
-        String target = Pointers.of(member.path("$ref").asText());
-        JsonNode meant = target == null ? null : Pointers.find(root, target);
-        return member.path("readOnly").asBoolean()
-                || meant != null && meant.path("readOnly").asBoolean();
     }
 }

@@ -29,6 +29,36 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class SchemaChecker {
+    /** Without effect on validation, and often malformed. */
+    static final List<String> ANNOTATIONS = List.of(
+            "title",
+            "description",
+            "default",
+            "example",
+            "examples",
+            "deprecated",
+            "discriminator",
+            "xml",
+            "externalDocs",
+            "writeOnly",
+            "$comment",
+            "$schema",
+            "$id",
+            "$vocabulary",
+            "id",
+            "collectionFormat");
+
+    static final Set<String> KEYWORDS =
+            Set.of(("$ref $dynamicRef $anchor $dynamicAnchor $defs definitions type enum const format readOnly"
+                            + " multipleOf maximum exclusiveMaximum minimum exclusiveMinimum maxLength minLength pattern"
+                            + " items prefixItems contains maxContains minContains maxItems minItems uniqueItems unevaluatedItems"
+                            + " properties patternProperties additionalProperties propertyNames unevaluatedProperties required"
+                            + " maxProperties minProperties dependentRequired dependentSchemas allOf anyOf oneOf not if then else"
+                            + " contentMediaType contentEncoding contentSchema")
+                    .split(" "));
+
+    static final String UNKNOWN = "is not a keyword of JSON Schema 2020-12";
+
     private static final Map<String, String> OUTDATED = Map.of(
             "dependencies", "dependentRequired or dependentSchemas",
             "additionalItems", "items with prefixItems",
@@ -84,6 +114,11 @@ final class SchemaChecker {
         }));
     }
 
+    /** Validators ignore such a keyword, but it is usually misspelled or misplaced. */
+    static boolean isUnknown(String keyword) {
+        return !KEYWORDS.contains(keyword) && !ANNOTATIONS.contains(keyword) && !keyword.startsWith("x-");
+    }
+
     /** The first keyword whose value violates the meta-schema; empty if there is none. */
     static String invalidKeyword(ObjectNode schema) throws SchemaException {
         Error error = MetaSchema.firstError(schema, "");
@@ -108,6 +143,11 @@ final class SchemaChecker {
             throw new SchemaException(pointer, "there are more than " + MAX_SCHEMAS + " schemas");
         }
         outdated(schema, pointer);
+        schema.fieldNames().forEachRemaining(keyword -> {
+            if (isUnknown(keyword)) {
+                faults.unchecked(Pointers.child(pointer, keyword), UNKNOWN);
+            }
+        });
         identity(schema, pointer);
         patterns(schema, pointer);
         references(schema, pointer);

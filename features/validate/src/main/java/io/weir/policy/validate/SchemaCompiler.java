@@ -82,6 +82,17 @@ final class SchemaCompiler {
         private static final int MAX_LENGTH = 1_000;
         private static final int MAX_SIZE = 10_000;
 
+        /**
+         * The ranges of {@code \s} and {@code \S} (ECMA-262 §22.2.2.9); the engine's are ASCII. They begin and end with a class, so that a
+         * hyphen beside them makes no range.
+         */
+        private static final String SPACE = "\\s\\x{b}\\x{a0}\\x{1680}\\x{2000}-\\x{200a}\\x{2028}\\x{2029}\\x{202f}"
+                + "\\x{205f}\\x{3000}\\x{feff}\\s";
+
+        private static final String NOT_SPACE = "\\w\\x{0}-\\x{8}\\x{e}-\\x{1f}\\x{21}-\\x{9f}\\x{a1}-\\x{167f}"
+                + "\\x{1681}-\\x{1fff}\\x{200b}-\\x{2027}\\x{202a}-\\x{202e}\\x{2030}-\\x{205e}\\x{2060}-\\x{2fff}"
+                + "\\x{3001}-\\x{fefe}\\x{ff00}-\\x{10ffff}\\w";
+
         private final Pattern pattern;
 
         private SafePattern(Pattern pattern) {
@@ -107,18 +118,32 @@ final class SchemaCompiler {
             }
         }
 
-        /** Translates ECMA-262 Unicode escapes to the engine's syntax. */
+        /** Translates the Unicode escapes and the white space of ECMA-262 to the engine's syntax. */
         private static String translated(String text) {
             StringBuilder out = new StringBuilder(text.length());
+            // Where the members of the open class begin. The engine takes a bracket there for a member.
+            int members = -1;
             for (int i = 0; i < text.length(); i++) {
                 char c = text.charAt(i);
                 boolean escape = c == '\\' && i + 1 < text.length();
                 if (escape && text.charAt(i + 1) == 'u' && isHex(text, i + 2)) {
                     out.append("\\x{").append(text, i + 2, i + 6).append('}');
                     i += 5;
+                } else if (escape && "sS".indexOf(text.charAt(i + 1)) >= 0) {
+                    String ranges = text.charAt(++i) == 's' ? SPACE : NOT_SPACE;
+                    out.append(members < 0 ? "[" + ranges + "]" : ranges);
                 } else if (escape) {
                     out.append(c).append(text.charAt(++i));
+                } else if (members >= 0 && text.startsWith("[:", i) && text.indexOf(":]", i + 2) > 0) {
+                    int last = text.indexOf(":]", i + 2) + 1;
+                    out.append(text, i, last + 1);
+                    i = last;
                 } else {
+                    if (c == '[' && members < 0) {
+                        members = text.startsWith("[^", i) ? i + 2 : i + 1;
+                    } else if (c == ']' && i > members) {
+                        members = -1;
+                    }
                     out.append(c);
                 }
             }

@@ -11,7 +11,6 @@ import io.weir.config.parse.ContractText;
 import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
 import io.weir.policy.validate.ContentReader.BodyContent;
 import io.weir.policy.validate.ContractErrors.SchemaException;
-import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -98,8 +97,7 @@ final class ContractReaderTest {
                 "{ openapi: 3.0.3, paths: { /a: { post: { requestBody: { content: { application/json: { schema: "
                         + schema + " } } } } } }, components: { schemas: { Text: { type: string } } } }";
         ContractPaths.Match match = Objects.requireNonNull(read(document).find("/a"));
-        BodyContent content =
-                Objects.requireNonNull(match.operation(Method.POST)).content();
+        BodyContent content = Objects.requireNonNull(match.operation("POST")).content();
         BodyCheck check = Objects.requireNonNull(content.kinds().get(0).check());
         Problem problem = check.check(body.getBytes(StandardCharsets.UTF_8), 10_000);
         assertThat(problem == null).as(reason).isEqualTo(good);

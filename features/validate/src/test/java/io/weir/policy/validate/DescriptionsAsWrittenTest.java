@@ -2,14 +2,16 @@ package io.weir.policy.validate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.config.parse.ContractText;
 import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
 import io.weir.policy.validate.ContentReader.BodyContent;
-import io.weir.protocol.http.Method;
 import io.weir.protocol.http.value.MediaType;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,6 +21,10 @@ final class DescriptionsAsWrittenTest {
             """
             definitions:
               Text: { type: string }
+              Id: { type: integer, readOnly: true }
+              Base: { properties: { id: { $ref: "#/definitions/Id" } } }
+              Whole: { required: [id, title] }
+              Kind: { required: [kind], properties: { kind: { enum: [a, b] } } }
               Pet: { oneOf: [{ $ref: "#/definitions/Cat" }, { $ref: "#/definitions/Dog" }] }
               Cat: { allOf: [{ $ref: "#/definitions/Pet" }], required: [claws] }
               Dog: { allOf: [{ $ref: "#/definitions/Pet" }], required: [bark] }
@@ -31,7 +37,7 @@ final class DescriptionsAsWrittenTest {
                 + operation + " } }\n" + SCHEMAS;
         ContractPaths.Match match = Objects.requireNonNull(
                 ContractReaderTest.read(yaml, Optional.empty(), faults).find("/a"));
-        return Objects.requireNonNull(match.operation(Method.POST));
+        return Objects.requireNonNull(match.operation("POST"));
     }
 
     private static boolean passes(BodyContent content, String type, String body) {
@@ -64,6 +70,17 @@ final class DescriptionsAsWrittenTest {
             3.1.0 | { type: number, minimum: 1, exclusiveMinimum: true, nullable: true } | null       | 1          | ``
             3.2.0 | { $id: a, $schema: "http://json-schema.org/draft-07/schema#", type: string } | "a" | 1         | ``
             2.0   | { required: [a], properties: { a: { type: string }, b: { $ref: "#/definitions/Text" } } } | {"a":"","b":null} | {"a":null} | ``
+            3.0.3 | { allOf: [{ $ref: "#/definitions/Base" }, { required: [id, title] }] } | {"title":1} | {"id":1} | ``
+            3.0.3 | { allOf: [{ $ref: "#/definitions/Base" }], required: [id, title], nullable: true } | {"title":1} | {"id":1} | ``
+            3.1.0 | { $ref: "#/definitions/Base", required: [id, title] }                | {"title":1} | {"id":1}  | ``
+            3.0.3 | { required: [id, title], properties: { id: { allOf: [{ $ref: "#/definitions/Id" }] } } } | {"title":1} | {"id":1} | ``
+            3.0.3 | { properties: { new: { allOf: [{ $ref: "#/definitions/Base" }, { $ref: "#/definitions/Whole" }] }, old: { $ref: "#/definitions/Whole" } } } | {"new":{"title":1}} | {"old":{"title":1}} | ``
+            3.0.3 | { discriminator: { propertyName: kind }, oneOf: [{ $ref: "#/definitions/Kind" }, { allOf: [{ $ref: "#/definitions/Kind" }], required: [x] }] } | {"kind":"a"} | {"kind":"b","x":1} | branch 1 can match branch 0
+            3.0.3 | { discriminator: { propertyName: kind }, oneOf: [{ allOf: [{ $ref: "#/definitions/Kind" }], properties: { kind: { enum: [a] } } }, { properties: { kind: { const: b } } }] } | {"kind":"a"} | {"kind":"c"} | ``
+            3.0.3 | { discriminator: { propertyName: kind }, oneOf: [{ required: [x] }, { required: [y] }] } | {"x":1} | {} | ``
+            3.0.3 | { pattern: '^[\\w\\s-]+$' }                                          | "a\\u00a0-\\u3000" | "a." | ``
+            3.0.3 | { pattern: '^\\S+$' }                                                | "é😀"      | "a\\u00a0" | ``
+            3.0.3 | { pattern: '^[^\\S\\n]\\s[[:digit:]\\S]$' }                          | "\\u2003\\ufeffx" | "\\n x" | ``
             3.0.3 | { type: string, maxlength: 1 }                                       | "ab"       | 1          | /maxlength: is not a keyword
             3.0.3 | { type: strong, maxLength: 1 }                                       | 1          | "ab"       | /type: is not valid
             3.0.3 | { properties: { a: { type: string, required: true }, b: text } }     | {"b":1}    | {"a":1}    | /a/required: is not valid
@@ -136,8 +153,8 @@ final class DescriptionsAsWrittenTest {
         List<OpenApiParameter> checked =
                 operation(version, "{ parameters: [" + parameter + "] }").parameters();
         assertThat(checked).hasSize(warning.isEmpty() ? 1 : 0).allSatisfy(one -> {
-            assertThat(one.check(List.of("1"))).isEmpty();
-            assertThat(one.check(List.of("b"))).isNotEmpty();
+            assertThat(one.check(List.of("1"), 1000)).isEmpty();
+            assertThat(one.check(List.of("b"), 1000)).isNotEmpty();
         });
         assertWarning(warning);
     }
@@ -154,14 +171,44 @@ final class DescriptionsAsWrittenTest {
             servers: [{ url: /v1 }, { url: /v2 }], paths: { /a: { get: {} } }        | /v1/a  | have different paths
             paths: { /a: { servers: [{ url: "https://b" }], get: {} } }              | /a     | ``
             paths: { /a: { servers: [{ url: /b }], get: {} } }                       | /a     | has a path of its own
+            servers: [{ url: /v1/weather }], paths: { /: { get: {} } }               | /v1/weather  | ``
+            servers: [{ url: /v1/weather }], paths: { /: { get: {} } }               | /v1/weather/ | ``
             paths: { "/{a}.{b}": { get: {} } }                                       | /x.y   | ``
             paths: { "/{a}": { get: {} }, "/{b}": { get: {} } }                      | /x     | same requests as another
             paths: { /a: { $ref: a.yaml } }                                          | /a     | is an external reference
             """)
     void paths(String fields, String path, String warning) throws Exception {
         ContractPaths paths = ContractReaderTest.read("{ openapi: 3.0.3, " + fields + " }", Optional.empty(), faults);
-        assertThat(Objects.requireNonNull(paths.find(path)).operation(Method.GET))
-                .isNotNull();
+        assertThat(Objects.requireNonNull(paths.find(path)).operation("GET")).isNotNull();
         assertWarning(warning);
+    }
+
+    @Test
+    void queryAndAdditionalOperationsAreChecked() throws Exception {
+        String operation = "{ parameters: [{ name: a, in: query, schema: { type: integer } }] }";
+        ContractPaths.Match match = Objects.requireNonNull(ContractReaderTest.read(
+                        "{ openapi: 3.2.0, paths: { /a: { put: {}, query: %s, additionalOperations: { COPY: %1$s } } } }"
+                                .formatted(operation),
+                        Optional.empty(),
+                        faults)
+                .find("/a"));
+
+        assertThat(List.of("QUERY", "COPY")).allSatisfy(method -> assertThat(
+                        Objects.requireNonNull(match.operation(method)).parameters())
+                .hasSize(1));
+        assertThat(match.operation("MOVE")).isNull();
+        assertThat(match.allow()).isEqualTo("PUT, COPY, QUERY");
+        assertWarning("");
+    }
+
+    @Test
+    void unknownKeywordsOfAPlainSchemaAreNamed() throws Exception {
+        String schema = "{ title: a, x-own: 1, max-body: 1MiB, properties: { requried: { requried: [a] } } }";
+        new SchemaChecker(new ObjectMapper().readTree(ContractText.json("--- " + schema, "a.yaml")), faults).schema("");
+
+        assertThat(faults.warnings())
+                .containsExactly(
+                        "#/max-body: is not a keyword of JSON Schema 2020-12; it is not checked",
+                        "#/properties/requried/requried: is not a keyword of JSON Schema 2020-12; it is not checked");
     }
 }

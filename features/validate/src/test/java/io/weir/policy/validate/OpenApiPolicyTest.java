@@ -10,6 +10,7 @@ import io.weir.policy.api.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,6 +48,11 @@ final class OpenApiPolicyTest {
                 get: {}
                 delete: {}
               /orders/latest: { get: {} }
+              /search:
+                query:
+                  parameters:
+                    - { name: ids, in: query, explode: false, schema: { type: array, items: { type: string, pattern: "^[0-9a-f-]{36}$" } } }
+                  requestBody: { content: { application/json: { schema: { type: object } } } }
               /form:
                 post: { requestBody: { content: { application/x-www-form-urlencoded: { schema: { $ref: "#/components/schemas/Form" } } } } }
               "/orders/{id}/files/{file}.json":
@@ -275,5 +281,16 @@ final class OpenApiPolicyTest {
                 assertThat(response.status()).as("seed %d: %s", seed, target).isIn(200, 400, 404, 405);
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', {}, 200", "x, {}, 400", "'', [], 422"})
+    void aLongListIsCheckedToItsEndAndThenTheBody(String suffix, String body, int status) {
+        String ids = String.join(",", Collections.nCopies(150, "123e4567-e89b-12d3-a456-426614174000"));
+
+        WireMessage response = ask("QUERY", "/v1/search?ids=" + ids + suffix, "Content-Type: application/json", body);
+
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(response.body()).doesNotContain("costly");
     }
 }
