@@ -33,7 +33,7 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded, bool
             logprobs messages metadata min_p model n best_of output_config output_format parallel_tool_calls presence_penalty
             prompt_cache_key prompt_cache_options prompt_cache_retention reasoning reasoning_effort repetition_penalty response_format
             safety_identifier seed stop stop_sequences store stream stream_options suffix system temperature text thinking tool_choice
-            client_metadata context_management max_tool_calls
+            client_metadata context_management diagnostics max_tool_calls moderation
             tools top_k top_logprobs top_p truncation user verbosity
             contents systemInstruction system_instruction generationConfig generation_config toolConfig tool_config safetySettings
             safety_settings labels""");
@@ -58,6 +58,7 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded, bool
             text input_text output_text refusal message function_call function_call_output custom_tool_call custom_tool_call_output
             tool_use tool_result thinking redacted_thinking search_result apply_patch_call apply_patch_call_output
             local_shell_call local_shell_call_output shell_call shell_call_output local tool_reference
+            mid_conv_system tool_addition tool_removal
             thought functionCall functionResponse function_response""");
 
     /** Input whose tokens are not in the body, but within the model's context. */
@@ -68,7 +69,7 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded, bool
             thought_signature""");
 
     private static final Pattern PLAIN_TOOLS = Pattern.compile(
-            "function|custom|namespace|local|function(D|_d)eclarations|clear_(thinking|tool_uses)_\\d+");
+            "function|custom|namespace|local|tool_reference|function(D|_d)eclarations|clear_(thinking|tool_uses)_\\d+");
 
     /** The client runs these too, but the provider adds their description. */
     private static final Pattern DESCRIBED_TOOLS =

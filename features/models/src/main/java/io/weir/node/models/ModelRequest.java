@@ -218,7 +218,7 @@ public final class ModelRequest {
     }
 
     /** Notes the types of the objects in the current value. */
-    private static void readItems(JsonParser parser, Set<String> kinds) throws IOException, InvalidException {
+    private void readItems(JsonParser parser, Set<String> kinds) throws IOException, InvalidException {
         if (parser.currentToken() == JsonToken.START_ARRAY) {
             while (parser.nextToken() != JsonToken.END_ARRAY) {
                 readItems(parser, kinds);
@@ -228,7 +228,7 @@ public final class ModelRequest {
         }
     }
 
-    private static void readItem(JsonParser parser, Set<String> kinds) throws IOException, InvalidException {
+    private void readItem(JsonParser parser, Set<String> kinds) throws IOException, InvalidException {
         boolean known = false;
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = parser.currentName().toLowerCase(Locale.ROOT);
@@ -241,6 +241,9 @@ public final class ModelRequest {
             }
             if (PARTS.contains(name)) {
                 readItems(parser, kinds);
+            } else if (name.equals("tool") && api == ModelApi.MESSAGES) {
+                // A block that adds a tool names one of the request's, or defines another.
+                readItems(parser, tools);
             } else {
                 parser.skipChildren();
             }

@@ -105,6 +105,11 @@ class CostBoundTest {
             MESSAGES  | 'tools':[{'name':'t','input_schema':{'type':'object'}}]                                    |                      |
             MESSAGES  | 'messages':[{'role':'user','content':[{'type':'tool_result','content':[{'type':'image'}]}]}] | image              |
             MESSAGES  | 'messages':[{'role':'user','content':[{'type':'tool_reference'},{'type':'compaction'}]}]   |                      |
+            CHAT      | 'moderation':{'model':'omni-moderation-latest'}                                            |                      |
+            MESSAGES  | 'diagnostics':{'previous_message_id':'m'}                                                  |                      |
+            MESSAGES  | 'messages':[{'role':'user','content':[{'type':'mid_conv_system','content':[{'type':'text'},{'type':'tool_removal'}]}]}] | |
+            MESSAGES  | 'messages':[{'role':'system','content':[{'type':'tool_addition','tool':{'type':'tool_reference'}}]}] |          |
+            MESSAGES  | 'messages':[{'role':'system','content':[{'type':'tool_addition','tool':{'type':'tool_definition'}}]}] | tool_definition | tool_definition
             RESPONSES | 'input':[{'type':'compaction','encrypted_content':'x'}]                                    | compaction           |
             RESPONSES | 'tools':[{'type':'shell','environment':{'type':'local'}}],'input':[{'type':'shell_call_output','output':[{'stdout':''}]}] | |
             RESPONSES | 'tools':[{'type':'shell','environment':{'type':'container_auto'}}]                         | container_auto       | container_auto
