@@ -289,25 +289,42 @@ public final class Warnings {
         if (document.upstreams().stream().allMatch(upstream -> upstream.sticky().isEmpty())) {
             return found;
         }
-        Map<Upstream.Sticky.Cookie, String> first = new HashMap<>();
-        // In a split, one cookie is right: it names the side too.
-        Set<String> inSplits = document.routes().stream()
+        Map<List<String>, List<String>> users = new HashMap<>();
+        // Within one split, one cookie is right: it names the side too.
+        List<List<String>> splits = document.routes().stream()
                 .map(Warnings::upstreams)
                 .filter(names -> names.size() > 1)
-                .flatMap(List::stream)
-                .collect(Collectors.toSet());
+                .distinct()
+                .toList();
         for (Upstream upstream : document.upstreams()) {
-            if (upstream.sticky().orElse(null) instanceof Upstream.Sticky.Cookie cookie
-                    && first.putIfAbsent(cookie, upstream.name()) != null
-                    && !(inSplits.contains(upstream.name()) && inSplits.contains(first.get(cookie)))) {
-                found.add(
-                        new Warning(
-                                "",
-                                "upstreams \"" + first.get(cookie) + "\" and \"" + upstream.name()
-                                        + "\" overwrite each other's sticky cookie if they serve the same host; give each its own name"));
+            if (upstream.sticky().orElse(null) instanceof Upstream.Sticky.Cookie cookie) {
+                List<String> earlier = users.computeIfAbsent(identity(cookie), any -> new ArrayList<>());
+                Set<String> partners = splits.stream()
+                        .filter(split -> split.contains(upstream.name()))
+                        .flatMap(List::stream)
+                        .collect(Collectors.toSet());
+                earlier.stream()
+                        .filter(other -> !partners.contains(other))
+                        .findFirst()
+                        .ifPresent(
+                                other -> found.add(
+                                        new Warning(
+                                                "",
+                                                "upstreams \"" + other + "\" and \"" + upstream.name()
+                                                        + "\" overwrite each other's sticky cookie if they serve the same host; give each its own name")));
+                earlier.add(upstream.name());
             }
         }
         return found;
+    }
+
+    /** A cookie replaces the one with the same name, domain and path, whatever its other attributes are (RFC 6265 §5.3). */
+    private static List<String> identity(Upstream.Sticky.Cookie cookie) {
+        return Stream.concat(
+                        Stream.of(cookie.name()),
+                        Stream.of(cookie.attributes().split("; "))
+                                .filter(attribute -> attribute.startsWith("Path=") || attribute.startsWith("Domain=")))
+                .toList();
     }
 
     /** An earlier route that differs only in a path expression whose literal prefix does not rule out an overlap. */

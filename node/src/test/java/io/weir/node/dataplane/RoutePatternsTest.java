@@ -305,6 +305,37 @@ class RoutePatternsTest {
                         "sticky cookie");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            s                            | s                            | true
+            s                            | { name: s, same-site: strict } | true
+            { name: s, path: /shop }     | { name: s, path: /blog }     | false
+            s                            | t                            | false
+            """)
+    void onlyTheUpstreamsOfOneSplitMayShareAStickyCookie(String shop, String blog, boolean warns) {
+        String document =
+                """
+                weir: 1
+                upstreams:
+                  - { name: shop, endpoints: [a:1], sticky: { cookie: %1$s } }
+                  - { name: shop-new, endpoints: [a:2], sticky: { cookie: %1$s } }
+                  - { name: blog, endpoints: [a:3], sticky: { cookie: %2$s } }
+                  - { name: blog-new, endpoints: [a:4], sticky: { cookie: %2$s } }
+                routes:
+                  - { name: a, match: { path: /shop/** }, to: [{ upstream: shop, weight: 9 }, { upstream: shop-new, weight: 1 }] }
+                  - { name: b, match: { path: /blog/** }, to: [{ upstream: blog, weight: 9 }, { upstream: blog-new, weight: 1 }] }
+                """;
+        String warnings = Warnings.of(ConfigReader.read(document.formatted(shop, blog), "test.yaml")
+                        .orThrow())
+                .toString();
+        assertThat(warnings.contains("\"shop\" and \"blog\" overwrite each other's sticky cookie"))
+                .isEqualTo(warns);
+        assertThat(warnings).doesNotContain("\"shop\" and \"shop-new\"");
+    }
+
     @Test
     void unknownGroupsAreMistakes() {
         assertThat(ConfigReader.read(ROUTES.replace("BACKEND", "a:1").replace("{match.1}", "{match.5}"), "test.yaml")
