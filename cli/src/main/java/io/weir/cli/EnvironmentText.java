@@ -1,15 +1,25 @@
 package io.weir.cli;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.scanner.Scanner;
+import org.yaml.snakeyaml.scanner.ScannerImpl;
+import org.yaml.snakeyaml.tokens.ScalarToken;
+import org.yaml.snakeyaml.tokens.Token;
 
 /** Replaces {@code ${NAME}} and {@code ${NAME:-default}} in a file's text. Lines keep their numbers. */
 public record EnvironmentText(Map<String, String> environment) {
 
     private static final Pattern VARIABLE = Pattern.compile("(\\$?)\\$\\{([A-Za-z_]\\w*)(?::-([^}]*))?}");
+    private static final Pattern MASK = Pattern.compile("weirVariable\\d+x");
 
     /** @throws IllegalArgumentException with a line for each variable that is missing or has a line break */
     public String fill(String text, String file) {
@@ -24,13 +34,17 @@ public record EnvironmentText(Map<String, String> environment) {
     private String fill(String text, String file, boolean keepsUnknown) {
         List<String> mistakes = new ArrayList<>();
         String[] lines = text.split("(?<=\n)|(?<=\r)(?!\n)");
+        Set<Place> commented = keepsUnknown ? Set.of() : inComments(lines);
         for (int i = 0; i < lines.length; i++) {
+            int line = i;
             String place = file + ":" + (i + 1) + ": the environment variable ";
             if (!lines[i].replace("\ufeff", "").stripLeading().startsWith("#")) {
                 lines[i] = VARIABLE.matcher(lines[i]).replaceAll(found -> {
                     String name = found.group(2);
                     String value = environment.getOrDefault(name, "");
-                    if (!found.group(1).isEmpty()) {
+                    if (commented.contains(new Place(line, found.start()))) {
+                        value = found.group();
+                    } else if (!found.group(1).isEmpty()) {
                         value = found.group().substring(1);
                     } else if (value.isEmpty() && found.group(3) != null) {
                         value = found.group(3);
@@ -50,5 +64,45 @@ public record EnvironmentText(Map<String, String> environment) {
             throw new IllegalArgumentException(String.join("\n", mistakes));
         }
         return String.join("", lines);
+    }
+
+    private record Place(int line, int column) {}
+
+    /**
+     * The variables in comments of YAML. A {@code #} in quotes or in a block of text begins none, so the scanner decides: each variable
+     * after a {@code #} is replaced by a numbered word, and is in a comment if no scalar has that word.
+     */
+    private static Set<Place> inComments(String[] lines) {
+        Map<String, Place> suspects = new HashMap<>();
+        StringBuilder masked = new StringBuilder();
+        for (int i = 0; i < lines.length; i++) {
+            int line = i;
+            int hash = lines[i].indexOf('#');
+            masked.append(VARIABLE.matcher(lines[i]).replaceAll(found -> {
+                if (hash < 0 || found.start() < hash) {
+                    return "value";
+                }
+                String word = "weirVariable" + suspects.size() + "x";
+                suspects.put(word, new Place(line, found.start()));
+                return word;
+            }));
+        }
+        if (suspects.isEmpty()) {
+            return Set.of();
+        }
+        LoaderOptions options = new LoaderOptions();
+        options.setCodePointLimit(Integer.MAX_VALUE);
+        try {
+            Scanner scanner = new ScannerImpl(new StreamReader(masked.toString()), options);
+            while (!scanner.checkToken(Token.ID.StreamEnd)) {
+                if (scanner.getToken() instanceof ScalarToken scalar) {
+                    MASK.matcher(scalar.getValue()).results().forEach(word -> suspects.remove(word.group()));
+                }
+            }
+        } catch (YAMLException notYaml) {
+            // JSON has no comments, and the check of the configuration reports any other mistake.
+            return Set.of();
+        }
+        return Set.copyOf(suspects.values());
     }
 }

@@ -41,4 +41,23 @@ class EnvironmentTextTest {
     void variablesOfOtherFormatsCanStay() {
         assertThat(text.fillKnown("${host}:${PORT}", "nginx.conf")).isEqualTo("${host}:80");
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '`',
+            delimiter = '>',
+            textBlock =
+                    """
+            a: ${PORT} # was ${OLD}           > a: 80 # was ${OLD}
+            a: { b: ${PORT} } # it's ${LINES} > a: { b: 80 } # it's ${LINES}
+            a: it's # ${OLD}                  > a: it's # ${OLD}
+            a: "b # ${PORT}" # ${OLD}         > a: "b # 80" # ${OLD}
+            a: /b#${PORT}                     > a: /b#80
+            a: ${UNSET:-b #c} ${PORT}         > a: b #c 80
+            a: | # ${OLD}~  b # ${PORT}       > a: | # ${OLD}~  b # 80
+            a: 'b~  c # ${PORT}'              > a: 'b~  c # 80'
+            """)
+    void commentsAtTheEndOfALineAreSkipped(String written, String filled) {
+        assertThat(text.fill(written.replace('~', '\n'), "a.yaml")).isEqualTo(filled.replace('~', '\n'));
+    }
 }
