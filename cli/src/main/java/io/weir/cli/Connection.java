@@ -13,8 +13,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.representer.Representer;
+import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * Which admin API to call, and with what credentials. Those of a context or a local node go to its own server only.
@@ -88,6 +94,10 @@ record Connection(String server, String token, Optional<SSLContext> tls) {
                     || uri.getPort() > 65535) {
                 throw invalid;
             }
+            if (server.startsWith("https://") && uri.getRawAuthority().contains("_")) {
+                throw new CliException("Java cannot verify the certificate of " + uri.getRawAuthority()
+                        + ", because the name has an underscore; use another name of the server, or its address");
+            }
         } catch (URISyntaxException e) {
             throw invalid;
         }
@@ -117,7 +127,7 @@ record Connection(String server, String token, Optional<SSLContext> tls) {
         }
         Map<String, Object> root;
         try {
-            root = mapping(new Yaml().load(terminal.read(file.toString())), file.toString(), "current", "contexts");
+            root = mapping(yaml(terminal.read(file.toString())), file.toString(), "current", "contexts");
         } catch (MarkedYAMLException e) {
             throw new CliException(file + ":" + (e.getProblemMark().getLine() + 1) + ": " + e.getProblem());
         }
@@ -145,6 +155,21 @@ record Connection(String server, String token, Optional<SSLContext> tls) {
             throw new CliException(file + ": " + name + ": server is missing");
         }
         return settings;
+    }
+
+    /** All values are texts, and stay as they are written, as in the gateway's configuration: a context may be named {@code no}. */
+    static @Nullable Object yaml(String text) {
+        Resolver texts = new Resolver() {
+            @Override
+            protected void addImplicitResolvers() {
+                addImplicitResolver(Tag.MERGE, MERGE, "<");
+                addImplicitResolver(Tag.NULL, NULL, "~nN\0");
+                addImplicitResolver(Tag.NULL, EMPTY, null);
+            }
+        };
+        LoaderOptions options = new LoaderOptions();
+        DumperOptions unused = new DumperOptions();
+        return new Yaml(new SafeConstructor(options), new Representer(unused), unused, options, texts).load(text);
     }
 
     /** @param keys those allowed; none allows all */

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import org.yaml.snakeyaml.Yaml;
 
 /** The run from which the launcher creates the class archive: {@code weir status} against a canned response. */
 public final class Prepare {
@@ -49,7 +48,7 @@ public final class Prepare {
                         "--token-file",
                         "-");
             }
-            new Yaml().load("contexts: { a: b }");
+            Connection.yaml("contexts: { a: b }");
             SSLEngine tls = SSLContext.getDefault().createSSLEngine();
             tls.setUseClientMode(true);
             tls.beginHandshake();

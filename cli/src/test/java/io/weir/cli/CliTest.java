@@ -261,6 +261,14 @@ class CliTest {
     }
 
     @Test
+    void theNamesOfContextsStayAsTheyAreWritten() throws IOException {
+        Path file = Files.createDirectory(folder.resolve("weir")).resolve("config.yaml");
+        Files.writeString(file, "contexts: { no: &a { server: '" + url + "' }, 1.10: { <<: *a } }");
+        assertThat(run("status --context c").err).contains("[1.10, no]");
+        assertThat(run("status --context 1.10").err).doesNotContain("<<", "is missing");
+    }
+
+    @Test
     void ignoresTheUrlOfANodeThatHasEnded() throws IOException {
         environment.keySet().removeAll(Set.of("WEIR_SERVER", "WEIR_TOKEN_FILE"));
         Files.writeString(folder.resolve("admin-url-a"), url + "\n\n");

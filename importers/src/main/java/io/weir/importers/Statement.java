@@ -1,25 +1,19 @@
 package io.weir.importers;
 
+import io.weir.config.parse.ConfigLocation.Position;
 import io.weir.config.parse.ConfigText;
+import io.weir.config.parse.ForeignYaml;
+import io.weir.config.parse.SyntaxNode;
+import io.weir.config.parse.SyntaxNodes;
 import io.weir.importers.Conversion.Verdict;
 import java.io.IOException;
-import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
-import org.yaml.snakeyaml.nodes.MappingNode;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.NodeTuple;
-import org.yaml.snakeyaml.nodes.ScalarNode;
-import org.yaml.snakeyaml.nodes.SequenceNode;
-import org.yaml.snakeyaml.nodes.Tag;
 
 /** A directive or YAML entry of the source, with what became of it. One that nobody has looked at is reported as not possible. */
 final class Statement {
@@ -163,50 +157,32 @@ final class Statement {
 
     /** Items of lists are named {@code -}. Entries without a value are left out. */
     static Statement ofYaml(String text, String file) throws IOException {
-        LoaderOptions options = new LoaderOptions();
-        options.setCodePointLimit(Integer.MAX_VALUE);
-        options.setNestingDepthLimit(MAX_DEPTH);
-        options.setMergeOnCompose(true);
-        try {
-            Node root = new Yaml(options)
-                    .compose(new StringReader(text.stripLeading().startsWith("{") ? text.replace('\t', ' ') : text));
-            if (!(root instanceof MappingNode)) {
-                throw new IOException(file + ":1: is not a mapping (expected YAML or JSON)");
-            }
-            return of(file, "", root, root, 0);
-        } catch (MarkedYAMLException e) {
-            throw new IOException(
-                    file + ":" + (e.getProblemMark().getLine() + 1) + ": " + e.getProblem()
-                            + " (expected YAML or JSON)",
-                    e);
-        } catch (YAMLException e) {
-            throw new IOException(file + ": " + e.getMessage(), e);
-        }
+        SyntaxNode root = ForeignYaml.read(text, file);
+        return of(file, "", root.at(), root, 0);
     }
 
-    private static String valueOf(ScalarNode scalar) {
-        String text = scalar.getValue();
-        return scalar.getTag().equals(Tag.BOOL) && text.matches("(?i)true|false")
+    private static String valueOf(SyntaxNode.Scalar scalar) {
+        String text = scalar.text();
+        return scalar.form() == SyntaxNode.Scalar.Form.TRUTH && text.matches("(?i)true|false")
                 ? text.toLowerCase(Locale.ROOT)
                 : text;
     }
 
-    private static Statement of(String file, String name, Node key, Node value, int depth) throws IOException {
-        String place = file + ":" + (key.getStartMark().getLine() + 1);
+    private static Statement of(String file, String name, Position at, SyntaxNode value, int depth) throws IOException {
+        String place = file + ":" + at.line();
         if (depth > MAX_DEPTH) {
-            throw new IOException(place + ": contains itself");
+            throw new IOException(place + ": is nested deeper than " + MAX_DEPTH + " levels once aliases are expanded");
         }
         Statement made = new Statement(
-                place, value instanceof ScalarNode scalar ? List.of(name, valueOf(scalar)) : List.of(name));
-        if (value instanceof SequenceNode list) {
-            for (Node item : list.getValue()) {
-                made.children.add(of(file, "-", item, item, depth + 1));
-            }
-        } else if (value instanceof MappingNode mapping) {
-            for (NodeTuple entry : mapping.getValue()) {
-                if (entry.getKeyNode() instanceof ScalarNode field
-                        && !entry.getValueNode().getTag().equals(Tag.NULL)) {
-                    made.children.add(of(file, field.getValue(), field, entry.getValueNode(), depth + 1));
+                place, value instanceof SyntaxNode.Scalar scalar ? List.of(name, valueOf(scalar)) : List.of(name));
+        for (SyntaxNode item : SyntaxNodes.items(value)) {
+            made.children.add(of(file, "-", item.at(), item, depth + 1));
+        }
+        if (value instanceof SyntaxNode.Mapping mapping) {
+            for (Map.Entry<String, SyntaxNode.Entry> field : mapping.entries().entrySet()) {
+                SyntaxNode.Entry entry = field.getValue();
+                if (!SyntaxNodes.isNull(entry.value())) {
+                    made.children.add(of(file, field.getKey(), entry.keyAt(), entry.value(), depth + 1));
                 }
             }
         }

@@ -8,7 +8,7 @@ public record ConfigLocation(Position at, ConfigPath path) {
     static final ConfigLocation NOWHERE = new ConfigLocation(Position.START, ConfigPath.ROOT);
 
     /** A 1-based position in a text. The part is empty if the configuration is a single text. */
-    record Position(int line, int column, String part) {
+    public record Position(int line, int column, String part) {
         static final Position START = new Position(1, 1);
 
         Position(int line, int column) {

@@ -93,7 +93,8 @@ public final class ConfigText {
 
             @Override
             public void take(String field, SyntaxNode item, ConfigPath path, int offset) {
-                form.item(field, secrets == Secrets.HIDDEN ? withoutSecrets(field, item) : item);
+                SyntaxNode typed = TextFields.typed(field, item);
+                form.item(field, secrets == Secrets.HIDDEN ? withoutSecrets(field, typed) : typed);
             }
         };
         try {
@@ -101,12 +102,15 @@ public final class ConfigText {
             if (!(tree instanceof SyntaxNode.Mapping root)) {
                 throw new IllegalArgumentException("the configuration is not a mapping");
             }
-            root.entries().forEach((field, entry) -> {
+            Map<String, SyntaxNode.Entry> entries = new LinkedHashMap<>(root.entries());
+            entries.replaceAll((field, entry) -> {
                 if (entry.value() instanceof SyntaxNode.Sequence aliased) {
                     aliased.items().forEach(item -> items.take(field, item, ConfigPath.ROOT, 0));
+                    return entry;
                 }
+                return new SyntaxNode.Entry(entry.keyAt(), TextFields.typedField(field, entry.value()));
             });
-            return form.document(root);
+            return form.document(new SyntaxNode.Mapping(root.at(), entries));
         } catch (SyntaxException e) {
             throw new IllegalArgumentException("a validated configuration cannot be parsed", e);
         }

@@ -33,7 +33,7 @@ public final class JsonValues {
 
     private final Mistakes mistakes;
 
-    /** Whether scalars are read by the core schema of YAML 1.2, and merge keys apply. */
+    /** Whether scalars are read by the core schema of YAML 1.2. */
     private final boolean foreign;
 
     private JsonValues(Mistakes mistakes, boolean foreign) {
@@ -77,12 +77,6 @@ public final class JsonValues {
         if (tree instanceof SyntaxNode.Mapping mapping) {
             ObjectNode object = NODES.objectNode();
             mapping.entries().forEach((name, entry) -> object.set(name, value(entry.value(), path.field(name))));
-            if (foreign && object.path("<<").isContainerNode()) {
-                JsonNode merged = object.remove("<<");
-                for (JsonNode source : merged.isArray() ? merged : List.of(merged)) {
-                    source.properties().forEach(member -> object.putIfAbsent(member.getKey(), member.getValue()));
-                }
-            }
             return object;
         }
         if (tree instanceof SyntaxNode.Sequence sequence) {

@@ -158,7 +158,11 @@ public final class PartText {
                 index < 0
                         ? editor.add(section, value.get())
                         : editor.change(
-                                section, index - first, list(section).get(index).value(), value.get()));
+                                section,
+                                index - first,
+                                TextFields.typed(
+                                        section, list(section).get(index).value()),
+                                TextFields.typed(section, value.get())));
     }
 
     private boolean differsOnlyIn(PartText next, String section, int index, Optional<SyntaxNode> value) {
@@ -169,10 +173,15 @@ public final class PartText {
             before.remove(index);
         }
         if (value.isPresent()
-                && (at >= after.size() || !SyntaxNodes.same(after.remove(at).value(), value.get()))) {
+                && (at >= after.size() || !isSame(section, after.remove(at).value(), value.get()))) {
             return false;
         }
         return before.equals(after) && hasSameOthers(next, section);
+    }
+
+    private static boolean isSame(String section, SyntaxNode written, SyntaxNode wanted) {
+        return SyntaxNodes.same(written, wanted)
+                || SyntaxNodes.same(TextFields.typed(section, written), TextFields.typed(section, wanted));
     }
 
     private boolean hasSameOthers(PartText next, String section) {

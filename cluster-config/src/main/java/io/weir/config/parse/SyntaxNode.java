@@ -99,7 +99,7 @@ public sealed interface SyntaxNode {
             }
         };
 
-        /** Signals a YAML anchor, which makes one part of the text depend on another. */
+        /** Signals a YAML anchor or merge key, which makes one part of the text depend on another. */
         default void anchor() {}
 
         /** Whether the list under {@code field} is streamed. The tree then has an empty list in its place. */

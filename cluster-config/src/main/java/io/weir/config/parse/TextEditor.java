@@ -139,7 +139,12 @@ final class TextEditor {
         if (span.style() != Style.LEAF
                 && before instanceof Mapping
                 && !SyntaxNodes.fields(after).isEmpty()) {
-            updateFields(path, SyntaxNodes.fields(before), SyntaxNodes.fields(after));
+            if (span.indexOf(YamlTree.MERGE_KEY) < 0
+                    || SyntaxNodes.fields(before).containsKey(YamlTree.MERGE_KEY)) {
+                updateFields(path, SyntaxNodes.fields(before), SyntaxNodes.fields(after));
+            } else {
+                updateMerged(path, SyntaxNodes.fields(before), SyntaxNodes.fields(after));
+            }
         } else if (span.style() != Style.LEAF
                 && before instanceof Sequence
                 && !SyntaxNodes.items(after).isEmpty()) {
@@ -166,6 +171,27 @@ final class TextEditor {
                 remove(find(path), index, false);
             }
         }
+    }
+
+    /** A merged field is overridden. YAML cannot remove one, so the mapping is then written out. */
+    private void updateMerged(List<Integer> path, Map<String, SyntaxNode> before, Map<String, SyntaxNode> after) {
+        if (!after.keySet().containsAll(before.keySet())) {
+            replace(find(path), SyntaxNodes.mapping(after));
+            return;
+        }
+        after.forEach((key, value) -> {
+            SyntaxNode old = before.get(key);
+            if (isExhausted() || old != null && SyntaxNodes.same(old, value)) {
+                return;
+            }
+            TextSpan mapping = find(path);
+            int index = mapping.indexOf(key);
+            if (old == null || index < 0) {
+                insert(mapping, mapping.children().size(), key, value);
+            } else {
+                update(child(path, index), old, value);
+            }
+        });
     }
 
     private void updateItems(List<Integer> path, List<SyntaxNode> before, List<SyntaxNode> after) {

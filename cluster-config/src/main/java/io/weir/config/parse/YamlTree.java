@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.Mark;
@@ -27,15 +28,20 @@ import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * Parses YAML into a {@link SyntaxNode}. Uses only parser events, so tags cannot instantiate objects. Aliases share their
- * target but count as expanded, so that a small text cannot become a huge configuration.
+ * target but count as expanded, so that a small text cannot become a huge configuration. Merge keys are applied
+ * here, so that they mean the same in every place and in every file.
  */
 final class YamlTree {
+    static final String MERGE_KEY = "<<";
+
     private static final int MAX_DEPTH = 50;
+    private static final int MAX_FOREIGN_DEPTH = 100;
     private static final int MAX_NODES = 4_000_000;
 
     private final Parser events;
     private final Mistakes mistakes;
     private final ListItemSink lists;
+    private final boolean foreign;
     private final Resolver resolver = new Resolver();
     private final Map<String, Anchored> anchors = new HashMap<>();
     private int nodes;
@@ -48,7 +54,8 @@ final class YamlTree {
      */
     private record Anchored(@Nullable SyntaxNode value, int nodes) {}
 
-    private YamlTree(Parser events, Mistakes mistakes, ListItemSink lists) {
+    private YamlTree(Parser events, Mistakes mistakes, ListItemSink lists, boolean foreign) {
+        this.foreign = foreign;
         this.events = events;
         this.mistakes = mistakes;
         this.lists = lists;
@@ -61,11 +68,21 @@ final class YamlTree {
 
     /** @param lists receives the items of top-level lists */
     static SyntaxNode read(String text, Mistakes mistakes, ListItemSink lists) throws SyntaxException {
+        return read(text, mistakes, lists, false);
+    }
+
+    /** See {@link ForeignYaml}. Entries whose key is no scalar are left out. */
+    static SyntaxNode readForeign(String text) throws SyntaxException {
+        return read(text, new Mistakes(""), ListItemSink.NONE, true);
+    }
+
+    private static SyntaxNode read(String text, Mistakes mistakes, ListItemSink lists, boolean foreign)
+            throws SyntaxException {
         LoaderOptions options = new LoaderOptions();
-        options.setCodePointLimit(ConfigReader.MAX_CHARACTERS);
+        options.setCodePointLimit(foreign ? Integer.MAX_VALUE : ConfigReader.MAX_CHARACTERS);
         options.setProcessComments(false);
         try {
-            return new YamlTree(new ParserImpl(new StreamReader(text), options), mistakes, lists).document();
+            return new YamlTree(new ParserImpl(new StreamReader(text), options), mistakes, lists, foreign).document();
         } catch (MarkedYAMLException e) {
             Mark mark = e.getProblemMark() == null ? e.getContextMark() : e.getProblemMark();
             String problem = e.getProblem() == null ? "not valid YAML" : e.getProblem();
@@ -94,8 +111,9 @@ final class YamlTree {
             return aliased(alias);
         }
         count(event, 1);
-        if (depth > MAX_DEPTH) {
-            throw new SyntaxException(at(event), "nested deeper than " + MAX_DEPTH + " levels");
+        int maxDepth = foreign ? MAX_FOREIGN_DEPTH : MAX_DEPTH;
+        if (depth > maxDepth) {
+            throw new SyntaxException(at(event), "nested deeper than " + maxDepth + " levels");
         }
         String anchor = ((NodeEvent) event).getAnchor();
         int before = nodes - 1;
@@ -161,6 +179,7 @@ final class YamlTree {
 
     private SyntaxNode mapping(Event start, ConfigPath path, int depth) throws SyntaxException {
         Map<String, SyntaxNode.Entry> entries = new LinkedHashMap<>();
+        List<SyntaxNode> merged = List.of();
         for (Event event = events.getEvent(); !event.is(Event.ID.MappingEnd); event = events.getEvent()) {
             Position keyAt = at(event);
             int before = nodes;
@@ -179,8 +198,16 @@ final class YamlTree {
                     && !entries.containsKey(key.text())
                     && lists.takes(key.text());
             SyntaxNode value = streamed ? items(next, key.text(), field) : value(next, field, depth + 1);
-            SyntaxNode.Entry first = entries.putIfAbsent(key.text(), new SyntaxNode.Entry(keyAt, value));
-            if (first != null) {
+            if (isMergeKey(event) && isMergeable(value)) {
+                lists.anchor();
+                merged = Stream.concat(merged.stream(), sources(value).stream()).toList();
+                continue;
+            }
+            SyntaxNode.Entry entry = new SyntaxNode.Entry(keyAt, value);
+            SyntaxNode.Entry first = entries.putIfAbsent(key.text(), entry);
+            if (first != null && foreign) {
+                entries.put(key.text(), entry);
+            } else if (first != null) {
                 mistakes.add(
                         new ConfigLocation(keyAt, field),
                         "appears twice; the first one is in line "
@@ -188,7 +215,26 @@ final class YamlTree {
                         "each field once");
             }
         }
+        // The mapping's own keys win, and then those of the earlier source (yaml.org/type/merge.html).
+        for (SyntaxNode source : merged) {
+            ((SyntaxNode.Mapping) source).entries().forEach(entries::putIfAbsent);
+        }
         return new SyntaxNode.Mapping(at(start), entries);
+    }
+
+    /** In quotes it is an ordinary key. */
+    private static boolean isMergeKey(Event key) {
+        return key instanceof ScalarEvent scalar
+                && scalar.getValue().equals(MERGE_KEY)
+                && (scalar.getTag() == null ? scalar.isPlain() : scalar.getTag().equals(Tag.MERGE.getValue()));
+    }
+
+    private static boolean isMergeable(SyntaxNode value) {
+        return sources(value).stream().allMatch(SyntaxNode.Mapping.class::isInstance);
+    }
+
+    private static List<SyntaxNode> sources(SyntaxNode value) {
+        return value instanceof SyntaxNode.Sequence list ? list.items() : List.of(value);
     }
 
     /** Streams the items of a list. */

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -81,5 +82,24 @@ class ConfigTextTest {
                     .doesNotContain("GUESS")
                     .contains(ConfigText.HIDDEN);
         }
+    }
+
+    @Test
+    void aFieldForTextIsAString() {
+        String route =
+                "{ name: 2024, priority: 10, response-headers: { set: { X-Release: 1.10, X-Id: 12e3, X-On: true } } }";
+        String text = "weir: 1\npolicies: [{ name: p, validate: { schema: { maximum: 1.10 }, required: true } },"
+                + " { name: b, budget: { amount: 2.50 } }]\nroutes: [" + route + "]";
+        String exported =
+                "{'name':'2024','priority':10,'response-headers':{'set':{'X-Release':'1.10','X-Id':'12e3','X-On':'true'}}}"
+                        .replace('\'', '"');
+
+        assertThat(ConfigText.json(text, Secrets.SHOWN))
+                .contains(exported, "{\"maximum\":1.10},\"required\":true", "\"amount\":2.50", "\"weir\":1");
+        assertThat(PartText.of(text)
+                        .with("routes", "2024", Optional.of(SyntaxNodes.fromJson(exported.replace(":10,", ":11,"))))
+                        .map(PartText::text))
+                .as("writing it back changes only the other field")
+                .contains(text.replace("priority: 10", "priority: 11"));
     }
 }

@@ -5,6 +5,7 @@ import io.weir.config.parse.PartText;
 import io.weir.config.parse.Parts;
 import io.weir.config.parse.SyntaxNode;
 import io.weir.config.parse.SyntaxNodes;
+import io.weir.config.parse.TextFields;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminRequest;
 import io.weir.node.admin.AdminResponses;
@@ -116,9 +117,15 @@ final class ObjectResource {
     }
 
     private static String shown(AdminRequest call, String part, String json) {
-        return call.caller().owns(part)
-                ? json
-                : ConfigText.json(ConfigText.withoutSecrets(section(call), SyntaxNodes.fromJson(json)));
+        SyntaxNode value = SyntaxNodes.fromJson(json);
+        SyntaxNode typed = isEndpoint(call) ? typedEndpoint(value) : TextFields.typed(section(call), value);
+        return ConfigText.json(call.caller().owns(part) ? typed : ConfigText.withoutSecrets(section(call), typed));
+    }
+
+    private static SyntaxNode typedEndpoint(SyntaxNode endpoint) {
+        SyntaxNode upstream = SyntaxNodes.mapping(Map.of("endpoints", SyntaxNodes.list(List.of(endpoint))));
+        return SyntaxNodes.items(SyntaxNodes.field(TextFields.typed("upstreams", upstream), "endpoints"))
+                .get(0);
     }
 
     private CompletionStage<HttpResponse> get(AdminRequest call) {
