@@ -10,8 +10,10 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.Proxy;
 import java.net.URI;
+import java.net.URL;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
@@ -165,7 +167,7 @@ record Api(Connection connection, Map<String, String> files) {
                 .proxy(HttpClient.Builder.NO_PROXY)
                 .connectTimeout(Duration.ofMillis(CONNECT_MILLIS));
         connection.tls().ifPresent(client::sslContext);
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(connection.server() + target))
+        HttpRequest.Builder request = request(URI.create(connection.server() + target))
                 .timeout(Duration.ofMillis(CHANGE_MILLIS))
                 .method("PATCH", HttpRequest.BodyPublishers.ofString(body));
         withDefaults(headers).forEach(request::header);
@@ -182,6 +184,21 @@ record Api(Connection connection, Map<String, String> files) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         }
+    }
+
+    /** That client rejects a host with an underscore, so such a host is called by its address. */
+    private static HttpRequest.Builder request(URI target) throws IOException {
+        if (target.getHost() != null) {
+            return HttpRequest.newBuilder(target);
+        }
+        System.setProperty("jdk.httpclient.allowRestrictedHeaders", "host");
+        URL named = target.toURL();
+        String address = InetAddress.getByName(named.getHost()).getHostAddress();
+        return HttpRequest.newBuilder(URI.create(named.getProtocol() + "://"
+                        + (address.contains(":") ? "[" + address + "]" : address)
+                        + (named.getPort() < 0 ? "" : ":" + named.getPort())
+                        + named.getFile()))
+                .header("Host", target.getRawAuthority());
     }
 
     private Map<String, String> withDefaults(Map<String, String> headers) {

@@ -8,6 +8,7 @@ import static io.weir.config.formation.SettingTypes.TEXT;
 import static io.weir.config.formation.SettingTypes.words;
 
 import io.weir.config.formation.OtlpSettings.Destination;
+import io.weir.config.parse.ServerUrls;
 import io.weir.config.parse.Units;
 import io.weir.config.parse.ValueType;
 import java.net.URI;
@@ -244,7 +245,8 @@ final class OtlpSettingsReader {
     private static Optional<URI> url(String text) {
         try {
             return text.matches("https?://([\\w.-]+|\\[[\\w:.]+])(:[1-9]\\d{0,4})?(/[^?#]*)?")
-                    ? Optional.of(new URI(text)).filter(url -> url.getPort() <= 65_535)
+                    ? Optional.of(new URI(text))
+                            .filter(url -> !ServerUrls.host(url).isEmpty() && ServerUrls.port(url) <= 65_535)
                     : Optional.empty();
         } catch (URISyntaxException e) {
             return Optional.empty();

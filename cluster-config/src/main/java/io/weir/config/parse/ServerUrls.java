@@ -3,12 +3,17 @@ package io.weir.config.parse;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Parses the URLs of external servers. */
 public final class ServerUrls {
     public static final String SECURE = "an https URL (http on loopback), without user, fragment or query";
     public static final String ANY = "an http or https URL, without user or fragment";
+    private static final Pattern AUTHORITY =
+            Pattern.compile("(?<host>(?<name>[^:]*[^:.])\\.?)(?::(?<port>\\d{1,5})?)?");
 
     private ServerUrls() {}
 
@@ -16,7 +21,7 @@ public final class ServerUrls {
     public static Optional<URI> secure(String text) {
         return any(text)
                 .filter(uri -> uri.getRawQuery() == null)
-                .filter(uri -> uri.getScheme().equalsIgnoreCase("https") || isLoopback(uri.getHost()));
+                .filter(uri -> uri.getScheme().equalsIgnoreCase("https") || isLoopback(host(uri)));
     }
 
     /**
@@ -34,12 +39,34 @@ public final class ServerUrls {
             URI uri = new URI(text);
             boolean web = "https".equalsIgnoreCase(uri.getScheme()) || "http".equalsIgnoreCase(uri.getScheme());
             boolean plain = uri.getRawUserInfo() == null && uri.getRawFragment() == null;
-            return web && plain && uri.getHost() != null && uri.getPort() <= 65_535
-                    ? Optional.of(uri)
-                    : Optional.empty();
+            return web && plain && !host(uri).isEmpty() && port(uri) <= 65_535 ? Optional.of(uri) : Optional.empty();
         } catch (URISyntaxException e) {
             return Optional.empty();
         }
+    }
+
+    /**
+     * Use this in place of {@link URI#getHost}, which follows RFC 2396 and so has no host for {@code http://list_mirror/}.
+     *
+     * @return as it is written, IPv6 with its brackets; empty if there is no valid host
+     */
+    public static String host(URI url) {
+        if (url.getHost() != null) {
+            return url.getHost();
+        }
+        Matcher authority = AUTHORITY.matcher(Objects.toString(url.getRawAuthority(), ""));
+        return authority.matches() && ValueParsers.host(authority.group("name")).isPresent()
+                ? authority.group("host")
+                : "";
+    }
+
+    /** Use this in place of {@link URI#getPort}, as with {@link #host}. It is -1 if the URL has none. */
+    public static int port(URI url) {
+        if (url.getHost() != null) {
+            return url.getPort();
+        }
+        Matcher authority = AUTHORITY.matcher(Objects.toString(url.getRawAuthority(), ""));
+        return authority.matches() && authority.group("port") != null ? Integer.parseInt(authority.group("port")) : -1;
     }
 
     private static boolean isLoopback(String host) {

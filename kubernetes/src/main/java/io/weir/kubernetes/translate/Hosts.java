@@ -1,5 +1,6 @@
 package io.weir.kubernetes.translate;
 
+import io.weir.config.parse.ServerUrls;
 import io.weir.config.parse.ValueParsers;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -7,7 +8,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -84,7 +84,7 @@ final class Hosts {
     /** @throws Problem.Failure unless it is the URL of a server that {@link #isLocal is not local} */
     static String remoteUrl(String url) {
         try {
-            if (!isLocal(Objects.requireNonNullElse(new URI(url).getHost(), ""))) {
+            if (!isLocal(ServerUrls.host(new URI(url)))) {
                 return url;
             }
         } catch (URISyntaxException e) {

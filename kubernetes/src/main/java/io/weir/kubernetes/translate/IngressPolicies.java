@@ -5,6 +5,7 @@ import static io.weir.kubernetes.translate.Json.mapping;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.model.PasswordHash;
+import io.weir.config.parse.ServerUrls;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -238,7 +239,8 @@ final class IngressPolicies {
     private ObjectNode external(String url) {
         String target = Hosts.remoteUrl(withHost("auth-url", url));
         // ingress-nginx verifies no server. Such names cannot have a public certificate.
-        boolean isInternal = URI.create(target).getHost().matches("(?i)[^.]+|[\\d.]+|.*\\.(svc|local|internal)\\.?");
+        boolean isInternal =
+                ServerUrls.host(URI.create(target)).matches("(?i)[^.]+|[\\d.]+|.*\\.(svc|local|internal)\\.?");
         return mapping(
                 "url",
                 target,

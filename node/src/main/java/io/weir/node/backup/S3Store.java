@@ -3,6 +3,7 @@ package io.weir.node.backup;
 import io.weir.config.model.BackupSchedule;
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.NamedFiles;
+import io.weir.config.parse.ServerUrls;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
@@ -128,7 +129,12 @@ public final class S3Store implements BackupStore {
     }
 
     private SdkHttpRequest.Builder request(SdkHttpMethod method, String key) {
-        return SdkHttpRequest.builder().method(method).uri(address(settings, key));
+        URI url = address(settings, key);
+        return SdkHttpRequest.builder()
+                .method(method)
+                .uri(url)
+                .host(ServerUrls.host(url))
+                .port(ServerUrls.port(url));
     }
 
     private byte[] send(SdkHttpRequest.Builder unsigned, Optional<Path> body) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.config.model.BackupSchedule;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.outbound.OutboundCalls;
+import io.weir.node.state.HttpCalls;
 import io.weir.node.state.LocalSecrets;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestClock;
@@ -17,11 +18,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.commons.codec.digest.DigestUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -153,6 +156,23 @@ class BackupWriterTest {
 
         assertThat(S3Store.address((BackupSchedule.S3) schedule.target(), "key"))
                 .hasToString(address);
+    }
+
+    @Test
+    void callsAStoreWhoseHostHasAnUnderscore() throws IOException {
+        BackupSchedule schedule =
+                schedule("passphrase: 'env:P', s3: { endpoint: 'http://shop_minio:9000', bucket: backups,"
+                        + " region: r, access-key-id: 'env:P', secret-access-key: 'env:P' }");
+        List<HttpCalls.Call> calls = new ArrayList<>();
+        S3Store.Http http = (call, file) -> {
+            calls.add(call);
+            return CompletableFuture.completedFuture(new HttpCalls.Reply(204, Map.of(), new byte[0]));
+        };
+
+        new S3Store((BackupSchedule.S3) schedule.target(), new LocalSecrets(folder, Map.of("P", "word")), http, folder)
+                .delete("old");
+
+        assertThat(calls).singleElement().hasToString("DELETE http://shop_minio:9000/backups/old");
     }
 
     @Test

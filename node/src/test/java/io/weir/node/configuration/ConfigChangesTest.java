@@ -235,6 +235,18 @@ class ConfigChangesTest {
     }
 
     @Test
+    void anObjectThatIsReadAndWrittenBackKeepsItsTexts() {
+        String written = MAIN.replace("to: orders", "to: orders, response-headers: { set: { X-Release: 1.10 } }");
+        expect(200, "PUT /parts/main", written);
+
+        JsonNode route = expect(200, "GET /routes/all", "");
+        expect(200, "PUT /routes/all", route.toString());
+
+        assertThat(route.at("/response-headers/set/X-Release").textValue()).isEqualTo("1.10");
+        assertThat(text("/v1/config")).isEqualTo(written);
+    }
+
+    @Test
     void concurrentChangesThroughAllNodesSucceedUnlessTheyAreInvalid() {
         List<CompletableFuture<HttpResponse<String>>> responses = IntStream.range(0, 45)
                 .mapToObj(i -> CompletableFuture.supplyAsync(

@@ -1,6 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.config.model.HostPort;
+import io.weir.config.parse.ServerUrls;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.value.IpAddress;
@@ -84,9 +85,9 @@ final class AdminHostGuard {
         try {
             URI uri = new URI(origin);
             return scheme.equals(uri.getScheme())
-                    && uri.getHost() != null
-                    && normalize(uri.getHost()).equals(host)
-                    && effective(uri.getPort()) == effective(port);
+                    && !ServerUrls.host(uri).isEmpty()
+                    && normalize(ServerUrls.host(uri)).equals(host)
+                    && effective(ServerUrls.port(uri)) == effective(port);
         } catch (URISyntaxException e) {
             return false;
         }

@@ -241,8 +241,8 @@ final class DownloadedList implements AddressList {
         } catch (IllegalArgumentException malformed) {
             target = Optional.empty();
         }
-        return target.filter(
-                        to -> isSecure(to) || (!isSecure(from) && to.getHost().equalsIgnoreCase(from.getHost())))
+        return target.filter(to -> isSecure(to)
+                        || (!isSecure(from) && ServerUrls.host(to).equalsIgnoreCase(ServerUrls.host(from))))
                 .orElseThrow(() -> new IllegalStateException("it redirects to something else than an https URL"));
     }
 

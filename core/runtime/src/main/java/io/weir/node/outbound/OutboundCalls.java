@@ -3,12 +3,13 @@ package io.weir.node.outbound;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.weir.node.hosts.IrregularHosts;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.TlsContexts;
 import io.weir.node.support.Failures;
 import io.weir.node.support.NodeClock;
 import java.io.ByteArrayOutputStream;
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ConnectException;
@@ -30,10 +31,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,11 +53,26 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
 
     private final NodeClock clock;
 
+    private final IrregularHosts.Resolver resolver;
+
+    /** Looks up irregular hosts. It has no threads while it is idle. */
+    private final Executor lookups = Executors.newCachedThreadPool(new DefaultThreadFactory("weir-outbound", true));
+
     public OutboundCalls(NodeClock clock) {
-        this.clock = clock;
+        this(clock, IrregularHosts.Resolver.SYSTEM);
     }
 
-    private record Trust(List<X509Certificate> authorities, boolean verifies) {}
+    OutboundCalls(NodeClock clock, IrregularHosts.Resolver resolver) {
+        this.clock = clock;
+        this.resolver = resolver;
+    }
+
+    /** @param irregularHost empty for a client of all other hosts. Connections are kept by address, so such hosts cannot share one */
+    private record Trust(List<X509Certificate> authorities, boolean verifies, String irregularHost) {
+        static Trust of(Call call) {
+            return new Trust(call.trust(), call.verifies(), IrregularHosts.nameIn(call.uri()));
+        }
+    }
 
     @Override
     public CompletionStage<Reply> send(Call call) {
@@ -62,7 +81,14 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
 
     /** @param file takes the place of the call's body */
     public CompletionStage<Reply> send(Call call, Optional<Path> file) {
-        Trust trust = new Trust(call.trust(), call.verifies());
+        Trust trust = Trust.of(call);
+        if (!trust.irregularHost.isEmpty()) {
+            // The lookup of the name blocks, and counts towards the timeout.
+            CompletableFuture<Reply> reply = CompletableFuture.supplyAsync(
+                            () -> send(client(trust), call, file), lookups)
+                    .thenCompose(sent -> sent);
+            return clockOf(call).orTimeout(reply, call.timeout());
+        }
         HttpClient known = clients.getIfPresent(trust);
         // Creating a client is too slow for an event loop.
         return known == null
@@ -74,7 +100,7 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
         try {
             HttpRequest request = request(call, file);
             return call.isRepeatable() ? repeated(client, call, request) : exchange(client, call, request, null);
-        } catch (FileNotFoundException | RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -103,13 +129,12 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
                         || failure instanceof ResponseTooLarge);
     }
 
-    /** May block, to create a client. */
+    /** May block, to create a client or to look up an irregular host. */
     @Override
     public CompletionStage<Reply> download(Call call, OutputStream body) {
         try {
-            return exchange(
-                    client(new Trust(call.trust(), call.verifies())), call, request(call, Optional.empty()), body);
-        } catch (FileNotFoundException | RuntimeException e) {
+            return exchange(client(Trust.of(call)), call, request(call, Optional.empty()), body);
+        } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -141,18 +166,25 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
         return call.hasConfiguredTimeout() ? NodeClock.SYSTEM : clock;
     }
 
-    private HttpRequest request(Call call, Optional<Path> file) throws FileNotFoundException {
+    private HttpRequest request(Call call, Optional<Path> file) throws IOException {
         HttpRequest.BodyPublisher body = call.body().length == 0
                 ? HttpRequest.BodyPublishers.noBody()
                 : HttpRequest.BodyPublishers.ofByteArray(call.body());
         if (file.isPresent()) {
             body = HttpRequest.BodyPublishers.ofFile(file.get());
         }
-        HttpRequest.Builder builder = HttpRequest.newBuilder(call.uri())
+        HttpRequest.Builder builder = HttpRequest.newBuilder()
                 .method(call.method(), body)
                 .timeout(clockOf(call).timeout(call.timeout()));
-        call.fields().forEach(builder::header);
-        return builder.version(version(call)).build();
+        call.fields().forEach((name, value) -> {
+            if (name.equalsIgnoreCase("Host")) {
+                throw new IllegalArgumentException("a call has the Host of its URL");
+            }
+            builder.header(name, value);
+        });
+        return IrregularHosts.nameIn(call.uri()).isEmpty()
+                ? builder.uri(call.uri()).version(version(call)).build()
+                : IrregularHosts.direct(builder, call.uri(), resolver).build();
     }
 
     /**
@@ -181,20 +213,21 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
                 .connectTimeout(clock.timeout(CONNECT))
                 .followRedirects(HttpClient.Redirect.NEVER)
                 .version(HttpClient.Version.HTTP_2);
-        if (!trust.authorities.isEmpty() || !trust.verifies) {
+        if (!trust.authorities.isEmpty() || !trust.verifies || !trust.irregularHost.isEmpty()) {
             builder.sslContext(trusting(trust));
         }
         return builder.build();
     }
 
-    /** A TLS context that trusts only the given certificates. */
     private static SSLContext trusting(Trust trust) {
         try {
+            if (!trust.verifies) {
+                return TlsContexts.of(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers());
+            }
+            TrustManager[] chains = TlsContexts.trustingOrSystem(trust.authorities);
             return TlsContexts.of(
                     null,
-                    trust.verifies
-                            ? TlsContexts.trusting(trust.authorities)
-                            : InsecureTrustManagerFactory.INSTANCE.getTrustManagers());
+                    trust.irregularHost.isEmpty() ? chains : IrregularHosts.verifying(trust.irregularHost, chains));
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("the trusted certificates cannot be used", e);
         }

@@ -2,6 +2,7 @@ package io.weir.node.state;
 
 import io.weir.config.model.Listener;
 import io.weir.config.model.Route;
+import io.weir.config.parse.ServerUrls;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.RequestHead;
 import java.net.URI;
@@ -15,8 +16,8 @@ import java.util.Optional;
  */
 public record PublicAddress(String scheme, String host, String port, String listener) {
     public static PublicAddress of(URI url, String listener) {
-        return new PublicAddress(
-                url.getScheme(), url.getHost(), url.getPort() < 0 ? "" : ":" + url.getPort(), listener);
+        int port = ServerUrls.port(url);
+        return new PublicAddress(url.getScheme(), ServerUrls.host(url), port < 0 ? "" : ":" + port, listener);
     }
 
     public static PublicAddress of(FilterContext exchange) {

@@ -50,6 +50,17 @@ public final class TlsContexts {
         return new TrustManager[] {new UnexpiredTrust(anchors, NodeClock.SYSTEM)};
     }
 
+    /** As {@link #trusting}, but an empty list stands for the system's authorities. */
+    public static TrustManager[] trustingOrSystem(List<X509Certificate> anchors)
+            throws GeneralSecurityException, IOException {
+        if (!anchors.isEmpty()) {
+            return trusting(anchors);
+        }
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init((KeyStore) null);
+        return factory.getTrustManagers();
+    }
+
     /** The JDK's trust manager, which does not check the dates of {@code anchors}. */
     static X509ExtendedTrustManager pkix(List<X509Certificate> anchors) throws GeneralSecurityException, IOException {
         KeyStore store = emptyStore();

@@ -11,11 +11,13 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.WireMessage;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
@@ -221,5 +224,60 @@ class OutboundCallsTest {
 
     private static HttpCalls.Call get(TestBackend server, Duration timeout, int max) {
         return HttpCalls.Call.get(URI.create("http://" + server.address() + "/"), timeout, max, List.of());
+    }
+
+    /** It knows only the hosts of these tests. */
+    private static OutboundCalls withNames() {
+        return new OutboundCalls(new TestClock(), name -> {
+            if (!name.endsWith("_mirror")) {
+                throw new UnknownHostException(name);
+            }
+            return InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+        });
+    }
+
+    @Test
+    void callsAHostWithAnUnderscore() {
+        try (TestBackend server = TestBackend.saying("list")) {
+            String authority = "list_mirror:" + server.port();
+            HttpCalls.Call call =
+                    HttpCalls.Call.get(URI.create("http://" + authority + "/a%2Fb?c=%20"), LONG, 100, List.of());
+            ByteArrayOutputStream downloaded = new ByteArrayOutputStream();
+
+            assertThat(withNames().send(call).toCompletableFuture().join().body())
+                    .asString(StandardCharsets.UTF_8)
+                    .isEqualTo("list");
+            withNames().download(call, downloaded).toCompletableFuture().join();
+
+            assertThat(downloaded.toString(StandardCharsets.UTF_8)).isEqualTo("list");
+            WireMessage request = server.request();
+            assertThat(request.start()).isEqualTo("GET /a%2Fb?c=%20 HTTP/1.1");
+            assertThat(request.field("Host")).contains(authority);
+        }
+    }
+
+    @Test
+    void verifiesAHostWithAnUnderscoreByItsName() {
+        TestCa ca = TestCa.root("calls");
+        OutboundCalls named = withNames();
+        try (TestBackend server = TestBackend.secure(
+                ca.trusting(ca.leaf("x").hosts("list_mirror").issue()),
+                connection -> connection.answerAll(request -> TestBackend.ok("ok")))) {
+            BiFunction<String, TestCa, HttpCalls.Reply> get = (host, trusted) -> named.send(HttpCalls.Call.get(
+                            URI.create("https://" + host + ":" + server.port()),
+                            LONG,
+                            100,
+                            List.of(trusted.certificate())))
+                    .toCompletableFuture()
+                    .join();
+
+            assertThat(get.apply("list_mirror", ca).status()).isEqualTo(200);
+            assertThatThrownBy(() -> get.apply("other_mirror", ca))
+                    .hasCauseInstanceOf(SSLHandshakeException.class)
+                    .hasMessageContaining("other_mirror");
+            assertThatThrownBy(() -> get.apply("list_mirror", TestCa.root("other")))
+                    .hasCauseInstanceOf(SSLHandshakeException.class);
+            assertThatThrownBy(() -> get.apply("no_host", ca)).hasCauseInstanceOf(UnknownHostException.class);
+        }
     }
 }

@@ -34,7 +34,7 @@ public record PortalPolicy(
         Optional<String> companyClaim)
         implements Policy {
     private static final Pattern COLOUR = Pattern.compile("#\\p{XDigit}{6}");
-    static final Pattern ORIGIN = Pattern.compile("https?://([A-Za-z0-9.-]+|\\[[\\p{XDigit}:]+])(:\\d{1,5})?");
+    static final Pattern ORIGIN = Pattern.compile("https?://([\\w.-]+|\\[[\\p{XDigit}:]+])(:\\d{1,5})?");
 
     /** Not those of the profile, which users edit (OpenID Connect Core §5.1). */
     private static final Pattern COMPANY_CLAIM = Pattern.compile(

@@ -148,7 +148,7 @@ public final class AlertSender {
 
     /** Slack reads {@code <…>} as a link or a mention. Other receivers may pass the text on to it, so mentions are never sent. */
     private static String escaped(String text, URI url) {
-        boolean slack = (url.getHost() + url.getPath()).matches("(?i)hooks\\.slack(-gov)?\\.com/.*|.*/slack/?");
+        boolean slack = (ServerUrls.host(url) + url.getPath()).matches("(?i)hooks\\.slack(-gov)?\\.com/.*|.*/slack/?");
         return slack
                 ? text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")
                 : text.replaceAll("<(?=[!@#])", "&lt;");

@@ -14,6 +14,7 @@ import io.opentelemetry.sdk.trace.data.EventData;
 import io.opentelemetry.sdk.trace.data.LinkData;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.data.StatusData;
+import io.weir.config.parse.ServerUrls;
 import io.weir.node.state.CallContext;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ModelUse;
@@ -166,17 +167,12 @@ final class OtlpSpans {
     private SpanData call(SpanContext server, CallContext.Span call) {
         long end = call.endNanos;
         URI uri = call.uri;
-        String host = String.valueOf(uri.getHost());
+        String host = ServerUrls.host(uri);
+        int port = ServerUrls.port(uri);
         AttributesBuilder to = common(call.method, call.status, call.error);
-        put(
-                to,
-                "url.full",
-                uri.getScheme() + "://" + host + (uri.getPort() < 0 ? "" : ":" + uri.getPort()) + uri.getRawPath());
+        put(to, "url.full", uri.getScheme() + "://" + host + (port < 0 ? "" : ":" + port) + uri.getRawPath());
         put(to, "server.address", IpAddress.withoutBrackets(host));
-        put(
-                to,
-                "server.port",
-                uri.getPort() >= 0 ? uri.getPort() : "https".equalsIgnoreCase(uri.getScheme()) ? 443 : 80);
+        put(to, "server.port", port >= 0 ? port : "https".equalsIgnoreCase(uri.getScheme()) ? 443 : 80);
         return new Span(
                 name(call.method),
                 SpanKind.CLIENT,

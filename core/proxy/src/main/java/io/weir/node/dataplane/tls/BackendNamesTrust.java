@@ -5,14 +5,12 @@ import io.weir.node.state.TlsContexts;
 import io.weir.node.x509.decide.CertificateHosts;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -29,17 +27,11 @@ final class BackendNamesTrust extends RejectAllTrustManager {
     /** @param anchors empty for the system's authorities */
     static TrustManager of(UpstreamTls.@Nullable Names names, List<X509Certificate> anchors) throws IOException {
         try {
-            TrustManager[] chains = anchors.isEmpty() ? ofSystem() : TlsContexts.trusting(anchors);
+            TrustManager[] chains = TlsContexts.trustingOrSystem(anchors);
             return new BackendNamesTrust(names, (X509ExtendedTrustManager) chains[0]);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot be used: " + e.getMessage(), e);
         }
-    }
-
-    private static TrustManager[] ofSystem() throws GeneralSecurityException {
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init((KeyStore) null);
-        return factory.getTrustManagers();
     }
 
     @Override

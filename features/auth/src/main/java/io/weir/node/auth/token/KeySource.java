@@ -4,6 +4,7 @@ import static io.weir.config.model.Credential.ClientAuth.CLIENT_SECRET_BASIC;
 import static io.weir.config.model.Credential.ClientAuth.CLIENT_SECRET_POST;
 
 import io.weir.config.model.Credential;
+import io.weir.config.parse.ServerUrls;
 import io.weir.node.auth.decide.FetchSchedule;
 import io.weir.node.auth.decide.TokenRules;
 import io.weir.node.auth.token.IdentityProviders.FetchCounters;
@@ -257,7 +258,7 @@ final class KeySource implements IssuerKeys {
             try {
                 URI uri = new URI(text);
                 String scheme = uri.getScheme() == null ? "" : uri.getScheme().toLowerCase(Locale.ROOT);
-                String host = uri.getHost() == null ? "" : uri.getHost().toLowerCase(Locale.ROOT);
+                String host = ServerUrls.host(uri).toLowerCase(Locale.ROOT);
                 boolean secure = scheme.equals("https")
                         || (scheme.equals("http")
                                 && (plaintext || LOOPBACK.matcher(host).matches()));

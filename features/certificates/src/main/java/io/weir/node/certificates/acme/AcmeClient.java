@@ -6,12 +6,14 @@ import io.weir.config.model.Certificate.AcmeKey;
 import io.weir.config.model.Certificate.DnsUpdates;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.node.certificates.AcmeChallenges;
+import io.weir.node.hosts.IrregularHosts;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.support.NodeClock;
 import io.weir.node.x509.decide.CertificateHosts;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.security.KeyPair;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
@@ -41,6 +43,7 @@ import org.shredzone.acme4j.challenge.TlsAlpn01Challenge;
 import org.shredzone.acme4j.connector.Resource;
 import org.shredzone.acme4j.exception.AcmeException;
 import org.shredzone.acme4j.exception.AcmeLazyLoadingException;
+import org.shredzone.acme4j.exception.AcmeNetworkException;
 import org.shredzone.acme4j.exception.AcmeProtocolException;
 import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 import org.shredzone.acme4j.exception.AcmeServerException;
@@ -138,7 +141,10 @@ final class AcmeClient {
     }
 
     private Session session(Acme terms) throws OrderFailure {
-        return new Session(terms.directory(), AcmeServerProvider.trusting(terms.trust(), secrets, bounds.request()));
+        return new Session(
+                terms.directory(),
+                AcmeServerProvider.trusting(
+                        terms.directory(), terms.trust(), secrets, bounds.request(), IrregularHosts.Resolver.SYSTEM));
     }
 
     /** @param held the certificate that the new one replaces */
@@ -175,7 +181,7 @@ final class AcmeClient {
             }
             require(pollUntil(order, COMPLETE, bound), order);
             return issued(order.getCertificate(), keys, terms);
-        } catch (AcmeException | AcmeProtocolException | AcmeLazyLoadingException e) {
+        } catch (AcmeException | AcmeProtocolException | AcmeLazyLoadingException | UncheckedIOException e) {
             throw failure(e);
         } catch (RuntimeException e) {
             // acme4j throws many exception types for unexpected responses.
@@ -187,6 +193,9 @@ final class AcmeClient {
     private static OrderFailure failure(Exception e) throws InterruptedException {
         if (isInterrupted(e)) {
             throw new InterruptedException();
+        }
+        if (e instanceof UncheckedIOException unreachable) {
+            return OrderFailure.of(new AcmeNetworkException(unreachable.getCause()));
         }
         return e instanceof AcmeException known ? OrderFailure.of(known) : OrderFailure.invalidResponse(e);
     }

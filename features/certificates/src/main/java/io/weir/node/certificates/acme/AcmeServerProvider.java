@@ -4,16 +4,20 @@ import io.weir.config.model.SecretRef;
 import io.weir.config.parse.NamedFiles;
 import io.weir.node.certificates.PemText;
 import io.weir.node.certificates.UnusableCertificateException;
+import io.weir.node.hosts.IrregularHosts;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.Authenticator;
 import java.net.CookieHandler;
 import java.net.MalformedURLException;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URL;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -22,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
 import org.shredzone.acme4j.connector.HttpConnector;
 import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.provider.AbstractAcmeProvider;
@@ -29,8 +34,10 @@ import org.shredzone.acme4j.provider.AbstractAcmeProvider;
 /** An acme4j provider for any ACME server whose certificate verifies against {@code trust}. */
 final class AcmeServerProvider extends AbstractAcmeProvider {
     private final HttpClient client;
+    private final IrregularHosts.Resolver resolver;
 
-    private AcmeServerProvider(HttpClient client) {
+    private AcmeServerProvider(HttpClient client, IrregularHosts.Resolver resolver) {
+        this.resolver = resolver;
         this.client = client;
     }
 
@@ -38,24 +45,36 @@ final class AcmeServerProvider extends AbstractAcmeProvider {
      * @param patience timeout per request
      * @throws OrderFailure if {@code trust} cannot be read
      */
-    static AcmeServerProvider trusting(Optional<SecretRef> trust, Secrets secrets, Duration patience)
+    static AcmeServerProvider trusting(
+            URI directory,
+            Optional<SecretRef> trust,
+            Secrets secrets,
+            Duration patience,
+            IrregularHosts.Resolver resolver)
             throws OrderFailure {
         HttpClient.Builder builder =
                 HttpClient.newBuilder().connectTimeout(patience).followRedirects(HttpClient.Redirect.NORMAL);
-        if (trust.isPresent()) {
-            builder.sslContext(context(trust.get(), secrets));
+        String irregular = IrregularHosts.nameIn(directory);
+        if (trust.isPresent() || !irregular.isEmpty()) {
+            builder.sslContext(context(trust, irregular, secrets));
         }
-        return new AcmeServerProvider(new BoundedHttpClient(builder.build(), patience));
+        return new AcmeServerProvider(new BoundedHttpClient(builder.build(), patience), resolver);
     }
 
-    private static SSLContext context(SecretRef trust, Secrets secrets) throws OrderFailure {
+    private static SSLContext context(Optional<SecretRef> trust, String irregularHost, Secrets secrets)
+            throws OrderFailure {
         try {
-            String text = NamedFiles.decodeAny(secrets.read(trust));
-            List<X509Certificate> anchors = PemText.read(text, trust.toString()).certificates();
-            if (anchors.isEmpty()) {
-                throw new OrderFailure(trust + " has no certificate in PEM");
+            List<X509Certificate> anchors = List.of();
+            if (trust.isPresent()) {
+                String text = NamedFiles.decodeAny(secrets.read(trust.get()));
+                anchors = PemText.read(text, trust.get().toString()).certificates();
+                if (anchors.isEmpty()) {
+                    throw new OrderFailure(trust.get() + " has no certificate in PEM");
+                }
             }
-            return TlsContexts.of(null, TlsContexts.trusting(anchors));
+            TrustManager[] chains = TlsContexts.trustingOrSystem(anchors);
+            return TlsContexts.of(
+                    null, irregularHost.isEmpty() ? chains : IrregularHosts.verifying(irregularHost, chains));
         } catch (UnusableCertificateException e) {
             throw new OrderFailure(e.reason());
         } catch (IOException e) {
@@ -71,6 +90,22 @@ final class AcmeServerProvider extends AbstractAcmeProvider {
             @Override
             public HttpClient.Builder createClientBuilder() {
                 return new OneClient(client);
+            }
+
+            @Override
+            public HttpRequest.Builder createRequestBuilder(URL url) {
+                URI target = URI.create(url.toString());
+                if (IrregularHosts.nameIn(target).isEmpty()) {
+                    return super.createRequestBuilder(url);
+                }
+                HttpRequest.Builder request = HttpRequest.newBuilder()
+                        .header("User-Agent", defaultUserAgent())
+                        .timeout(settings.getTimeout());
+                try {
+                    return IrregularHosts.direct(request, target, resolver);
+                } catch (UnknownHostException e) {
+                    throw new UncheckedIOException(e);
+                }
             }
         };
     }

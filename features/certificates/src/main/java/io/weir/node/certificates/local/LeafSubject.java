@@ -1,5 +1,6 @@
 package io.weir.node.certificates.local;
 
+import io.weir.config.parse.ValueParsers;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -38,10 +39,7 @@ record LeafSubject(String name, Set<String> alternatives, Use use) {
         }
     }
 
-    private static final Pattern HOST =
-            Pattern.compile("(\\*\\.)?[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*");
     private static final Pattern MAIL = Pattern.compile("[A-Za-z0-9._+-]+@[A-Za-z0-9.-]+");
-    private static final int MAX_HOST_LENGTH = 253;
 
     LeafSubject {
         alternatives = Set.copyOf(alternatives);
@@ -54,7 +52,10 @@ record LeafSubject(String name, Set<String> alternatives, Use use) {
         }
         String lower = text.toLowerCase(Locale.ROOT);
         boolean usable = MAIL.matcher(text).matches()
-                || lower.length() <= MAX_HOST_LENGTH && HOST.matcher(lower).matches();
+                // A node or a client may have a number as its name.
+                || lower.matches("\\d{1,63}(\\.\\d{1,63}){0,2}")
+                || !lower.contains(":")
+                        && ValueParsers.host(lower.replaceFirst("^\\*\\.", "")).isPresent();
         return usable ? Optional.of(text.contains("@") ? text : lower) : Optional.empty();
     }
 

@@ -63,6 +63,13 @@ class CertFolderTest {
     }
 
     @Test
+    void aNameMayHaveAnUnderscoreOrBeANumber() throws Exception {
+        assertThat(at(NOW).node("1", List.of("shop_gateway")).names()).contains("1", "shop_gateway");
+        assertThat(at(NOW).node("1", List.of("shop_gateway")).outcome()).isNotEqualTo(Outcome.MADE);
+        assertThat(LeafSubject.canonical("1")).contains("1");
+    }
+
+    @Test
     void aClientsLeafIsForClientsOnlyAndFromTheSameAuthority() throws Exception {
         Leaf server = at(NOW).server(List.of());
         Leaf client = at(NOW).client("alice@example.com");
