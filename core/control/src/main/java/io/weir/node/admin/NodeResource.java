@@ -4,6 +4,7 @@ import io.weir.node.admin.AdminServer.AdminAddress;
 import io.weir.node.admin.AdminServices.NodeInfo;
 import io.weir.node.cluster.ClusterView;
 import io.weir.protocol.admin.NodeReport;
+import io.weir.protocol.http.value.AcceptHeader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -47,7 +48,8 @@ final class NodeResource {
     }
 
     CompletionStage<HttpResponse> metrics(AdminRequest call) {
-        boolean openMetrics = call.header("Accept").orElse("").contains("application/openmetrics-text");
+        boolean openMetrics =
+                AcceptHeader.prefers(call.header("Accept").orElse(""), "application/openmetrics-text", "text/plain");
         return CompletableFuture.supplyAsync(() -> ports.metrics().text(openMetrics), blocking)
                 .thenApply(text -> AdminResponses.text(
                         200, text.endsWith("# EOF\n") ? AdminResponses.OPEN_METRICS : AdminResponses.METRICS, text));

@@ -2,11 +2,12 @@ package io.weir.node.configuration;
 
 import io.weir.config.parse.ConfigText;
 import io.weir.node.admin.AdminException;
+import io.weir.protocol.http.value.AcceptHeader;
+import io.weir.protocol.http.value.WeightedList;
 import java.util.Locale;
 import java.util.Set;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.MediaRange;
-import org.apache.pekko.http.javadsl.model.headers.Accept;
 
 /** The text format of a gateway configuration. */
 enum ConfigFormat {
@@ -51,43 +52,26 @@ enum ConfigFormat {
     }
 
     static ConfigFormat negotiate(HttpRequest request, ConfigFormat usual) {
-        if (request.getHeader(Accept.class).isEmpty()) {
+        String accept = request.getHeader("Accept").map(HttpHeader::value).orElse("");
+        if (accept.isEmpty()) {
             return usual;
         }
-        Accept accept = request.getHeader(Accept.class).get();
-        double yaml = YAML.quality(accept);
-        double json = JSON.quality(accept);
+        int yaml = YAML.rank(accept);
+        int json = JSON.rank(accept);
         if (yaml == 0 && json == 0) {
-            throw refused(406, "not-acceptable", "No acceptable media type", "Accept", accept.value());
+            throw refused(406, "not-acceptable", "No acceptable media type", "Accept", accept);
         }
         return json == yaml ? usual : json > yaml ? JSON : YAML;
     }
 
-    /** The weight of the most specific range that names this form (RFC 9110 §12.5.1); an exact name breaks a tie. */
-    private double quality(Accept accept) {
-        double best = 0;
-        int bestRank = -1;
-        for (MediaRange range : accept.getMediaRanges()) {
-            int rank = rank(range);
-            if (rank > bestRank) {
-                bestRank = rank;
-                best = range.qValue() == 0 ? 0 : range.qValue() + rank / 10_000.0;
-            }
-        }
-        return best;
-    }
-
-    /** 2 for an exact name, 1 for {@code application/*}, 0 for anything, -1 when the range is of something else. */
-    private int rank(MediaRange range) {
-        String text = range.toString().toLowerCase(Locale.ROOT).split(";")[0].strip();
-        if (mediaTypes.contains(text)) {
-            return 2;
-        }
-        return switch (text) {
-            case "application/*" -> 1;
-            case "*/*" -> 0;
-            default -> -1;
-        };
+    /** The best rank of the types that the client names for this format, or else that of its usual type. */
+    private int rank(String accept) {
+        return WeightedList.parse(accept).stream()
+                .map(WeightedList.Member::value)
+                .filter(mediaTypes::contains)
+                .mapToInt(type -> AcceptHeader.rank(accept, type))
+                .max()
+                .orElseGet(() -> AcceptHeader.rank(accept, this == JSON ? "application/json" : "application/yaml"));
     }
 
     private static AdminException refused(int status, String type, String title, String field, String said) {

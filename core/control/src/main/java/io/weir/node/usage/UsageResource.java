@@ -18,6 +18,7 @@ import io.weir.node.usage.ClusterUsage.Step;
 import io.weir.protocol.admin.UsageReport;
 import io.weir.protocol.admin.UsageReport.Figures;
 import io.weir.protocol.http.ClientLocation;
+import io.weir.protocol.http.value.AcceptHeader;
 import io.weir.protocol.http.value.Unicode;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -114,7 +115,10 @@ public final class UsageResource implements AdminExtension {
         step.filter(wanted -> wanted != Step.DAY).ifPresent(wanted -> checkKept(query, wanted));
         Format format = call.query("format")
                 .map(text -> word("format", text, List.of(Format.values())))
-                .orElse(call.header("Accept").orElse("").startsWith("text/csv") ? Format.CSV : Format.JSON);
+                .orElse(
+                        AcceptHeader.prefers(call.header("Accept").orElse(""), "text/csv", "application/json")
+                                ? Format.CSV
+                                : Format.JSON);
         if (selection.uses(Dimension.ENDPOINT)) {
             checkEndpoints(query);
         }

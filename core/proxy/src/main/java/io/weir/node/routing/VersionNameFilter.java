@@ -8,9 +8,11 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.QueryBytes;
+import io.weir.protocol.http.value.WeightedList;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,8 @@ final class VersionNameFilter implements Filter {
     private final byte[] parameter;
     private final String chosen;
     private final List<String> others;
+    private final MediaVersions media;
+    private final MediaVersions inLowerCase;
 
     /** @param chosen a version of an API that is versioned by header, query or media type */
     VersionNameFilter(Api api, Api.Version chosen) {
@@ -37,10 +41,12 @@ final class VersionNameFilter implements Filter {
         this.alike = by == Api.By.HEADER ? HeaderName.loose(name) : ACCEPT;
         this.parameter = name.getBytes(StandardCharsets.UTF_8);
         this.chosen = chosen.name();
-        this.others = api.versions().stream()
-                .map(Api.Version::name)
-                .filter(other -> !other.equals(chosen.name()))
-                .toList();
+        List<String> names = api.versions().stream().map(Api.Version::name).toList();
+        this.others =
+                names.stream().filter(other -> !other.equals(chosen.name())).toList();
+        this.media = new MediaVersions(names);
+        this.inLowerCase = new MediaVersions(
+                names.stream().map(one -> one.toLowerCase(Locale.ROOT)).toList());
     }
 
     @Override
@@ -74,7 +80,7 @@ final class VersionNameFilter implements Filter {
             String other = others.get(i).toLowerCase(Locale.ROOT);
             if (lower.contains(other)
                     && !other.equalsIgnoreCase(chosen)
-                    && !MediaVersions.renamed(lower, other, "").equals(lower)) {
+                    && !inLowerCase.renamed(lower, other, "").equals(lower)) {
                 return true;
             }
         }
@@ -87,13 +93,27 @@ final class VersionNameFilter implements Filter {
         if (accepted == null || accepted.indexOf(',') < 0) {
             return accepted;
         }
-        String translated = accepted;
+        String translated = withoutRefusedVersions(accepted);
         for (String other : others) {
-            translated = MediaVersions.renamed(translated, other, chosen);
+            translated = media.renamed(translated, other, chosen);
         }
         if (!translated.equals(accepted)) {
             exchange.request().setHeader(ACCEPT, translated);
         }
         return translated;
+    }
+
+    /** With the name of the chosen version, such a range would refuse that one. */
+    private String withoutRefusedVersions(String accepted) {
+        byte[] bytes = accepted.getBytes(StandardCharsets.ISO_8859_1);
+        StringJoiner kept = new StringJoiner(",");
+        for (int start = 0, end; start <= bytes.length; start = end + 1) {
+            end = WeightedList.memberEnd(bytes, start, bytes.length);
+            String range = accepted.substring(start, end);
+            if (WeightedList.weight(bytes, start, end) > 0 || !namesAnother(range)) {
+                kept.add(range);
+            }
+        }
+        return kept.toString().strip();
     }
 }

@@ -15,6 +15,7 @@ import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.AcceptHeader;
 import io.weir.protocol.http.value.Cookies;
 import io.weir.protocol.http.value.QueryBytes;
 import java.net.URLEncoder;
@@ -101,8 +102,8 @@ final class LoginEndpoints {
                 && !Octets.equalsIgnoreCase(head.buffer(), head.valueStart(mode), head.valueEnd(mode), NAVIGATE)) {
             return false;
         }
-        String accept = head.header(ACCEPT);
-        return accept != null && accept.toLowerCase(Locale.ROOT).contains("text/html");
+        String accept = head.joined(ACCEPT, ",");
+        return accept != null && AcceptHeader.names(accept, "text/html");
     }
 
     Outcome serve(FilterContext exchange) {

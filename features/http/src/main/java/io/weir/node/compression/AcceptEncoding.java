@@ -1,11 +1,10 @@
 package io.weir.node.compression;
 
 import io.weir.config.model.ContentCoding;
-import io.weir.protocol.http.value.QualityValue;
+import io.weir.protocol.http.value.WeightedList;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,7 +13,7 @@ import java.util.Optional;
  * {@code *}. Without it, {@code identity} is acceptable but ranks below any listed coding.
  */
 public final class AcceptEncoding {
-    private static final int UNSPECIFIED = QualityValue.MALFORMED;
+    private static final int UNSPECIFIED = -1;
 
     private final Map<ContentCoding, Integer> weights = new EnumMap<>(ContentCoding.class);
     private int identity = UNSPECIFIED;
@@ -46,21 +45,13 @@ public final class AcceptEncoding {
 
     private static AcceptEncoding parse(String field) {
         AcceptEncoding said = new AcceptEncoding();
-        for (String element : field.split(",", -1)) {
-            said.take(element);
+        for (WeightedList.Member member : WeightedList.parse(field)) {
+            said.take(member.value(), member.weight());
         }
         return said;
     }
 
-    private void take(String element) {
-        int semicolon = element.indexOf(';');
-        String token = (semicolon < 0 ? element : element.substring(0, semicolon))
-                .strip()
-                .toLowerCase(Locale.ROOT);
-        int weight = semicolon < 0 ? QualityValue.MAX : weight(element.substring(semicolon + 1));
-        if (weight == UNSPECIFIED) {
-            return; // ignore malformed elements
-        }
+    private void take(String token, int weight) {
         if (token.equals("*")) {
             others = weight;
         } else if (token.equals("identity")) {
@@ -68,15 +59,6 @@ public final class AcceptEncoding {
         } else {
             ContentCoding.of(token).ifPresent(coding -> weights.put(coding, weight));
         }
-    }
-
-    /** {@code q=0.123}: RFC 9110 §12.4.2. */
-    private static int weight(String parameter) {
-        String text = parameter.strip();
-        if (!text.startsWith("q=") && !text.startsWith("Q=")) {
-            return UNSPECIFIED;
-        }
-        return QualityValue.parse(text.substring(2).strip());
     }
 
     private Optional<ContentCoding> best(List<ContentCoding> offered) {

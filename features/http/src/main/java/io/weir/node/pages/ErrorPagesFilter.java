@@ -21,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class ErrorPagesFilter implements Routing.ErrorPages {
     private static final HeaderName ACCEPT = HeaderName.of("accept");
     private static final List<String> PROBLEM_TYPES = List.of("application/problem+json", "application/json");
-    private static final Pattern ANY_TYPE = Pattern.compile("\\*/\\*[^,]*");
+
     private static final List<String> OF_REPLACED_BODY = List.of(
             "Content-Encoding",
             "Content-Language",
@@ -114,8 +113,7 @@ public final class ErrorPagesFilter implements Routing.ErrorPages {
         List<String> offers = Stream.concat(
                         pages.stream().map(page -> MediaType.essence(page.type())), PROBLEM_TYPES.stream())
                 .toList();
-        int named = AcceptHeader.choose(ANY_TYPE.matcher(accept).replaceAll(""), offers);
-        int chosen = named >= 0 ? named : AcceptHeader.choose(accept, offers);
+        int chosen = AcceptHeader.chooseNamedFirst(accept, offers);
         return chosen >= 0 && chosen < pages.size() ? pages.get(chosen) : null;
     }
 

@@ -18,6 +18,7 @@ final class VersionNaming {
     private final Optional<Rewrite> rewrite;
     private final @Nullable LocationRewriter relocation;
     private final VersionPaths paths;
+    private final MediaVersions media;
 
     /**
      * @param own the client's version
@@ -27,6 +28,8 @@ final class VersionNaming {
         this.versioning = api.versioning();
         String path = api.path();
         this.begin = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+        this.media =
+                new MediaVersions(api.versions().stream().map(Api.Version::name).toList());
         this.clientVersion = own.name();
         this.backendVersion = other.name();
         this.rewrite = other.rewrite();
@@ -98,12 +101,12 @@ final class VersionNaming {
 
     /** Translates media types ({@code Accept}, {@code Content-Type}) for the backend. */
     String mediaTypes(String types) {
-        return MediaVersions.renamed(types, clientVersion, backendVersion);
+        return media.renamed(types, clientVersion, backendVersion);
     }
 
     /** Translates media types for the client. */
     String clientMediaTypes(String types) {
-        return MediaVersions.renamed(types, backendVersion, clientVersion);
+        return media.renamed(types, backendVersion, clientVersion);
     }
 
     /**

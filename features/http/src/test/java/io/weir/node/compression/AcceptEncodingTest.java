@@ -39,11 +39,11 @@ final class AcceptEncodingTest {
                 "GZip;Q=0.5                        | gzip | in any case",
                 " , gzip , ,                       | gzip | empty elements (§5.6.1)",
                 "gzip ; q=0.3                      | gzip | white space",
-                "gzip;q=2, br;q=0.1                | br   | a weight above 1 is malformed: as if not there",
-                "gzip;q=x                          | -    | malformed",
-                "gzip;q=0.0001                     | -    | four digits are malformed",
+                "gzip;q=2, br;q=0.1                | br   | a weight above 1 is unreadable, and so the lowest",
+                "gzip;q=x                          | gzip | an unreadable weight is no refusal",
+                "gzip;q=0.0001                     | gzip | four digits",
                 "gzip;q=0,5                        | -    | a comma ends the element",
-                "gzip;level=9                      | -    | a parameter that is no weight",
+                "gzip;level=9                      | gzip | a parameter that is no weight",
             })
     void theClientsWeightsDecide(String field, String chosen, String why) {
         assertThat(AcceptEncoding.choose(field, OFFERED)

@@ -18,6 +18,7 @@ import io.weir.node.telemetry.LogReader.Line;
 import io.weir.node.telemetry.LogReader.Lines;
 import io.weir.node.telemetry.LogReader.Query;
 import io.weir.node.usage.NameCheck;
+import io.weir.protocol.http.value.AcceptHeader;
 import io.weir.protocol.http.value.Unicode;
 import java.time.Duration;
 import java.util.Comparator;
@@ -88,8 +89,8 @@ public final class LogResource implements AdminExtension {
         call.allowQuery("follow", "route", "consumer", "upstream", "method", "path", "status", "slower", "limit");
         boolean follow = call.flag("follow");
         int limit = call.number("limit", 0, RecentRequests.CAPACITY, follow ? 0 : DEFAULT_LIMIT);
-        Tail tail =
-                new Tail(conditions(call), call.header("Accept").orElse("").contains("text/event-stream"), executor);
+        Tail tail = new Tail(
+                conditions(call), AcceptHeader.names(call.header("Accept").orElse(""), "text/event-stream"), executor);
         if (follow && streams.get() >= MAX_STREAMS) {
             throw AdminException.of(
                     503,

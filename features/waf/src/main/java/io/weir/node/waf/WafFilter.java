@@ -9,6 +9,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.value.AcceptHeader;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -172,7 +173,10 @@ final class WafFilter implements Filter, CoreContext.RecordObserver {
     /** Java's own client names HTML first too, but not XHTML. */
     private static boolean isFromBrowser(CoreContext exchange) {
         String accept = exchange.head().joined(ACCEPT, ",");
-        return accept != null && (accept.equals("text/html") || accept.startsWith("text/html,application/xhtml+xml"));
+        return accept != null
+                && (accept.equals("text/html")
+                        || AcceptHeader.names(accept, "text/html")
+                                && AcceptHeader.names(accept, "application/xhtml+xml"));
     }
 
     /** With the messages of the rules. The engine has the texts as bytes. */

@@ -21,7 +21,10 @@ final class AcceptHeaderTest {
                 "*/*;q=0.9, application/json;q=0.1       |  1 | the most definite range says the weight",
                 "application/json;q=0, */*               |  1 | 0 is never",
                 "application/json;v=1;q=0.2, text/csv    |  2 | parameters do not matter",
-                "application/json;q=x, text/csv;q=0.1    |  2 | what is malformed is as if not there",
+                "application/json;q=x, text/csv;q=0.1    |  2 | an unreadable weight is the lowest",
+                "application/json;q=x                    |  0 | and no refusal",
+                "text/html, image/gif, *; q=.2, */*; q=.2 | 0 | the default of Java",
+                "text/html, *                            |  0 | a single asterisk",
                 "image/png                               | -1 | none",
             })
     void theClientsWeightsDecide(String accept, int chosen, String why) {
@@ -41,5 +44,19 @@ final class AcceptHeaderTest {
             })
     void aTypeIsNamedByItsBeginning(String accept, boolean named) {
         assertThat(AcceptHeader.names(accept, "application/grpc")).isEqualTo(named);
+    }
+
+    @ParameterizedTest(name = "{0}: {1}")
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "text/csv | true",
+                "*/*, text/csv | true",
+                "text/csv;q=0 | false",
+                "text/csv;q=0.5, application/json | false",
+                "*/* | false"
+            })
+    void anotherTypeThanTheUsualOneMustBeNamed(String accept, boolean preferred) {
+        assertThat(AcceptHeader.prefers(accept, "text/csv", "application/json")).isEqualTo(preferred);
     }
 }

@@ -1,11 +1,12 @@
 package io.weir.node.routing.decide;
 
 import io.weir.config.model.Api;
+import io.weir.node.state.decide.MediaVersions;
 import io.weir.node.state.decide.Preflight;
 import io.weir.protocol.http.HeaderName;
-import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.QueryBytes;
+import io.weir.protocol.http.value.WeightedList;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -19,6 +20,7 @@ public final class VersionSelector {
     private final HeaderName field;
     private final byte[] parameter;
     private final byte[][] names;
+    private final MediaVersions media;
     private final int firstRoute;
     private final int byDefault;
     private final int unknown;
@@ -35,6 +37,7 @@ public final class VersionSelector {
         this.names = names.stream()
                 .map(name -> name.getBytes(StandardCharsets.UTF_8))
                 .toArray(byte[][]::new);
+        this.media = new MediaVersions(names);
         this.firstRoute = firstRoute;
         this.byDefault = byDefault;
         this.unknown = unknown;
@@ -84,8 +87,8 @@ public final class VersionSelector {
     }
 
     /**
-     * Uses the first media range with a known version, then the content type, then the default if a range has no
-     * version, and otherwise unknown. A content type without a known version is ignored.
+     * Uses the known version that {@code Accept} prefers, the first of equals. Then follow the content type, and the default if a range
+     * has no version, unless {@code Accept} refuses that version. A content type without a known version is ignored.
      */
     private int byMediaType(RequestHead head) {
         int accepted = named(head, ACCEPT);
@@ -93,98 +96,46 @@ public final class VersionSelector {
             return firstRoute + accepted;
         }
         int sent = named(head, CONTENT_TYPE);
-        if (sent >= 0) {
-            return firstRoute + sent;
+        if (sent < 0 && accepted == MediaVersions.OTHER_VERSION) {
+            return unknown;
         }
-        return accepted == MediaRange.OTHER_VERSION ? unknown : byDefault;
+        int route = sent < 0 ? byDefault : firstRoute + sent;
+        return route != RouteTable.NONE && isNamed(head, route - firstRoute) ? unknown : route;
     }
 
-    /** The index of the version in the header; negative if absent or unknown ({@link MediaRange}). */
+    /** The index of the best version in the header; negative if absent, unknown or refused ({@link MediaVersions}). */
     private int named(RequestHead head, HeaderName in) {
         byte[] buffer = head.buffer();
+        int best = MediaVersions.NO_VERSION;
+        int bestWeight = 0;
         boolean plain = false;
         boolean foreign = false;
         for (int i = head.indexOf(in, 0); i >= 0; i = head.indexOf(in, i + 1)) {
-            int end = head.valueEnd(i);
-            for (int start = head.valueStart(i); start < end; ) {
-                int next = Octets.indexOf(buffer, ',', start, end);
-                int version = MediaRange.version(buffer, start, next, names);
-                if (version >= 0) {
-                    return version;
+            for (int start = head.valueStart(i), next; start < head.valueEnd(i); start = next + 1) {
+                next = WeightedList.memberEnd(buffer, start, head.valueEnd(i));
+                int version = media.find(buffer, start, next);
+                int weight = WeightedList.weight(buffer, start, next);
+                if (version >= 0 && weight > bestWeight) {
+                    best = version;
+                    bestWeight = weight;
                 }
-                plain |= version == MediaRange.NO_VERSION;
-                foreign |= version == MediaRange.OTHER_VERSION;
-                start = next + 1;
+                plain |= version == MediaVersions.NO_VERSION && weight > 0;
+                foreign |= version != MediaVersions.NO_VERSION;
             }
         }
-        return foreign && !plain ? MediaRange.OTHER_VERSION : MediaRange.NO_VERSION;
+        return best < 0 && foreign && !plain ? MediaVersions.OTHER_VERSION : best;
     }
 
-    /**
-     * The version that a media range names: {@code application/vnd.acme.v1+json} or {@code application/json;version=v1}.
-     * Preferences ({@code q}) do not matter for it.
-     */
-    private static final class MediaRange {
-        static final int NO_VERSION = -1;
-        static final int OTHER_VERSION = -2;
-
-        private static final byte[] VENDOR = "vnd.".getBytes(StandardCharsets.US_ASCII);
-        private static final byte[] VERSION = "version".getBytes(StandardCharsets.US_ASCII);
-
-        private MediaRange() {}
-
-        /** Index of the version in {@code names}, or one of the constants. */
-        static int version(byte[] buffer, int start, int end, byte[][] names) {
-            int typeEnd = Octets.indexOf(buffer, ';', start, end);
-            for (int at = typeEnd + 1; at < end; ) {
-                int next = Octets.indexOf(buffer, ';', at, end);
-                int equals = Octets.indexOf(buffer, '=', at, next);
-                int from = Octets.skipSpaces(buffer, at, equals);
-                if (equals < next && Octets.equalsIgnoreCase(buffer, from, equals, VERSION)) {
-                    return ofParameter(buffer, equals + 1, Octets.trimEnd(buffer, equals + 1, next), names);
-                }
-                at = next + 1;
-            }
-            return ofSubtype(buffer, start, Octets.trimEnd(buffer, start, typeEnd), names);
-        }
-
-        private static int ofParameter(byte[] buffer, int start, int end, byte[][] names) {
-            boolean quoted = end - start >= 2 && buffer[start] == '"' && buffer[end - 1] == '"';
-            return quoted ? indexOf(buffer, start + 1, end - 1, names) : indexOf(buffer, start, end, names);
-        }
-
-        /** The part after the last dot of {@code vnd.acme.v1+json} is a version if it is known or looks like one. */
-        private static int ofSubtype(byte[] buffer, int start, int end, byte[][] names) {
-            int subtype = Octets.indexOf(buffer, '/', start, end) + 1;
-            if (subtype + VENDOR.length > end
-                    || !Octets.equalsIgnoreCase(buffer, subtype, subtype + VENDOR.length, VENDOR)) {
-                return NO_VERSION;
-            }
-            int plus = Octets.indexOf(buffer, '+', subtype, end);
-            int dot = plus;
-            while (dot > subtype && buffer[dot - 1] != '.') {
-                dot--;
-            }
-            if (dot == subtype + VENDOR.length) {
-                return NO_VERSION; // vnd.acme: that is the vendor
-            }
-            int known = indexOf(buffer, dot, plus, names);
-            return known >= 0 || looksLikeVersion(buffer, dot, plus) ? known : NO_VERSION;
-        }
-
-        /** v1, v2-beta, 3 */
-        private static boolean looksLikeVersion(byte[] buffer, int start, int end) {
-            int digit = start < end && ByteSlices.lower(buffer[start]) == 'v' ? start + 1 : start;
-            return digit < end && buffer[digit] >= '0' && buffer[digit] <= '9';
-        }
-
-        private static int indexOf(byte[] buffer, int start, int end, byte[][] names) {
-            for (int i = 0; i < names.length; i++) {
-                if (ByteSlices.equal(buffer, start, end, names[i])) {
-                    return i;
+    /** Whether {@code Accept} names the version. If it has not been chosen for that, it is refused. */
+    private boolean isNamed(RequestHead head, int version) {
+        for (int i = head.indexOf(ACCEPT, 0); version >= 0 && i >= 0; i = head.indexOf(ACCEPT, i + 1)) {
+            for (int start = head.valueStart(i), next; start < head.valueEnd(i); start = next + 1) {
+                next = WeightedList.memberEnd(head.buffer(), start, head.valueEnd(i));
+                if (media.find(head.buffer(), start, next) == version) {
+                    return true;
                 }
             }
-            return OTHER_VERSION;
         }
+        return false;
     }
 }

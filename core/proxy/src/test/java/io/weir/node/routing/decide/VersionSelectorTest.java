@@ -71,7 +71,12 @@ final class VersionSelectorTest {
                 "application/vnd.acme.orders.v2+json       | v2      | after the last dot",
                 "application/VND.acme.v1+json              | v1      | vnd has no case",
                 "application/vnd.acme.v1                   | v1      | without a suffix",
-                "application/vnd.acme.v1+json;q=0.5        | v1      | preferences do not matter",
+                "application/vnd.acme.v1+json;q=0.5        | v1      | with any weight above zero",
+                "application/vnd.acme.v1+json;q=0, application/vnd.acme.v2+json | v2 | the other is refused",
+                "application/vnd.acme.v1+json;q=.2, application/json;version=v2;q=0.3 | v2 | the higher weight",
+                "application/vnd.acme.v2+json, application/vnd.acme.v1+json | v2 | the first of equals",
+                "application/vnd.acme.v1+json;q=0 | unknown | nothing else is acceptable",
+                "application/vnd.acme.v9+json, */*;q=0 | unknown | the default is refused with all else",
                 "application/json;version=v2               | v2      | as a parameter",
                 "application/json; q=0.5 ; Version=v2      | v2      | among others, whatever its case",
                 "application/json;version=\"v2\"           | v2      | quoted",
@@ -112,5 +117,24 @@ final class VersionSelectorTest {
         VersionSelector choice = new VersionSelector(new Api.Versioning(by, name), NAMES, FIRST, DEFAULT, UNKNOWN);
         int route = choice.choose(TestHead.of(head));
         return route == DEFAULT ? "default" : route == UNKNOWN ? "unknown" : NAMES.get(route - FIRST);
+    }
+
+    @ParameterizedTest(name = "{0}: {1}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+        application/vnd.shop.v2.1+json            | 1
+        application/vnd.shop.orders.v3.beta+json  | 2
+        application/vnd.shop.1+json               | 3
+        application/vnd.shop.v4.1+json            | 20
+        application/vnd.shop.v1+json;q=0, */*     | 20
+        application/vnd.shop.v2.1+json;q=0, */*   | 0
+        """)
+    void aVersionMayHaveDotsAndTheDefaultMayBeRefused(String accept, int route) {
+        VersionSelector selector = new VersionSelector(
+                new Api.Versioning(Api.By.MEDIA_TYPE, ""), List.of("v1", "v2.1", "v3.beta", "1"), 0, 0, UNKNOWN);
+        assertThat(selector.choose(TestHead.of("GET /a HTTP/1.1\r\nAccept: " + accept)))
+                .isEqualTo(route);
     }
 }

@@ -1,21 +1,85 @@
 package io.weir.node.state.decide;
 
-import java.util.Locale;
+import io.weir.protocol.http.Octets;
+import io.weir.protocol.http.value.WeightedList;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.StringJoiner;
 
-/** Versions in media types: {@code application/vnd.acme.v1+json} and {@code application/json;version=v1}. */
+/** The versions of one API in media types: {@code application/vnd.acme.v1+json} and {@code application/json;version=v1}. Immutable. */
 public final class MediaVersions {
-    private MediaVersions() {}
+    public static final int NO_VERSION = -1;
+    public static final int OTHER_VERSION = -2;
 
-    /** Replaces version {@code from} with {@code to} in a list of media types or ranges. */
-    public static String renamed(String types, String from, String to) {
-        StringBuilder out = new StringBuilder();
+    private static final byte[] VENDOR = Octets.ascii("vnd.");
+    private static final byte[] VERSION = Octets.ascii("version");
+
+    private final byte[][] names;
+
+    public MediaVersions(List<String> names) {
+        this.names = names.stream()
+                .map(name -> name.getBytes(StandardCharsets.UTF_8))
+                .toArray(byte[][]::new);
+    }
+
+    /** The index of the version that the media range names, or one of the constants. Does not allocate. */
+    public int find(byte[] buffer, int start, int end) {
+        long value = WeightedList.parameter(buffer, start, end, VERSION);
+        return value >= 0
+                ? indexOf(buffer, (int) (value >>> 32), (int) value)
+                : ofSubtype(buffer, start, Octets.trimEnd(buffer, start, Octets.indexOf(buffer, ';', start, end)));
+    }
+
+    /** The longest known name after a dot of {@code vnd.acme.v2.1+json}. Any other last part is a version if it looks like one. */
+    private int ofSubtype(byte[] buffer, int start, int end) {
+        int vendor = Octets.indexOf(buffer, '/', start, end) + 1 + VENDOR.length;
+        if (vendor > end || !Octets.equalsIgnoreCase(buffer, vendor - VENDOR.length, vendor, VENDOR)) {
+            return NO_VERSION;
+        }
+        int plus = Octets.indexOf(buffer, '+', vendor, end);
+        boolean afterVersion = false;
+        for (int at = Octets.indexOf(buffer, '.', vendor, plus) + 1;
+                at <= plus;
+                at = Octets.indexOf(buffer, '.', at, plus) + 1) {
+            int known = indexOf(buffer, at, plus);
+            if (known >= 0 && !(afterVersion && isDigit(buffer[at]))) { // v2.1 is not the version 1
+                return known;
+            }
+            afterVersion = looksLikeVersion(buffer, at, plus);
+        }
+        return afterVersion ? OTHER_VERSION : NO_VERSION;
+    }
+
+    /** v1, v2-beta, 3 */
+    private static boolean looksLikeVersion(byte[] buffer, int start, int end) {
+        int digit = start < end && Octets.lower(buffer[start]) == 'v' ? start + 1 : start;
+        return digit < end && isDigit(buffer[digit]);
+    }
+
+    private static boolean isDigit(byte b) {
+        return b >= '0' && b <= '9';
+    }
+
+    private int indexOf(byte[] buffer, int start, int end) {
+        for (int i = 0; i < names.length; i++) {
+            if (Arrays.equals(buffer, start, end, names[i], 0, names[i].length)) {
+                return i;
+            }
+        }
+        return OTHER_VERSION;
+    }
+
+    /** Replaces version {@code from} with {@code to} in a list of media types. Like many backends, it splits at quoted commas too. */
+    public String renamed(String types, String from, String to) {
+        StringJoiner out = new StringJoiner(",");
         for (String type : types.split(",", -1)) {
-            out.append(out.isEmpty() ? "" : ",").append(one(type, from, to));
+            out.add(one(type, from, to));
         }
         return out.toString();
     }
 
-    private static String one(String type, String from, String to) {
+    private String one(String type, String from, String to) {
         int semicolon = type.indexOf(';');
         StringBuilder out = new StringBuilder(subtype(semicolon < 0 ? type : type.substring(0, semicolon), from, to));
         if (semicolon >= 0) {
@@ -26,16 +90,14 @@ public final class MediaVersions {
         return out.toString();
     }
 
-    private static String subtype(String essence, String from, String to) {
-        int slash = essence.indexOf('/');
-        if (slash < 0 || !essence.substring(slash + 1).toLowerCase(Locale.ROOT).startsWith("vnd.")) {
+    private String subtype(String essence, String from, String to) {
+        byte[] bytes = essence.stripTrailing().getBytes(StandardCharsets.ISO_8859_1);
+        int known = ofSubtype(bytes, 0, bytes.length);
+        if (known < 0 || !Arrays.equals(names[known], from.getBytes(StandardCharsets.UTF_8))) {
             return essence;
         }
-        int plus = essence.indexOf('+', slash);
-        int end = plus < 0 ? essence.stripTrailing().length() : plus;
-        int dot = essence.lastIndexOf('.', end - 1);
-        boolean named = dot > slash + 4 && essence.substring(dot + 1, end).equals(from);
-        return named ? essence.substring(0, dot + 1) + to + essence.substring(end) : essence;
+        int end = Octets.indexOf(bytes, '+', essence.indexOf('/'), bytes.length);
+        return essence.substring(0, end - names[known].length) + to + essence.substring(end);
     }
 
     private static String parameter(String parameter, String from, String to) {

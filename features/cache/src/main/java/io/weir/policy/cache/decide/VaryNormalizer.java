@@ -1,15 +1,20 @@
 package io.weir.policy.cache.decide;
 
-import io.weir.protocol.http.value.QualityValue;
+import io.weir.protocol.http.value.WeightedList;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Normalizes the request headers named by {@code Vary}, so that equivalent values match (RFC 9111 §4.1). */
 public final class VaryNormalizer {
     private static final String ANY = "*";
     private static final String IDENTITY = "identity";
+
+    /** A parameter that is no weight in the grammar of RFC 9110 §12.4.2. */
+    private static final Pattern IRREGULAR =
+            Pattern.compile(";(?!\\s*[qQ]=(?:0(?:\\.\\d{0,3})?|1(?:\\.0{0,3})?)\\s*(?:,|$))");
 
     private VaryNormalizer() {}
 
@@ -68,23 +73,16 @@ public final class VaryNormalizer {
 
     /**
      * Normalizes {@code Accept-Encoding} (RFC 9110 §12.5.3): each coding once, sorted, with its weight in thousandths
-     * unless it is the maximum. Malformed input is returned after a space, with which no normalized value begins.
+     * unless it is the maximum. A backend may read an irregular list in another way, so that is returned after a space, with which no
+     * normalized value begins.
      */
     public static String normalizeCodings(String text) {
+        if (text.indexOf(';') >= 0 && IRREGULAR.matcher(text).find() || text.indexOf('"') >= 0) {
+            return ' ' + text;
+        }
         TreeMap<String, Integer> weights = new TreeMap<>();
-        for (String item : text.toLowerCase(Locale.ROOT).split(",", -1)) {
-            int semicolon = item.indexOf(';');
-            String coding = (semicolon < 0 ? item : item.substring(0, semicolon)).strip();
-            String parameter =
-                    semicolon < 0 ? "q=1" : item.substring(semicolon + 1).strip();
-            int weight =
-                    parameter.startsWith("q=") ? QualityValue.parse(parameter.substring(2)) : QualityValue.MALFORMED;
-            if (weight == QualityValue.MALFORMED) {
-                return ' ' + text;
-            }
-            if (!coding.isEmpty()) {
-                weights.put(canonicalName(coding), weight);
-            }
+        for (WeightedList.Member member : WeightedList.parse(text)) {
+            weights.put(canonicalName(member.value()), member.weight());
         }
         if (!weights.containsKey(ANY)) { // unlisted codings are unacceptable, except identity
             weights.entrySet()
@@ -98,7 +96,7 @@ public final class VaryNormalizer {
         StringBuilder all = new StringBuilder();
         weights.forEach((coding, weight) -> {
             all.append(all.isEmpty() ? "" : ",").append(coding);
-            if (weight != QualityValue.MAX) {
+            if (weight != WeightedList.MAX) {
                 all.append(';').append(weight);
             }
         });
