@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -287,9 +288,9 @@ public final class AdaptedMessage {
         }
 
         String text() {
-            StringBuilder out = new StringBuilder();
+            StringJoiner out = new StringJoiner("&");
             for (Parameter parameter : parameters) {
-                out.append(out.isEmpty() ? "" : "&").append(parameter.raw);
+                out.add(parameter.raw);
             }
             return out.toString();
         }

@@ -39,6 +39,11 @@ public interface RequestHead {
         return queryEnd() > queryStart() || queryStart() > pathEnd() && buffer()[queryStart() - 1] == '?';
     }
 
+    /** Whether the target ends with its question mark. That is another URL than the path alone (RFC 3986 §6.2.3). */
+    default boolean hasEmptyQuery() {
+        return queryStart() == queryEnd() && hasQuery();
+    }
+
     /** The path before normalisation, which signatures cover. Allocates. */
     default String sentPath() {
         return text(pathStart(), pathEnd());

@@ -138,7 +138,7 @@ record CacheRequest(
             return path;
         }
         String query = rule.query(exchange.request().query());
-        return query.isEmpty() ? path : path + "?" + query;
+        return query.isEmpty() && !head.hasEmptyQuery() ? path : path + "?" + query;
     }
 
     /** RFC 9111 §5.4: {@code Pragma} applies if there is no {@code Cache-Control}. */

@@ -43,7 +43,7 @@ public final class HttpsRedirectFilter implements Filter {
                 .append(head.text(head.hostStart(), head.hostEnd()))
                 .append(port)
                 .append(exchange.match().isForwardedAsSent() ? head.sentPath() : head.forwardedPath());
-        if (head.queryEnd() > head.queryStart()) {
+        if (head.hasQuery()) {
             place.append('?').append(head.text(head.queryStart(), head.queryEnd()));
         }
         return place.toString();

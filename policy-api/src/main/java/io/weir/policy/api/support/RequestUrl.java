@@ -40,7 +40,7 @@ public final class RequestUrl {
 
     /** The path with the request's query, if it has one. */
     public static String withQuery(String path, RequestHead head) {
-        return head.queryEnd() > head.queryStart() ? path + "?" + query(head) : path;
+        return head.hasQuery() ? path + "?" + query(head) : path;
     }
 
     /** Path and query. */

@@ -23,14 +23,16 @@ public final class QueryEdits {
         this.set = Set.copyOf(set);
     }
 
-    /** Returns the query after removals and renames. */
+    /** Returns the query after removals and renames. If there are none, it keeps its empty parameters too. */
     public StringBuilder edit(String query) {
+        boolean changed = false;
         Set<String> taken = taken(query);
         StringBuilder out = new StringBuilder(query.length() + 32);
         for (QueryParameter pair : QueryParameter.in(query)) {
             String name = name(pair);
             String to = renamed.get(name);
             boolean dropped = pair.isEmpty() || removed.contains(name) || to == null && taken.contains(name);
+            changed |= !pair.isEmpty() && (dropped || to != null || set.contains(name));
             if (dropped || set.contains(to == null ? name : to)) {
                 continue;
             }
@@ -42,7 +44,7 @@ public final class QueryEdits {
                 out.append(pair.raw(), pair.name().length(), pair.raw().length());
             }
         }
-        return out;
+        return changed || out.length() == query.length() ? out : new StringBuilder(query);
     }
 
     /** Appends a parameter. */

@@ -64,15 +64,30 @@ final class RedirectTemplate {
         }
         StringBuilder url = new StringBuilder(parts.get(0));
         boolean hasHost = absolute;
+        String fragment = "";
         for (int i = 1; i < parts.size(); i += 2) {
             String name = parts.get(i);
             CompiledTemplate map = maps.get(name);
             if (map != null) {
                 try {
-                    url.append(map.fill(exchange)).append(parts.get(i + 1));
+                    url.append(map.fill(exchange));
                 } catch (CompiledTemplate.TemplateValueException e) {
                     return null;
                 }
+                String text = parts.get(i + 1);
+                // The target in a table is a whole URL, which may have a query and a fragment of its own.
+                if (text.startsWith("?") || text.startsWith("#")) {
+                    int hash = url.indexOf("#");
+                    if (hash >= 0) {
+                        fragment = url.substring(hash);
+                        url.setLength(hash);
+                    }
+                    if (text.startsWith("?") && url.indexOf("?") >= 0) {
+                        char end = url.charAt(url.length() - 1);
+                        text = (end == '?' || end == '&' ? "" : "&") + text.substring(1);
+                    }
+                }
+                url.append(text);
                 hasHost |= url.indexOf("http") == 0;
                 continue;
             }
@@ -104,6 +119,9 @@ final class RedirectTemplate {
                 url.append(value, last == '/' && value.startsWith("/") ? 1 : 0, value.length());
             }
             url.append(next);
+        }
+        if (url.indexOf("#") < 0) {
+            url.append(fragment);
         }
         return hasHost ? url.toString() : LocationRewriter.absolute(url.toString());
     }

@@ -211,7 +211,7 @@ final class RequestChanges implements UpstreamRequest {
     @Override
     public void setTarget(String method, String path, String query) {
         ownMethod = method;
-        ownTarget = query.isEmpty() ? path : path + '?' + query;
+        ownTarget = query.isEmpty() && !exchange.request.hasEmptyQuery() ? path : path + '?' + query;
         current = null;
     }
 

@@ -156,10 +156,10 @@ final class RequestHeadWriter {
 
     static void query(HeadBuffer out, ParsedRequest request, List<String> dropped) {
         int end = request.queryEnd();
-        if (request.queryStart() == end) {
+        if (!request.hasQuery()) {
             return;
         }
-        if (dropped.isEmpty()) {
+        if (dropped.isEmpty() || request.queryStart() == end) {
             out.add('?').add(request.buffer(), request.queryStart(), end);
             return;
         }
