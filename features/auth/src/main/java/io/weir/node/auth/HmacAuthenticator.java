@@ -55,7 +55,8 @@ final class HmacAuthenticator implements Authenticator {
         int start = (int) (range >>> 32);
         int end = (int) range;
         HmacInput input = HmacInput.parse(head.text(start, end));
-        SignedRequest request = new SignedRequest(head, exchange.isSecure());
+        SignedRequest request =
+                new SignedRequest(head, exchange.isSecure(), exchange.body().length() > 0);
         byte[] base =
                 input != null && terms.accept(input, request, exchange.clock().millis() / 1000)
                         ? input.base(request)
@@ -67,7 +68,10 @@ final class HmacAuthenticator implements Authenticator {
             return Result.RESPONDED;
         }
         FailedLogin guess = new FailedLogin("", start, end);
-        return new SignedRequestCheck(exchange, later, parts, claim(input, base, request, guess)).begin();
+        SignedRequestCheck.Claim claim = claim(input, base, request, guess);
+        boolean mustBeEmpty = exchange.body().length() < 0
+                && !terms.accept(input, request.withBody(), exchange.clock().millis() / 1000);
+        return new SignedRequestCheck(exchange, later, parts, mustBeEmpty ? claim.withoutBody() : claim).begin();
     }
 
     /** As in Kong, {@code Proxy-Authorization} comes first and leaves {@code Authorization} to the backend. */

@@ -62,7 +62,8 @@ final class SignatureAuthenticator implements Authenticator {
         if (!take(exchange)) {
             return Result.ABSENT;
         }
-        SignedRequest request = new SignedRequest(exchange.head(), exchange.isSecure());
+        SignedRequest request = new SignedRequest(
+                exchange.head(), exchange.isSecure(), exchange.body().length() > 0);
         String inputs = request.field("signature-input");
         String signatures = request.field("signature");
         if (inputs == null || signatures == null) {
@@ -87,7 +88,10 @@ final class SignatureAuthenticator implements Authenticator {
         if (parts.guesses().rejectIfBlocked(exchange, "")) {
             return Result.RESPONDED;
         }
-        return new SignedRequestCheck(exchange, later, parts, claim(exchange.head(), input, base, request)).begin();
+        SignedRequestCheck.Claim claim = claim(exchange.head(), input, base, request);
+        boolean mustBeEmpty = exchange.body().length() < 0
+                && !terms.accept(input, request.withBody(), exchange.clock().millis() / 1000);
+        return new SignedRequestCheck(exchange, later, parts, mustBeEmpty ? claim.withoutBody() : claim).begin();
     }
 
     /** The first signature with a known key; others may be meant for other recipients. */
@@ -138,7 +142,8 @@ final class SignatureAuthenticator implements Authenticator {
         if (exchange.head().indexOf(INPUT, 0) < 0 || exchange.head().indexOf(SIGNATURE, 0) < 0) {
             return;
         }
-        SignedRequest request = new SignedRequest(exchange.head(), exchange.isSecure());
+        SignedRequest request = new SignedRequest(
+                exchange.head(), exchange.isSecure(), exchange.body().length() > 0);
         SignatureInput.ParseOutcome reading = SignatureInput.read(
                 String.valueOf(request.field("signature-input")), String.valueOf(request.field("signature")), "", "");
         if (reading instanceof SignatureInput.ParseOutcome.Some some

@@ -38,7 +38,14 @@ final class SignedRequestCheck {
             @Nullable Predicate<byte[]> body,
             int maxBodyBytes,
             ReplayDetector.@Nullable Mark mark,
-            FailedLogin guess) {}
+            FailedLogin guess) {
+
+        /** For a signature that lacks the digest which a body requires. Only the end of a body of unknown length shows that it is empty. */
+        Claim withoutBody() {
+            return new Claim(
+                    candidates, base, otherBases, signature, all -> all.length == 0, maxBodyBytes, mark, guess);
+        }
+    }
 
     private final FilterContext exchange;
     private final AuthCallback later;

@@ -3,6 +3,7 @@ package io.weir.node.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.SignatureAlgorithm;
+import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.RequestSigner;
 import io.weir.node.testkit.SignedText;
@@ -13,6 +14,9 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Requests signed by the rules of RFC 9421, by a client that does not share a line with the gateway. */
@@ -438,6 +443,26 @@ final class SignedRequestsOnTheWireTest {
             try (WireClient client = gateway.client()) {
                 assertThat(client.send(good).answer().status()).isEqualTo(200);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"unsigned, 401", "'', 200"})
+    void aSignatureWithoutADigestAllowsNoBodyInAStreamOfUnknownLength(String body, int status) {
+        List<String> fields = new ArrayList<>();
+        for (String line : get().by(SECRET, SECRET_ID).split("\r\n", -1)) {
+            if (line.startsWith("Signature")) {
+                fields.add(line.substring(0, line.indexOf(':')).toLowerCase(Locale.ROOT));
+                fields.add(line.substring(line.indexOf(':') + 2));
+            }
+        }
+        try (TestBackend backend = TestBackend.saying("ok");
+                TestGateway gateway = gateway(backend, "{ signature: {} }");
+                FrameClient client = FrameClient.plain(gateway.address("public"))) {
+            int stream = client.request("GET", "/a?b=c", false, fields.toArray(String[]::new));
+            client.data(stream, true, body);
+
+            assertThat(client.answer(stream).status()).isEqualTo(status);
         }
     }
 }

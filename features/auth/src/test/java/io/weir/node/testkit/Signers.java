@@ -71,7 +71,11 @@ public final class Signers implements AutoCloseable {
                     signature-keys:
                 %s"""
                         .formatted(credential, morePolicy, keys());
-        return Documents.to(backend).route("policies: [in]").more(more).toString();
+        return Documents.to(backend)
+                .listener(AnyWire.LISTENER)
+                .route("policies: [in]")
+                .more(more)
+                .toString();
     }
 
     private static String keys() {

@@ -110,7 +110,7 @@ final class Rfc9421ExamplesTest {
     void theSignaturesOfTheRfcVerify(String section, String algorithm, String keyId, String input, String signature)
             throws IOException {
         SignatureInput read = read("sig=" + input, "sig=:" + signature + ":");
-        SignedRequest request = new SignedRequest(section.equals("B.3") ? PROXIED : REQUEST, true);
+        SignedRequest request = new SignedRequest(section.equals("B.3") ? PROXIED : REQUEST, true, false);
         byte[] base = Objects.requireNonNull(SignatureBase.of(read, request));
         assertThat(read.keyId()).isEqualTo(keyId);
         assertThat(read.created()).isEqualTo(1618884473);
@@ -142,7 +142,7 @@ final class Rfc9421ExamplesTest {
                 "(\"@method\" \"@authority\" \"@path\" \"content-digest\" \"content-length\" \"content-type\")"
                         + ";created=1618884473;keyid=\"test-key-rsa-pss\"";
         byte[] base = Objects.requireNonNull(
-                SignatureBase.of(read("sig1=" + parameters, "sig1=:AAAA:"), new SignedRequest(REQUEST, true)));
+                SignatureBase.of(read("sig1=" + parameters, "sig1=:AAAA:"), new SignedRequest(REQUEST, true, false)));
         assertThat(new String(base, StandardCharsets.US_ASCII))
                 .isEqualTo(
                         "\"@method\": POST\n\"@authority\": example.com\n\"@path\": /foo\n\"content-digest\": " + DIGEST

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * forms derive from them.
  *
  * @param secure whether the client used TLS
+ * @param hasBody whether it is known to have a body
  */
-public record SignedRequest(RequestHead head, boolean secure) {
+public record SignedRequest(RequestHead head, boolean secure, boolean hasBody) {
     private static final HeaderName HOST = HeaderName.of("host");
 
     /** The component's value; null if absent or ambiguous. */
@@ -94,10 +95,9 @@ public record SignedRequest(RequestHead head, boolean secure) {
         return isOverruled(name) ? null : head.joined(HeaderName.of(name), ", ");
     }
 
-    /** Whether the head declares a body. */
-    public boolean hasBody() {
-        String length = field("content-length");
-        return length == null ? field("transfer-encoding") != null : !length.equals("0");
+    /** The same request if its body of unknown length is not empty. */
+    public SignedRequest withBody() {
+        return new SignedRequest(head, secure, true);
     }
 
     /**

@@ -71,7 +71,7 @@ final class SignedRequestTest {
                 "\"absent\";bs       ! /                     ! none ! no such field",
             })
     void aComponentHasAValue(String identifier, String target, String expected, String reason) {
-        SignedRequest request = new SignedRequest(TestHead.of("GET " + target + " HTTP/1.1\r\n" + FIELDS), true);
+        SignedRequest request = new SignedRequest(TestHead.of("GET " + target + " HTTP/1.1\r\n" + FIELDS), true, false);
         SignatureInput input = one("a=(" + identifier + ");created=1");
         byte[] base = SignatureBase.of(input, request);
         String text = base == null ? null : new String(base, StandardCharsets.ISO_8859_1);
@@ -93,7 +93,8 @@ final class SignedRequestTest {
         "[::1]:80,         false, [::1]",
     })
     void theAuthorityHasThePortUnlessItIsTheUsualOne(String host, boolean secure, String expected) {
-        SignedRequest request = new SignedRequest(TestHead.of("GET / HTTP/1.1\r\nHost: " + host + "\r\n"), secure);
+        SignedRequest request =
+                new SignedRequest(TestHead.of("GET / HTTP/1.1\r\nHost: " + host + "\r\n"), secure, false);
         assertThat(request.value(
                         one("a=(\"@authority\");created=1").components().get(0)))
                 .isEqualTo(expected);
@@ -109,7 +110,7 @@ final class SignedRequestTest {
         "http://api.example.com:8443/a, api.example.com, false, another port",
     })
     void aHostFieldThatTheTargetOverrulesIsNotSigned(String target, String host, boolean signed, String reason) {
-        SignedRequest request = new SignedRequest(parsed("GET " + target, "Host: " + host), false);
+        SignedRequest request = new SignedRequest(parsed("GET " + target, "Host: " + host), false, false);
         for (String component : List.of("\"host\"", "\"host\";bs")) {
             byte[] base = SignatureBase.of(one("a=(" + component + ");created=1"), request);
             assertThat(base != null).as(reason).isEqualTo(signed);
