@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  * read it differently: valid UTF-8 only, no trailing data, no duplicate names. Single use.
  */
 public final class BoundedJsonParser {
+    /** For a body that cannot be decoded before it is parsed. */
+    public static final Problem NOT_IN_CHARSET =
+            Problem.of(400, "malformed-json", "Invalid JSON").withDetail("The body is not in its declared encoding");
+
     public static final Problem NOT_JSON = Problem.of(400, "malformed-json", "Invalid JSON");
 
     public static final Problem LIMITS = Problem.of(400, "json-limits", "The JSON body exceeds the limits");

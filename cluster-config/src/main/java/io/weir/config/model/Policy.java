@@ -29,6 +29,11 @@ public interface Policy {
         return List.of();
     }
 
+    /** For a kind that changes bodies: whether this policy leaves all responses as they are, and so their entity tags too. */
+    default boolean changesOnlyRequests() {
+        return false;
+    }
+
     /** The OpenAPI description of its routes, if it has one. */
     default Optional<ApiDescription> apiDescription() {
         return Optional.empty();

@@ -188,7 +188,7 @@ final class CompressionUnderStressTest {
         try (TestBackend backend = TestBackend.answering(request -> {
                     asked.incrementAndGet();
                     String same = "ETag: \"a\"\r\nCache-Control: max-age=0, must-revalidate\r\n";
-                    return request.values("If-None-Match").contains("W/\"a\"")
+                    return request.values("If-None-Match").contains("\"a\"")
                             ? "HTTP/1.1 304 Not Modified\r\n" + same + "\r\n"
                             : HEAD + same + "Content-Length: " + text.length() + "\r\n\r\n" + text;
                 });
@@ -200,14 +200,14 @@ final class CompressionUnderStressTest {
             for (int i = 0; i < 3; i++) {
                 WireMessage got = client.get("/", "Accept-Encoding: br\r\n");
                 assertThat(got.values("Content-Encoding")).containsExactly("br");
-                assertThat(got.values("ETag")).containsExactly("W/\"a\"");
+                assertThat(got.values("ETag")).containsExactly("W/\"a~weir\"");
                 assertThat(got.values("Vary")).containsExactly("Accept-Encoding");
                 assertThat(Plain.of("br", got.body())).isEqualTo(text);
             }
             assertThat(asked).hasValue(3);
-            WireMessage own = client.get("/", "Accept-Encoding: br\r\nIf-None-Match: W/\"a\"\r\n");
+            WireMessage own = client.get("/", "Accept-Encoding: br\r\nIf-None-Match: W/\"a~weir\"\r\n");
             assertThat(own.status()).isEqualTo(304);
-            assertThat(own.values("ETag")).containsExactly("W/\"a\"");
+            assertThat(own.values("ETag")).containsExactly("W/\"a~weir\"");
             WireMessage plain = client.get("/", "Accept-Encoding: identity\r\n");
             assertThat(plain.values("Content-Encoding")).isEmpty();
             assertThat(plain.body()).isEqualTo(text);

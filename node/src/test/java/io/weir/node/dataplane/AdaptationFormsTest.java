@@ -148,7 +148,7 @@ final class AdaptationFormsTest {
             assertThat(same.status()).isEqualTo(304);
             assertThat(same.field("ETag")).isEqualTo(head.field("ETag"));
 
-            client.get("/orders/v1/7", "If-Match: W/\"x\", \"y\"\r\n");
+            client.get("/orders/v1/7", "If-Match: " + head.field("ETag").orElse("") + ", \"y\"\r\n");
             assertThat(backend.request().field("If-Match"))
                     .as("strong, as the backend knows it")
                     .contains("\"x\", \"y\"");

@@ -1,5 +1,7 @@
 package io.weir.policy.api;
 
+import io.weir.protocol.http.ParsedResponse;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The response that the client will get. After {@code send} or {@code serve} a filter returns {@link Filter.Outcome#RESPONDED}. */
@@ -40,6 +42,11 @@ public interface ClientResponse {
      * {@code maxBytes} when decoded, aborts the response.
      */
     void decode(long maxBytes);
+
+    /** The same only for the responses that are read. All others keep their coding. */
+    default void decode(long maxBytes, Predicate<ParsedResponse> isRead) {
+        decode(maxBytes);
+    }
 
     /** Observes the response on its way. Returns false if the request has ended already. */
     boolean watch(ResponseObserver watch);

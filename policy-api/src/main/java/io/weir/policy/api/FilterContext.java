@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A request and its response, as a filter sees them. Only to be used on the event loop of the request. */
@@ -112,6 +113,16 @@ public interface FilterContext {
                         ? then.apply(result)
                         : deny(Problem.of(503, "undecided", "A policy could not decide")))));
         return Filter.Outcome.WAIT;
+    }
+
+    /**
+     * Goes on by whether the request has a body. If its length is unknown, as in chunks, this waits for its first byte or its end. After
+     * an empty one, the request is like one with {@code Content-Length: 0}. A filter returns what this returns.
+     *
+     * @param present usually rejects the request. Otherwise a body that has begun to arrive is no longer translated as a stream
+     */
+    default Filter.Outcome ifBody(Supplier<Filter.Outcome> present, Supplier<Filter.Outcome> absent) {
+        return body().length() == 0 ? absent.get() : present.get();
     }
 
     /** The route that matched, or the version of an API. */

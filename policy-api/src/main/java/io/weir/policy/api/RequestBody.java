@@ -5,7 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The body of a request. It is streamed to the backend unless a filter collects it. */
 public interface RequestBody {
-    /** In bytes, after {@link #replace}; 0 without a body, -1 if not known yet. */
+    /**
+     * In bytes, after {@link #replace}; 0 without a body, -1 if not known yet. A body of unknown length may turn out to be empty, so
+     * reject a request for its body with {@link FilterContext#ifBody}.
+     */
     long length();
 
     /** Lowers the size limit. A larger body gets 413. */

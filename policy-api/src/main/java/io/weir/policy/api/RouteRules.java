@@ -104,7 +104,7 @@ public record RouteRules(
         return adaptations.stream()
                         .anyMatch(one ->
                                 !one.response().isEmpty() || !one.errors().isEmpty())
-                || policies.stream().anyMatch(RouteRules::changesBodies);
+                || policies.stream().anyMatch(policy -> changesBodies(policy) && !policy.changesOnlyRequests());
     }
 
     public RequestInputs inputs() {

@@ -1,5 +1,6 @@
 package io.weir.protocol.http;
 
+import io.weir.protocol.http.value.EntityTags;
 import io.weir.protocol.http.value.MediaType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -113,10 +114,25 @@ public final class ResponseHeaderLines {
                 .weakTag();
     }
 
-    /** Weakens a strong entity tag. */
+    /** Weakens a strong entity tag; see {@link EntityTags}. */
     public ResponseHeaderLines weakTag() {
         String tag = value("etag");
-        return tag == null || !tag.startsWith("\"") ? this : set("ETag", "W/" + tag);
+        return tag == null || !EntityTags.isStrong(tag) ? this : set("ETag", EntityTags.weaken(tag));
+    }
+
+    /**
+     * Gives a 304 the tag of the copy that it confirms.
+     *
+     * @param held {@code If-None-Match} as the client sent it
+     * @return whether the client holds a copy with that tag
+     */
+    public boolean confirmHeldTag(@Nullable String held) {
+        String tag = value("etag");
+        String known = tag == null ? null : EntityTags.held(held, tag, EntityTags::restore);
+        if (known != null && !known.equals(tag)) {
+            set("ETag", known);
+        }
+        return known != null;
     }
 
     /** Whether {@code Vary} covers the request header. */

@@ -35,6 +35,6 @@ final class ResponseHeaderLinesTest {
 
         assertThat(lines.onBodyReplaced().set("A", "5").bytes())
                 .asString(StandardCharsets.ISO_8859_1)
-                .isEqualTo("b:2\r\nC: é\r\nETag: W/\"t\"\r\nA: 5\r\n");
+                .isEqualTo("b:2\r\nC: é\r\nETag: W/\"t~weir\"\r\nA: 5\r\n");
     }
 }

@@ -111,11 +111,11 @@ final class FilterChain implements CoreModule.CoreGateway {
     }
 
     private Optional<Filter> entityTags(CoreModule.CoreRoute route) {
-        boolean mayChange = route.version().isPresent()
-                || route.allPolicies().stream()
-                        .anyMatch(policy -> PolicyKind.of(policy).has(PolicyKind.Rule.CHANGES_BODIES));
-        return mayChange && route.rules().changeResponses()
-                ? Optional.of(new EntityTagFilter(route.rules().digest(), clock()))
+        boolean changesBodies = route.allPolicies().stream()
+                .anyMatch(policy -> PolicyKind.of(policy).has(PolicyKind.Rule.CHANGES_BODIES));
+        return changesBodies || route.version().isPresent() && route.rules().changeResponses()
+                ? Optional.of(new EntityTagFilter(
+                        route.rules().digest(), route.rules().changeResponses(), clock()))
                 : Optional.empty();
     }
 

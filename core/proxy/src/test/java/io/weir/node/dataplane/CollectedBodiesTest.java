@@ -2,7 +2,9 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.testkit.AnyWire;
 import io.weir.node.testkit.Documents;
+import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
@@ -186,6 +188,27 @@ final class CollectedBodiesTest {
             }
             assertThat(broken.requests()).isNotEmpty();
             assertThat(backend.requests()).extracting(WireMessage::body).containsExactly(body, body, body, body);
+        }
+    }
+
+    @Test
+    void aCollectedStreamWithoutADeclaredLengthIsStillABodyForLaterFilters() {
+        List<Long> lengths = new CopyOnWriteArrayList<>();
+        Filter measuring = exchange -> exchange.body().collect(MAX, () -> {
+            lengths.add(exchange.body().length());
+            exchange.resume(Filter.Outcome.CONTINUE);
+        });
+        try (TestBackend backend = TestBackend.saying("ok");
+                TestGateway gateway = TestGateway.filtering(
+                        measuring,
+                        Documents.to(backend).listener(AnyWire.LISTENER).toString());
+                FrameClient client = FrameClient.plain(gateway.address("public"))) {
+            for (String body : List.of("hello", "")) {
+                int stream = client.request("POST", "/a", false);
+                client.data(stream, true, body);
+                assertThat(client.answer(stream).status()).isEqualTo(200);
+            }
+            assertThat(lengths).containsExactly(5L, 0L);
         }
     }
 }

@@ -91,7 +91,7 @@ final class ResponseChainTest {
                 assertThat(response.body()).isEqualTo("a(b()a(hi)a())a(b.)a.");
                 assertThat(response.values("X-By")).containsExactly("b", "a");
                 assertThat(response.trailers()).containsExactly("X-Sum: 1");
-                assertThat(response.field("ETag")).contains("W/\"a\"");
+                assertThat(response.field("ETag")).contains("W/\"a~weir\"");
             }
             assertThat(backend.accepted()).as("its connection is used again").isEqualTo(1);
         }

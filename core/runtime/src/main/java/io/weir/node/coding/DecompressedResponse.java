@@ -7,6 +7,7 @@ import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,10 +18,19 @@ public final class DecompressedResponse implements ResponseTranslation {
 
     private final long maxBytes;
     private final boolean isHead;
+    private final Predicate<ParsedResponse> isRead;
+    private final @Nullable String held;
     private @Nullable ContentDecoder decoding;
 
-    /** @param maxBytes of the decoded body */
-    public DecompressedResponse(long maxBytes, boolean isHead) {
+    /**
+     * @param maxBytes of the decoded body
+     * @param isRead other responses pass as they are
+     * @param held the request's {@code If-None-Match}, before its tags were restored
+     */
+    public DecompressedResponse(
+            long maxBytes, boolean isHead, Predicate<ParsedResponse> isRead, @Nullable String held) {
+        this.isRead = isRead;
+        this.held = held;
         this.maxBytes = maxBytes;
         this.isHead = isHead;
     }
@@ -30,12 +40,13 @@ public final class DecompressedResponse implements ResponseTranslation {
         ResponseHeaderLines lines = ResponseHeaderLines.of(head);
         int status = head.status();
         if (status == 304) {
-            to.passThrough(status, lines.weakTag().bytes());
+            lines.confirmHeldTag(held);
+            to.passThrough(status, lines.bytes());
             return;
         }
         String coded = status == 204 || status == 206 ? null : lines.joined("content-encoding");
         List<ContentCoding> codings = coded == null ? List.of() : decodable(coded);
-        if (codings.isEmpty()) {
+        if (codings.isEmpty() || !isRead.test(head)) {
             to.passThrough(head);
             return;
         }

@@ -21,6 +21,7 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.Charsets;
 import io.weir.protocol.http.value.MediaType;
 import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryParameter;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +43,7 @@ public final class GraphqlFilter implements Filter {
     private static final int SMALL = 16 * 1024;
 
     private static final HeaderName CODING = HeaderName.of("content-encoding");
-    private static final HeaderName TYPE = HeaderName.of("content-type");
+    static final HeaderName TYPE = HeaderName.of("content-type");
     private static final int MAX_NAME_LENGTH = 100;
     private static final String UNKNOWN_OPERATION = "query (unknown)";
 
@@ -70,10 +72,12 @@ public final class GraphqlFilter implements Filter {
             }
             QueryMembers members = new QueryMembers(head.text(head.queryStart(), head.queryEnd()), json);
             if (head.method() == Method.GET) {
-                if (exchange.body().length() != 0) {
-                    throw GraphqlRejection.request("A GET request must not have a body");
-                }
-                return examine(exchange, () -> List.of(GraphqlRequest.of(members)), true);
+                return exchange.ifBody(
+                        () -> deny(
+                                exchange,
+                                GraphqlRejection.request("A GET request must not have a body")
+                                        .problem()),
+                        () -> examine(exchange, () -> List.of(GraphqlRequest.of(members)), true));
             }
             checkPost(exchange, members);
         } catch (GraphqlRejection e) {
@@ -102,7 +106,7 @@ public final class GraphqlFilter implements Filter {
         String field = exchange.request().header(TYPE);
         MediaType type = field == null ? null : MediaType.parse(field);
         boolean plain = coding == null || coding.equalsIgnoreCase("identity");
-        if (!plain || type == null || !type.essence().equals("application/json") || !type.isUtf8()) {
+        if (!plain || type == null || !type.essence().equals("application/json") || !type.isJson()) {
             exchange.response()
                     .addHeader(plain ? "Accept" : "Accept-Encoding", plain ? "application/json" : "identity");
             throw new GraphqlRejection(GraphqlProblems.TYPE);
@@ -114,7 +118,15 @@ public final class GraphqlFilter implements Filter {
         if (body == null) {
             throw new IllegalStateException("the body was collected");
         }
-        return examine(exchange, () -> requests(body), body.length <= SMALL);
+        String charset = charset(exchange);
+        return examine(exchange, () -> requests(body, charset), body.length <= SMALL);
+    }
+
+    /** Of a POST that has passed {@link #checkPost}. */
+    static String charset(FilterContext exchange) {
+        return Objects.requireNonNull(MediaType.parse(
+                        Objects.requireNonNull(exchange.request().header(TYPE))))
+                .charset();
     }
 
     /** Parses the request on demand, so that no tree is shared between threads. */
@@ -147,7 +159,11 @@ public final class GraphqlFilter implements Filter {
         }
     }
 
-    private List<GraphqlRequest> requests(byte[] body) throws GraphqlRejection {
+    private List<GraphqlRequest> requests(byte[] sent, String charset) throws GraphqlRejection {
+        byte[] body = Charsets.toUtf8(sent, charset);
+        if (body == null) {
+            throw new GraphqlRejection(BoundedJsonParser.NOT_IN_CHARSET);
+        }
         BoundedJsonParser.Result read = BoundedJsonParser.read(body, json, true);
         JsonNode root = read.tree();
         if (root instanceof ObjectNode object) {

@@ -11,6 +11,7 @@ import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
 import io.weir.policy.graphql.QueryReader.ParsedQuery;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.Method;
+import io.weir.protocol.http.value.Charsets;
 import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryParameter;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A policy's persisted queries, by id and by hash. Immutable. */
@@ -113,7 +115,11 @@ final class PersistedQueries {
                                 exchange.request().path(),
                                 query(exchange.request().query(), first));
             } else if (body != null) {
-                exchange.body().replace(body(body, texts));
+                String charset = GraphqlFilter.charset(exchange);
+                exchange.body().replace(body(Objects.requireNonNull(Charsets.toUtf8(body, charset)), texts));
+                if (!Charsets.isUtf8(charset)) {
+                    exchange.request().setHeader(GraphqlFilter.TYPE, "application/json");
+                }
             }
         }
 

@@ -90,7 +90,8 @@ final class GraphqlOnTheWireTest {
             application/json | {"documentId":"a","query":"{ a }"}             | 400 | graphql-request | which of the two?
             application/graphql | { a }                                       | 415 | unsupported-media-type | read by some servers only
             multipart/form-data; boundary=x | --x--                           | 415 | unsupported-media-type | not looked into
-            application/json; charset=utf-16 | {"query":"{ a }"}              | 415 | unsupported-media-type | JSON is UTF-8
+            application/json; charset=utf-7 | {"query":"{ a }"}               | 415 | unsupported-media-type | an unknown charset
+            application/json; charset=utf-16 | {"query":"{ a }"}              | 400 | malformed-json         | not in the charset that it declares
             """)
     void whatPasses(String type, String body, int status, String problem, String reason) {
         talk(LIMITS, (client, backend) -> {

@@ -26,8 +26,10 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.Charsets;
 import io.weir.protocol.http.value.MediaType;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Transcodes JSON over HTTP to gRPC and back. Native gRPC requests pass through. */
@@ -115,30 +117,41 @@ public final class TranscodeFilter implements Filter {
         RequestHead head = exchange.head();
         MethodBinding binding = found.value();
         if (!binding.takesBody()) {
-            return exchange.deny(GrpcProblems.NO_BODY_TAKEN);
+            return exchange.ifBody(
+                    () -> exchange.deny(GrpcProblems.NO_BODY_TAKEN), () -> call(exchange, found, new byte[0]));
         }
         if (ContentEncoding.isCoded(exchange)) {
-            exchange.response().addHeader("Accept-Encoding", "identity");
-            return exchange.deny(GrpcProblems.ENCODED);
+            return unreadable(exchange, found, GrpcProblems.ENCODED, "Accept-Encoding", "identity");
         }
         MediaType type = MediaType.of(head);
         if (!binding.takesRaw() && (type == null || !type.isJson())) {
-            exchange.response().addHeader("Accept", "application/json");
-            return exchange.deny(GrpcProblems.WRONG_TYPE);
+            return unreadable(exchange, found, GrpcProblems.WRONG_TYPE, "Accept", "application/json");
         }
+        String charset = type == null || binding.takesRaw() ? "" : type.charset();
         Outcome collected = exchange.body().collect(transcoder.maxBytes(), () -> {
-            Outcome outcome = collected(exchange, found);
+            Outcome outcome = collected(exchange, found, charset);
             if (outcome != Outcome.WAIT) {
                 exchange.resume(outcome);
             }
         });
-        return collected == Outcome.CONTINUE ? collected(exchange, found) : collected;
+        return collected == Outcome.CONTINUE ? collected(exchange, found, charset) : collected;
     }
 
-    private Outcome collected(FilterContext exchange, Found<MethodBinding> found) {
-        byte[] body = exchange.body().bytes();
+    /** Rejects the body, unless it turns out to be empty, and names what is accepted in {@code header}. */
+    private Outcome unreadable(
+            FilterContext exchange, Found<MethodBinding> found, Problem problem, String header, String accepted) {
+        return exchange.ifBody(
+                () -> {
+                    exchange.response().addHeader(header, accepted);
+                    return exchange.deny(problem);
+                },
+                () -> call(exchange, found, new byte[0]));
+    }
+
+    private Outcome collected(FilterContext exchange, Found<MethodBinding> found, String charset) {
+        byte[] body = Charsets.toUtf8(Objects.requireNonNull(exchange.body().bytes()), charset);
         if (body == null) {
-            throw new IllegalStateException("the body was collected");
+            return exchange.deny(BoundedJsonParser.NOT_IN_CHARSET);
         }
         if (body.length <= SMALL) {
             return call(exchange, found, body);

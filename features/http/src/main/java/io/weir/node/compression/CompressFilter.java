@@ -8,10 +8,12 @@ import io.weir.node.coding.Compressor;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.ResponseTranslation;
+import io.weir.policy.api.support.Preconditions;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
+import io.weir.protocol.http.value.EntityTags;
 import io.weir.protocol.http.value.MediaTypeSet;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -20,14 +22,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code compress} policy: encodes responses in the client's preferred coding (RFC 9110 §12.5.3). */
 public final class CompressFilter implements Filter {
     static final HeaderName ACCEPT_ENCODING = HeaderName.of("accept-encoding");
-    private static final HeaderName IF_NONE_MATCH = HeaderName.of("if-none-match");
-    private static final HeaderName IF_MATCH = HeaderName.of("if-match");
 
     /** Active compressors per loop. Each takes up to 1.5 MiB, and event streams can last for hours. */
     private static final int MAX_ACTIVE = 256;
@@ -43,6 +44,9 @@ public final class CompressFilter implements Filter {
     private final List<ContentCoding> codings;
     private final MediaTypeSet types;
 
+    /** By route, once a response had a tag: whether none has been weak. See {@link #restoreUnmarked}. */
+    private final Map<String, Boolean> onlyStrongTags = new ConcurrentHashMap<>();
+
     public CompressFilter(CodingPolicy.Compress policy) {
         this.policy = policy;
         this.codings = Codings.available(policy.name(), policy.codings());
@@ -54,40 +58,31 @@ public final class CompressFilter implements Filter {
         String accepted = exchange.head().joined(ACCEPT_ENCODING, ",");
         Optional<ContentCoding> coding = accepted == null ? Optional.empty() : AcceptEncoding.choose(accepted, codings);
         boolean isHead = exchange.head().method() == Method.HEAD;
-        strengthen(exchange);
-        exchange.response().translate(() -> new CompressedResponse(this, coding, isHead, exchange));
+        restoreUnmarked(exchange);
+        String held = Preconditions.restoreWeakened(exchange.request());
+        exchange.response().translate(() -> new CompressedResponse(this, coding, isHead, held, exchange));
         return Outcome.CONTINUE;
     }
 
     /**
-     * Restores tags that compression weakened, because If-Match compares strongly (RFC 9110 §13.1.1). A tag that is
-     * also weak at the backend never matches.
+     * Releases up to 0.6.0 weakened a tag without a mark, and clients keep it until the resource changes. Such a tag looks like one that
+     * the backend has made weak, so it is restored only on a route that has had nothing but strong tags.
      */
-    private static void strengthen(FilterContext exchange) {
-        if (exchange.head().indexOf(IF_MATCH, 0) < 0) {
-            return;
-        }
-        String tags = exchange.request().header(IF_MATCH);
-        if (tags != null && tags.contains("W/\"")) {
-            String all = exchange.head().joined(IF_MATCH, ", ");
-            exchange.request().setHeader(IF_MATCH, strong(all == null ? tags : all));
+    private void restoreUnmarked(FilterContext exchange) {
+        if (exchange.head().indexOf(Preconditions.IF_MATCH, 0) >= 0
+                && onlyStrongTags.getOrDefault(exchange.route().name(), false)) {
+            Preconditions.map(
+                    exchange.request(), Preconditions.IF_MATCH, tag -> EntityTags.opaque(EntityTags.restore(tag)));
         }
     }
 
-    /** Removes {@code W/} outside quotes only. */
-    static String strong(String tags) {
-        StringBuilder strong = new StringBuilder(tags.length());
-        boolean quoted = false;
-        for (int i = 0; i < tags.length(); i++) {
-            char c = tags.charAt(i);
-            if (!quoted && tags.startsWith("W/\"", i)) {
-                i++;
-                continue;
-            }
-            quoted ^= c == '"';
-            strong.append(c);
+    /** Writes at most twice for a route. */
+    private void noteTag(String route, String tag) {
+        Boolean known = onlyStrongTags.get(route);
+        boolean strong = !EntityTags.isWeak(tag);
+        if (known == null || known && !strong) {
+            onlyStrongTags.merge(route, strong, Boolean::logicalAnd);
         }
-        return strong.toString();
     }
 
     /** Those that this node can use, in the order of preference. */
@@ -152,6 +147,7 @@ public final class CompressFilter implements Filter {
         private final CompressFilter filter;
         private final Optional<ContentCoding> coding;
         private final boolean isHead;
+        private final @Nullable String held;
         private final FilterContext exchange;
         private @Nullable Compressor compressor;
         private byte[] data = NOTHING;
@@ -161,10 +157,15 @@ public final class CompressFilter implements Filter {
         private long bytesOut;
 
         CompressedResponse(
-                CompressFilter filter, Optional<ContentCoding> coding, boolean isHead, FilterContext exchange) {
+                CompressFilter filter,
+                Optional<ContentCoding> coding,
+                boolean isHead,
+                @Nullable String held,
+                FilterContext exchange) {
             this.filter = filter;
             this.coding = coding;
             this.isHead = isHead;
+            this.held = held;
             this.exchange = exchange;
         }
 
@@ -178,13 +179,15 @@ public final class CompressFilter implements Filter {
             ResponseHeaderLines lines = ResponseHeaderLines.of(head);
             int status = head.status();
             long length = head.headers().contentLength();
+            String tag = lines.value("etag");
+            if (tag != null) {
+                filter.noteTag(exchange.route().name(), tag);
+            }
             if (status == 304) {
-                // The response it validates may have been compressed, with a weak tag.
-                to.passThrough(
-                        status,
-                        (coding.isPresent() && !confirmsStrongTag(lines) ? lines.weakTag() : lines)
-                                .vary(ACCEPT_ENCODING)
-                                .bytes());
+                if (!lines.confirmHeldTag(held) && coding.isPresent()) {
+                    lines.weakTag(); // a date has identified the copy, which may be compressed
+                }
+                to.passThrough(status, lines.vary(ACCEPT_ENCODING).bytes());
             } else if (status == 204
                     || status == 205
                     || status == 101
@@ -196,12 +199,6 @@ public final class CompressFilter implements Filter {
             } else {
                 begin(status, length, coding.get(), lines, to);
             }
-        }
-
-        /** A copy with the strong tag was not compressed, and needs that tag for {@code If-Range}. */
-        private boolean confirmsStrongTag(ResponseHeaderLines lines) {
-            String tag = lines.value("etag");
-            return tag != null && tag.equals(exchange.request().header(IF_NONE_MATCH));
         }
 
         /** Some responses must not be transformed (RFC 9110 §7.7, RFC 9111 §5.2.2.6). */

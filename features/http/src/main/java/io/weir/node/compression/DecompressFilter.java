@@ -43,9 +43,13 @@ public final class DecompressFilter implements Filter {
         }
         Optional<List<ContentCoding>> applied = ContentEncodingHeader.codings(coded, codings);
         if (applied.isEmpty()) {
-            // RFC 9110 §15.5.16: list the supported codings.
-            exchange.response().addHeader("Accept-Encoding", accepted.isEmpty() ? "identity" : accepted);
-            return exchange.deny(UNKNOWN);
+            return exchange.ifBody(
+                    () -> {
+                        // RFC 9110 §15.5.16: list the supported codings.
+                        exchange.response().addHeader("Accept-Encoding", accepted.isEmpty() ? "identity" : accepted);
+                        return exchange.deny(UNKNOWN);
+                    },
+                    () -> Outcome.CONTINUE);
         } else if (exchange.body().length() > policy.mostBytes()) {
             return exchange.deny(DecodedRequest.TOO_LARGE);
         } else if (!applied.get().isEmpty()) {

@@ -68,8 +68,12 @@ public final class RequestLimitsFilter implements Filter {
         return good ? Outcome.CONTINUE : reject(exchange, TYPE);
     }
 
-    /** Lists the accepted types (RFC 9110 §15.5.16; RFC 5789 §2.2 for PATCH; Linked Data Platform for POST). */
     private Outcome reject(FilterContext exchange, Problem problem) {
+        return exchange.ifBody(() -> deny(exchange, problem), () -> Outcome.CONTINUE);
+    }
+
+    /** Lists the accepted types (RFC 9110 §15.5.16; RFC 5789 §2.2 for PATCH; Linked Data Platform for POST). */
+    private Outcome deny(FilterContext exchange, Problem problem) {
         if (!accepted.isEmpty()) {
             exchange.response().addHeader("Accept", accepted);
             Method method = exchange.head().method();

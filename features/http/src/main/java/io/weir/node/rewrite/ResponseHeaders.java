@@ -2,6 +2,7 @@ package io.weir.node.rewrite;
 
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
+import io.weir.protocol.http.value.EntityTags;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,8 +57,8 @@ public final class ResponseHeaders {
     public void onBodyReplaced() {
         lines.removeIf(line -> CONTENT_HEADERS.stream().anyMatch(line::is));
         String tag = value("etag");
-        if (tag != null && tag.startsWith("\"")) {
-            set("ETag", "W/" + tag);
+        if (tag != null && EntityTags.isStrong(tag)) {
+            set("ETag", EntityTags.weaken(tag));
         }
     }
 

@@ -6,7 +6,6 @@ import io.weir.config.adapt.AdaptedMessage;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.json.BoundedJsonParser;
-import io.weir.config.json.JsonEncoding;
 import io.weir.config.model.Api;
 import io.weir.config.model.BodyFormat;
 import io.weir.node.state.CoreContext;
@@ -19,12 +18,12 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.Charsets;
 import io.weir.protocol.http.value.MediaType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Translates a request to another API version and installs the reverse translation of the response. */
@@ -39,8 +38,7 @@ final class AdaptFilter implements Filter {
             WRONG_TYPE.withDetail("This API version is adapted to another one and accepts only JSON");
     private static final Problem JSON_PATCH =
             WRONG_TYPE.withDetail("This API version is adapted to another one and does not accept JSON Patch");
-    private static final Problem BAD_ENCODING =
-            Problem.of(400, "malformed-json", "Invalid JSON").withDetail("The body is not in its declared encoding");
+
     private static final String JSON = "application/json";
     private static final String MERGE_PATCH = "application/merge-patch+json";
     /** Media types that mark a partial update, whatever the method. */
@@ -83,43 +81,43 @@ final class AdaptFilter implements Filter {
                 || !version.chain().readsRequest(asked.operation)) {
             return conclude(exchange, adapted(asked.message(null)));
         }
-        if (type == null || !type.isJsonText() || !JsonEncoding.isKnown(type.charset())) {
-            return unread(exchange, asked);
+        if (type == null || !type.isJsonText()) {
+            return unread(exchange, type, asked);
         }
         if (ContentEncoding.isCoded(exchange)) {
-            exchange.response().addHeader("Accept-Encoding", "identity");
-            return exchange.deny(ENCODED);
+            return exchange.ifBody(
+                    () -> {
+                        exchange.response().addHeader("Accept-Encoding", "identity");
+                        return exchange.deny(ENCODED);
+                    },
+                    () -> withoutBody(exchange, type));
         }
-        return collect(exchange, () -> collected(exchange, asked));
-    }
-
-    private Outcome collect(FilterContext exchange, Supplier<Outcome> then) {
         Outcome collected = exchange.body().collect(version.maxBytes(), () -> {
-            Outcome outcome = then.get();
+            Outcome outcome = collected(exchange, type, asked);
             if (outcome != Outcome.WAIT) {
                 exchange.resume(outcome);
             }
         });
-        return collected == Outcome.CONTINUE ? then.get() : collected;
+        return collected == Outcome.CONTINUE ? collected(exchange, type, asked) : collected;
     }
 
     /** Rejects a non-JSON body that a rule needs, unless it turns out to be empty. */
-    private Outcome unread(FilterContext exchange, AdaptInput asked) {
+    private Outcome unread(FilterContext exchange, @Nullable MediaType type, AdaptInput asked) {
         Adapted adapted = adapted(AdaptedMessage.unread(asked.operation, asked.query, asked.fields::get));
-        if (!NOT_JSON.equals(adapted.refused) || exchange.body().length() > 0) {
-            return conclude(exchange, adapted);
-        }
-        return collect(exchange, () -> {
-            byte[] body = exchange.body().bytes();
-            boolean none = body == null || body.length == 0;
-            return conclude(exchange, none ? adapted(asked.message(null)) : adapted);
-        });
+        return NOT_JSON.equals(adapted.refused)
+                ? exchange.ifBody(() -> conclude(exchange, adapted), () -> withoutBody(exchange, type))
+                : conclude(exchange, adapted);
     }
 
-    private Outcome collected(FilterContext exchange, AdaptInput asked) {
+    /** The input is taken again, since a rule may now create a body. */
+    private Outcome withoutBody(FilterContext exchange, @Nullable MediaType type) {
+        return conclude(exchange, adapted(captureInput(exchange, type).message(null)));
+    }
+
+    private Outcome collected(FilterContext exchange, MediaType type, AdaptInput asked) {
         byte[] body = exchange.body().bytes();
         if (body == null || body.length == 0) {
-            return conclude(exchange, adapted(asked.message(null)));
+            return withoutBody(exchange, type);
         }
         if (body.length <= version.smallBytes()) {
             return conclude(exchange, read(asked, body));
@@ -162,9 +160,9 @@ final class AdaptFilter implements Filter {
     }
 
     private Adapted read(AdaptInput asked, byte[] body) {
-        byte[] text = JsonEncoding.utf8(body, asked.charset);
+        byte[] text = Charsets.toUtf8(body, asked.charset);
         if (text == null) {
-            return new Adapted(asked.message(null), null, BAD_ENCODING);
+            return new Adapted(asked.message(null), null, BoundedJsonParser.NOT_IN_CHARSET);
         }
         BoundedJsonParser.Result read = BoundedJsonParser.read(text, AdaptedVersion.LIMITS, true);
         JsonNode tree = read.tree();
@@ -214,7 +212,7 @@ final class AdaptFilter implements Filter {
 
     private static void replace(FilterContext exchange, byte[] body) {
         String type = exchange.body().length() == 0 ? JSON : exchange.request().header(CONTENT_TYPE);
-        exchange.request().setHeader(CONTENT_TYPE, type == null ? JSON : JsonEncoding.typeOfUtf8(type));
+        exchange.request().setHeader(CONTENT_TYPE, type == null ? JSON : MediaType.inUtf8(type));
         exchange.body().replace(body);
         drop(exchange, DIGEST_HEADERS);
     }
@@ -257,7 +255,8 @@ final class AdaptFilter implements Filter {
         RequestIds ids = exchange.ids();
         exchange.response().translate(() -> new AdaptedResponse(version, operations, host, head, ids, workers));
         if (reads || version.chain().readsResponse(operations, BAD)) {
-            exchange.response().decode(version.maxBytes());
+            exchange.response()
+                    .decode(version.maxBytes(), response -> AdaptedResponse.reads(version, operations, response));
         }
     }
 

@@ -6,7 +6,6 @@ import io.weir.config.adapt.AdaptedMessage;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.json.BoundedJsonParser;
-import io.weir.config.json.JsonEncoding;
 import io.weir.config.model.Api;
 import io.weir.node.rewrite.ResponseHeaders;
 import io.weir.node.state.decide.LocationRewriter;
@@ -16,6 +15,8 @@ import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.support.ProblemText;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.ResponseHeaderLines;
+import io.weir.protocol.http.value.Charsets;
 import io.weir.protocol.http.value.MediaType;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
@@ -67,19 +68,27 @@ final class AdaptedResponse implements ResponseTranslation {
         status = head.status();
         fields = ResponseHeaders.of(head);
         rewriteVersionHeaders();
-        boolean adapts = version.chain().readsResponse(operations, status) && (isJson() || status == 304);
-        if (adapts) {
-            fields.onBodyReplaced();
+        MediaType json = jsonType(status, fields.value("content-type"));
+        boolean adapts = version.chain().readsResponse(operations, status) && (json != null || status == 304);
+        if (adapts && (toHead || status == 304)) {
+            fields.onBodyReplaced(); // the body that they describe may be changed
         }
-        if (!adapts || toHead || isBodiless(status)) {
+        if (!adapts || json == null || toHead || isBodiless(status)) {
             pass(to);
         } else if (isCoded()) {
             bad("The response has a content coding that was not requested", to);
         } else if (head.headers().contentLength() > version.maxBytes()) {
             tooLarge(to);
         } else {
+            charset = json.charset();
             body = new ByteArrayOutputStream();
         }
+    }
+
+    /** Whether rules read the body of this response. */
+    static boolean reads(AdaptedVersion version, List<VersionOperation> operations, ParsedResponse head) {
+        return version.chain().readsResponse(operations, head.status())
+                && jsonType(head.status(), ResponseHeaderLines.of(head).joined("content-type")) != null;
     }
 
     /** Rewrites version references in headers to the client's version. */
@@ -106,14 +115,10 @@ final class AdaptedResponse implements ResponseTranslation {
         }
     }
 
-    private boolean isJson() {
-        String field = fields.value("content-type");
+    /** Null unless the body is a whole JSON text. */
+    private static @Nullable MediaType jsonType(int status, @Nullable String field) {
         MediaType type = field == null || status == 206 ? null : MediaType.parse(field);
-        if (type == null || !type.isJsonText() || !JsonEncoding.isKnown(type.charset())) {
-            return false;
-        }
-        charset = type.charset();
-        return true;
+        return type != null && type.isJsonText() ? type : null;
     }
 
     private boolean isCoded() {
@@ -197,15 +202,13 @@ final class AdaptedResponse implements ResponseTranslation {
     }
 
     private Deferred<Response> adapted(byte[] bytes) {
-        byte[] text = JsonEncoding.utf8(bytes, charset);
-        if (text == null) {
-            return to -> bad("The body is not in its declared encoding", to);
-        }
-        BoundedJsonParser.Result read = BoundedJsonParser.read(text, AdaptedVersion.LIMITS, true);
-        JsonNode tree = read.tree();
-        if (tree == null) {
-            Problem refused = read.refused();
-            return to -> bad(refused == null ? "The response is not JSON" : reason(refused), to);
+        byte[] text = Charsets.toUtf8(bytes, charset);
+        BoundedJsonParser.Result read = text == null ? null : BoundedJsonParser.read(text, AdaptedVersion.LIMITS, true);
+        JsonNode tree = read == null ? null : read.tree();
+        Problem refused = read == null ? BoundedJsonParser.NOT_IN_CHARSET : read.refused();
+        // An error that only claims to be JSON passes like any other that is none, with its status and headers.
+        if (refused != null && (status < 400 || !refused.type().equals("malformed-json"))) {
+            return to -> bad(reason(refused), to);
         }
         AdaptedMessage message = AdaptedMessage.response(operations, status, fields::value, tree);
         try {
@@ -219,9 +222,10 @@ final class AdaptedResponse implements ResponseTranslation {
         }
         byte[] adaptedBody = JsonBody.bytes(body);
         return to -> {
+            fields.onBodyReplaced();
             String type = fields.value("content-type");
             if (type != null) {
-                fields.set("Content-Type", JsonEncoding.typeOfUtf8(type));
+                fields.set("Content-Type", MediaType.inUtf8(type));
             }
             send(message, adaptedBody, to);
         };
@@ -236,6 +240,8 @@ final class AdaptedResponse implements ResponseTranslation {
         boolean bodiless = isBodiless(message.status());
         if (!bodiless) {
             fields.set("Content-Length", String.valueOf(adaptedBody.length));
+        } else {
+            fields.remove("content-length");
         }
         to.head(message.status(), fields.bytes());
         if (!bodiless) {

@@ -70,7 +70,7 @@ final class CompressionTest {
         WireMessage got = get(coding, TEXT, "Content-Type: application/json", "ETag: \"abc\"", "Accept-Ranges: bytes");
         assertThat(got.field("Content-Encoding")).contains(coding);
         assertThat(got.field("Vary")).contains("Accept-Encoding");
-        assertThat(got.field("ETag")).contains("W/\"abc\"");
+        assertThat(got.field("ETag")).contains("W/\"abc~weir\"");
         assertThat(got.field("Content-Length")).isEmpty();
         assertThat(got.field("Accept-Ranges")).isEmpty();
         assertThat(got.body()).hasSizeLessThan(500);
@@ -174,7 +174,7 @@ final class CompressionTest {
                         .answerToHead();
                 assertThat(head.field("Content-Encoding")).contains("br");
                 assertThat(head.field("Content-Length")).isEmpty();
-                assertThat(head.field("ETag")).contains("W/\"a\"");
+                assertThat(head.field("ETag")).contains("W/\"a~weir\"");
             }
         }
     }
@@ -215,25 +215,30 @@ final class CompressionTest {
         }
     }
 
-    @ParameterizedTest(name = "{0} -> {1}")
+    /** The last row has the tag that 0.6.0 made of a strong one. */
+    @ParameterizedTest(name = "after {0}, {1} arrives as {2}")
     @CsvSource(
             delimiter = '|',
             quoteCharacter = '`',
-            value = {
-                "`W/\"a\"`            | `\"a\"`",
-                "`\"a\"`              | `\"a\"`",
-                "`W/\"a\", \"W/b\"`   | `\"a\", \"W/b\"`",
-                "`*`                  | `*`",
-            })
-    void whatTheClientKnowsByAWeakTagIsFoundByItsStrongOne(String sent, String arrives) {
-        assertThat(CompressFilter.strong(sent)).isEqualTo(arrives);
-        response.set(TestBackend.ok("x"));
-        int before = backend.requests().size();
-        try (WireClient client = gateway.client()) {
+            textBlock =
+                    """
+        "a"   | W/"a~weir"        | "a"
+        W/"b" | W/"a~weir", "W/b" | "a", "W/b"
+        W/"a" | W/"a"             | W/"a"
+        a     | a                 | a
+        "a"   | *                 | *
+        "a"   | W/"a"             | "a"
+        """)
+    void theBackendGetsBackItsOwnTag(String own, String sent, String arrives) {
+        response.set("HTTP/1.1 200 OK\r\nETag: " + own + "\r\nContent-Length: 0\r\n\r\n");
+        try (TestGateway fresh = TestGateway.single(document(backend, "{}"));
+                WireClient client = fresh.client()) {
+            client.get("/");
             client.send("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\nIf-Match: " + sent + "\r\n\r\n")
                     .answer();
         }
-        assertThat(backend.requests().get(before).values("If-Match")).containsExactly(arrives);
+        assertThat(backend.requests().get(backend.requests().size() - 1).values("If-Match"))
+                .containsExactly(arrives);
     }
 
     @ParameterizedTest

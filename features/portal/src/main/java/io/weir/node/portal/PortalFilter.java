@@ -170,8 +170,12 @@ final class PortalFilter implements Filter {
             return deny(exchange, Problem.METHOD_NOT_ALLOWED);
         }
         if (exchange.body().length() != 0 && !startsWith(head, CONTENT_TYPE, "application/json")) {
-            return deny(exchange, NOT_JSON);
+            return exchange.ifBody(() -> deny(exchange, NOT_JSON), () -> admit(exchange, login, method, path));
         }
+        return admit(exchange, login, method, path);
+    }
+
+    private Outcome admit(FilterContext exchange, Optional<Login> login, String method, String path) {
         if (DryRun.of(exchange) != null) {
             return sendEmpty(exchange, 200);
         }

@@ -5,6 +5,7 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.transform.BodyEdits.BodyEdit;
 import io.weir.policy.transform.Transform.BodySteps;
 import io.weir.policy.transform.format.BodyFault;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -44,13 +45,27 @@ public final class BodyEdits {
 
     /** Edits one body. May run on a worker, so it must not access the exchange. */
     interface BodyEdit {
+        static boolean anyAppliesTo(List<BodyEdit> edits, int status) {
+            for (BodyEdit edit : edits) {
+                if (edit.appliesTo(status)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
         /**
          * @param tree may be changed; see {@link io.weir.policy.transform.format.Codec} for the node types in it and in the result
          * @param status of the response; 0 for a request
          * @param onLoop projections get only a small budget
+         * @return null if no step has changed the tree
          * @throws BodyFault when it cannot be done
          */
+        @Nullable
         JsonNode edit(JsonNode tree, int status, boolean onLoop) throws BodyFault;
+
+        /** Whether a step applies to a response with this status. */
+        boolean appliesTo(int status);
 
         /** The same for a JSON text in UTF-8, if that saves a tree; otherwise null. */
         @Nullable

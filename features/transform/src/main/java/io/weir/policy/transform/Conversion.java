@@ -64,5 +64,12 @@ interface Conversion {
     record Streaming(RecordSplitter.Form pieces, Supplier<ItemReader> reader, boolean toLines) {}
 
     /** @param status the resulting response status */
-    record Converted(int status, String contentType, byte[] body) {}
+    record Converted(int status, String contentType, byte[] body) {
+        /** The message passes with its own bytes and headers. */
+        static final Converted UNCHANGED = new Converted(0, "", new byte[0]);
+
+        boolean isUnchanged() {
+            return contentType.isEmpty();
+        }
+    }
 }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The compiled steps for requests or responses. Immutable, thread-safe. */
@@ -106,6 +107,8 @@ final class EditSteps {
         };
     }
 
+    /** Null if no step is left. */
+    @Nullable
     BodyEdit bind(FilterContext exchange) {
         List<Bound> bound = new ArrayList<>(steps.size());
         for (Compiled step : steps) {
@@ -114,13 +117,23 @@ final class EditSteps {
                 bound.add(new Bound(step.when, edit));
             }
         }
-        return new BoundSteps(bound, max, maxDepth);
+        return bound.isEmpty() ? null : new BoundSteps(bound, max, maxDepth);
     }
 
     private record BoundSteps(List<Bound> steps, long max, int deepest) implements BodyEdit {
         @Override
-        public JsonNode edit(JsonNode tree, int status, boolean onLoop) throws BodyFault {
+        public @Nullable JsonNode edit(JsonNode tree, int status, boolean onLoop) throws BodyFault {
             return editFrom(0, tree, status, onLoop);
+        }
+
+        @Override
+        public boolean appliesTo(int status) {
+            for (Bound step : steps) {
+                if (step.holds(status)) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         @Override
@@ -136,15 +149,19 @@ final class EditSteps {
                 return null;
             }
             TreeSize.check(projected, max, deepest);
-            return editFrom(first + 1, projected, status, onLoop);
+            return Objects.requireNonNullElse(editFrom(first + 1, projected, status, onLoop), projected);
         }
 
-        private JsonNode editFrom(int first, JsonNode tree, int status, boolean onLoop) throws BodyFault {
-            JsonNode edited = tree;
+        private @Nullable JsonNode editFrom(int first, JsonNode tree, int status, boolean onLoop) throws BodyFault {
+            JsonNode edited = null;
             for (Bound step : steps.subList(first, steps.size())) {
                 if (step.holds(status)) {
-                    edited = onLoop ? step.edit.editOnLoop(edited) : step.edit.edit(edited);
-                    TreeSize.check(edited, max, deepest);
+                    JsonNode before = edited == null ? tree : edited;
+                    JsonNode after = onLoop ? step.edit.editOnLoop(before) : step.edit.edit(before);
+                    if (after != null) {
+                        TreeSize.check(after, max, deepest);
+                        edited = after;
+                    }
                 }
             }
             return edited;
@@ -206,41 +223,43 @@ final class EditSteps {
      */
     record MergePatch(JsonNode patch) implements TreeEdit {
         @Override
-        public JsonNode edit(JsonNode tree) throws BodyFault {
+        public @Nullable JsonNode edit(JsonNode tree) throws BodyFault {
             if (!(patch instanceof ObjectNode changes)) {
                 return patch.deepCopy();
             }
             JsonNode target = tree.isNull() ? JsonNodeFactory.instance.objectNode() : tree;
-            merge(target, changes, new TreeSize(MAX_MERGED, Integer.MAX_VALUE));
-            return target;
+            return merge(target, changes, new TreeSize(MAX_MERGED, Integer.MAX_VALUE)) || tree.isNull() ? target : null;
         }
 
-        private static void merge(JsonNode target, ObjectNode changes, TreeSize added) throws BodyFault {
+        /** Returns whether the target has changed. */
+        private static boolean merge(JsonNode target, ObjectNode changes, TreeSize added) throws BodyFault {
+            boolean changed = false;
             if (target instanceof ObjectNode object) {
                 for (Map.Entry<String, JsonNode> change : changes.properties()) {
-                    mergeMember(object, change.getKey(), change.getValue(), added);
+                    changed |= mergeMember(object, change.getKey(), change.getValue(), added);
                 }
             } else if (target.isArray()) {
                 for (JsonNode element : target) {
                     added.take(changes, 0);
-                    merge(element, changes, added);
+                    changed |= merge(element, changes, added);
                 }
             } else if (!target.isNull()) {
                 throw EditFaults.of("merge requires an object or an array of objects, but found a "
                         + target.getNodeType().name().toLowerCase(Locale.ROOT));
             }
+            return changed;
         }
 
-        private static void mergeMember(ObjectNode object, String name, JsonNode change, TreeSize added)
+        private static boolean mergeMember(ObjectNode object, String name, JsonNode change, TreeSize added)
                 throws BodyFault {
             if (change.isNull()) {
-                object.remove(name);
+                return object.remove(name) != null;
             } else if (change instanceof ObjectNode changes) {
                 JsonNode before = object.path(name);
-                merge(before.isContainerNode() ? before : object.putObject(name), changes, added);
-            } else {
-                object.set(name, change.deepCopy());
+                boolean isNew = !before.isContainerNode();
+                return merge(isNew ? object.putObject(name) : before, changes, added) || isNew;
             }
+            return !change.equals(object.replace(name, change.deepCopy()));
         }
     }
 
@@ -274,12 +293,14 @@ final class EditSteps {
     interface TreeEdit {
         /**
          * @param tree may be modified
+         * @return null if the step leaves the tree as it is
          * @throws BodyFault if the edit fails
          */
+        @Nullable
         JsonNode edit(JsonNode tree) throws BodyFault;
 
         /** The same within a budget that suits a loop. */
-        default JsonNode editOnLoop(JsonNode tree) throws BodyFault {
+        default @Nullable JsonNode editOnLoop(JsonNode tree) throws BodyFault {
             return edit(tree);
         }
     }

@@ -35,16 +35,20 @@ final class JsonPatch implements TreeEdit {
     }
 
     @Override
-    public JsonNode edit(JsonNode tree) throws BodyFault {
-        if (!skipped) {
-            return apply(tree);
-        }
-        JsonNode before = tree.deepCopy();
+    public @Nullable JsonNode edit(JsonNode tree) throws BodyFault {
         try {
-            return apply(tree);
+            JsonNode patched = apply(skipped ? tree.deepCopy() : tree);
+            for (Operation operation : operations) {
+                if (operation.op != Op.TEST) {
+                    return patched;
+                }
+            }
         } catch (BodyFault cannotBeDone) {
-            return before;
+            if (!skipped) {
+                throw cannotBeDone;
+            }
         }
+        return null;
     }
 
     private JsonNode apply(JsonNode tree) throws BodyFault {

@@ -95,8 +95,10 @@ final class RequestBodyConverter {
     }
 
     private static Outcome replace(FilterContext exchange, Conversion.Converted result) {
-        describe(exchange, result.contentType());
-        exchange.body().replace(result.body());
+        if (!result.isUnchanged()) {
+            describe(exchange, result.contentType());
+            exchange.body().replace(result.body());
+        }
         return Outcome.CONTINUE;
     }
 

@@ -4,13 +4,16 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.RequestIds;
 import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.support.ProblemText;
+import io.weir.policy.transform.BodyEdits.BodyEdit;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.ResponseHeaderLines;
+import io.weir.protocol.http.value.EntityTags;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +33,9 @@ final class ResponseConversion implements ResponseTranslation {
     private @Nullable ByteArrayOutputStream body;
     private @Nullable StreamedBody<Response> stream;
 
+    /** It is an error to which no step applies. If it cannot be converted, its status and headers matter more than its format. */
+    private boolean optional;
+
     /** @param head whether the request is HEAD */
     ResponseConversion(ConversionPlan plan, boolean head, int maxBytes, BoundedWork workers, RequestIds ids) {
         this.plan = plan;
@@ -43,21 +49,21 @@ final class ResponseConversion implements ResponseTranslation {
     public void onHead(ParsedResponse said, Response to) {
         ConversionHead lines = ConversionHead.of(said);
         response = lines;
-        boolean empty = lines.status() == 204 || lines.status() == 304;
-        Conversion found = lines.status() == 206 ? null : plan.conversion(lines);
-        if (found == null) {
-            boolean converted = lines.status() == 304 && plan.converts();
-            to.passThrough(lines.status(), bytes((converted ? lines.others() : lines.same()) + plan.vary()));
-        } else if (head || empty && !found.acceptsEmptyBody()) {
-            to.head(
-                    lines.status(),
-                    bytes("Content-Type: " + found.contentType() + "\r\n" + lines.others() + plan.vary()));
+        int status = lines.status();
+        Conversion found = status == 206 ? null : plan.conversion(lines);
+        optional = found != null && status >= 400 && !BodyEdit.anyAppliesTo(found.edits(), status);
+        boolean unreadable = lines.coded() || lines.length() > maxBytes;
+        if (found == null || status == 204 && !found.acceptsEmptyBody() || optional && unreadable && !head) {
+            boolean converted = status == 304 && plan.converts();
+            to.passThrough(status, bytes((converted ? lines.others() : lines.same()) + plan.vary()));
+        } else if (head || status == 304 && !found.acceptsEmptyBody()) {
+            to.head(status, bytes("Content-Type: " + found.contentType() + "\r\n" + lines.others() + plan.vary()));
         } else if (lines.coded()) {
             problem(
                     TransformProblems.BAD_RESPONSE.withDetail(
                             "The response has a content coding that was not requested"),
                     to);
-        } else if (found.streaming().isPresent()) {
+        } else if (!optional && found.streaming().isPresent()) {
             conversion = found;
             stream = new StreamedBody<>(found.streaming().get(), maxBytes, workers, new Side());
         } else if (lines.length() > maxBytes) {
@@ -78,7 +84,12 @@ final class ResponseConversion implements ResponseTranslation {
             to.body(data);
         } else if (all.size() + (long) data.length > maxBytes) {
             body = null;
-            problem(TransformProblems.TOO_LARGE, to);
+            if (optional) {
+                beginUnchanged(all.toByteArray(), to);
+                to.body(data);
+            } else {
+                problem(TransformProblems.TOO_LARGE, to);
+            }
         } else {
             all.writeBytes(data);
         }
@@ -101,38 +112,58 @@ final class ResponseConversion implements ResponseTranslation {
         } else if (all == null || lines == null || known == null) {
             to.end(trailers);
         } else if (all.size() == 0 && !known.acceptsEmptyBody()) {
-            to.head(lines.status(), bytes(lines.others() + "Content-Length: 0\r\n" + plan.vary()));
-            to.end();
+            unchanged(all.toByteArray(), trailers).send(to);
         } else {
-            whole(known, all.toByteArray(), lines.status(), to);
+            whole(known, all.toByteArray(), trailers, lines.status(), to);
         }
         body = null;
     }
 
-    private void whole(Conversion known, byte[] bytes, int status, Response to) {
+    private void whole(Conversion known, byte[] bytes, byte[] trailers, int status, Response to) {
+        Deferred<Response> asItIs = unchanged(bytes, trailers);
         try {
             Conversion.Converted result = known.tryOnLoop(bytes, status);
             if (result != null) {
-                send(result, to);
+                sending(result, asItIs).send(to);
                 return;
             }
         } catch (BodyFault e) {
-            problem(TransformProblems.ofResponse(e), to);
+            failing(TransformProblems.ofResponse(e), asItIs).send(to);
             return;
         }
         Executor later = to.suspend();
-        if (!workers.trySubmit(() -> converted(known, bytes, status), later, result -> result.send(to))) {
-            later.execute(() -> problem(TransformProblems.OVERLOADED, to));
+        if (!workers.trySubmit(() -> converted(known, bytes, status, asItIs), later, result -> result.send(to))) {
+            later.execute(() -> failing(TransformProblems.OVERLOADED, asItIs).send(to));
         }
     }
 
-    private Deferred<Response> converted(Conversion known, byte[] bytes, int status) {
+    private Deferred<Response> converted(Conversion known, byte[] bytes, int status, Deferred<Response> asItIs) {
         try {
-            Conversion.Converted result = known.convert(bytes, status, false);
-            return to -> send(result, to);
+            return sending(known.convert(bytes, status, false), asItIs);
         } catch (BodyFault e) {
-            return to -> problem(TransformProblems.ofResponse(e), to);
+            return failing(TransformProblems.ofResponse(e), asItIs);
         }
+    }
+
+    private Deferred<Response> sending(Conversion.Converted result, Deferred<Response> asItIs) {
+        return result.isUnchanged() ? asItIs : to -> send(result, to);
+    }
+
+    private Deferred<Response> failing(Problem problem, Deferred<Response> asItIs) {
+        return optional ? asItIs : to -> problem(problem, to);
+    }
+
+    private Deferred<Response> unchanged(byte[] bytes, byte[] trailers) {
+        return to -> {
+            beginUnchanged(bytes, to);
+            to.end(trailers);
+        };
+    }
+
+    private void beginUnchanged(byte[] start, Response to) {
+        ConversionHead lines = Objects.requireNonNull(response);
+        to.head(lines.status(), bytes(lines.same() + plan.vary()));
+        to.body(start);
     }
 
     private void send(Conversion.Converted result, Response to) {
@@ -238,11 +269,9 @@ final class ResponseConversion implements ResponseTranslation {
                 }
                 same.append(name).append(": ").append(value).append("\r\n");
                 if (!CONTENT_HEADERS.contains(lower)) {
-                    boolean strong = lower.equals("etag") && value.startsWith("\"");
                     others.append(name)
                             .append(": ")
-                            .append(strong ? "W/" : "")
-                            .append(value)
+                            .append(lower.equals("etag") ? EntityTags.weaken(value) : value)
                             .append("\r\n");
                 }
             }
@@ -255,7 +284,12 @@ final class ResponseConversion implements ResponseTranslation {
         @Nullable
         Conversion conversion(ConversionHead head);
 
-        /** Whether responses of the expected type are converted. */
+        /** Whether the body of this response is read. */
+        default boolean reads(ParsedResponse head) {
+            return conversion(ConversionHead.of(head)) != null;
+        }
+
+        /** Whether successful responses of the expected type are converted. */
         boolean converts();
 
         /** The Vary line for every response; may be empty. */

@@ -8,6 +8,7 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RequestIds;
+import io.weir.policy.api.support.ContentEncoding;
 import io.weir.policy.api.support.ProblemText;
 import io.weir.policy.transform.BodyEdits.BodyEdit;
 import io.weir.policy.transform.ResponseConversion.ConversionHead;
@@ -25,6 +26,7 @@ import io.weir.protocol.http.value.MediaType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Translates one operation between SOAP and JSON. Thread-safe. */
@@ -60,14 +62,19 @@ final class SoapFilter implements Filter {
         }
         String said = exchange.request().header(CONTENT_TYPE);
         MediaType type = said == null ? null : MediaType.parse(said);
-        boolean empty = exchange.body().length() == 0;
-        if (!(empty && !soapClients) && (type == null || !takes(type))) {
-            return refuse(exchange, TransformProblems.WRONG_TYPE);
+        Problem unreadable = type == null || !takes(type)
+                ? TransformProblems.WRONG_TYPE
+                : ContentEncoding.isCoded(exchange) ? TransformProblems.ENCODED : null;
+        if (unreadable == null) {
+            return convert(exchange, type);
         }
-        String coding = exchange.request().header(HeaderName.of("content-encoding"));
-        if (coding != null && !coding.equalsIgnoreCase("identity")) {
-            return refuse(exchange, TransformProblems.ENCODED);
-        }
+        // A JSON client may call an operation without a body.
+        return soapClients
+                ? refuse(exchange, unreadable)
+                : exchange.ifBody(() -> refuse(exchange, unreadable), () -> convert(exchange, null));
+    }
+
+    private Outcome convert(FilterContext exchange, @Nullable MediaType type) {
         prepare(exchange);
         String charset = type == null ? "" : type.charset();
         List<BodyEdit> changes = TransformFilter.requestEdits(edits, exchange);
@@ -98,7 +105,7 @@ final class SoapFilter implements Filter {
         RequestIds id = exchange.ids();
         ConversionPlan plan = new Plan(changes, id);
         exchange.response().translate(() -> new ResponseConversion(plan, false, maxBytes, workers, id));
-        exchange.response().decode(Long.MAX_VALUE);
+        exchange.response().decode(Long.MAX_VALUE, plan::reads);
     }
 
     /** SOAP clients receive this filter's rejections as faults. */
@@ -181,7 +188,7 @@ final class SoapFilter implements Filter {
                 throws BodyFault {
             JsonNode edited = tree;
             for (BodyEdit edit : edits) {
-                edited = edit.edit(edited, status, onLoop);
+                edited = Objects.requireNonNullElse(edit.edit(edited, status, onLoop), edited);
             }
             return edited;
         }

@@ -45,6 +45,10 @@ public record Transform(
         public Request {
             accept = List.copyOf(accept);
         }
+
+        boolean names(String type) {
+            return to.equals(type) || accept.contains(type);
+        }
     }
 
     /**
@@ -145,6 +149,11 @@ public record Transform(
     public enum SoapSide {
         BACKEND,
         CLIENT
+    }
+
+    @Override
+    public boolean changesOnlyRequests() {
+        return response.isEmpty() && soap.isEmpty();
     }
 
     @Override

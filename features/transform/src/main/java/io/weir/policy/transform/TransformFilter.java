@@ -5,6 +5,7 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RequestIds;
+import io.weir.policy.api.support.ContentEncoding;
 import io.weir.policy.transform.BodyEdits.BodyEdit;
 import io.weir.policy.transform.ResponseConversion.ConversionHead;
 import io.weir.policy.transform.ResponseConversion.ConversionPlan;
@@ -34,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 public final class TransformFilter implements Filter {
     private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
     private static final HeaderName ACCEPT = HeaderName.of("accept");
-    private static final HeaderName CONTENT_ENCODING = HeaderName.of("content-encoding");
+    private static final Problem NOT_EDITABLE =
+            TransformProblems.WRONG_TYPE.withDetail("A body of this media type cannot be edited");
     private static final HeaderName[] RANGES = {HeaderName.of("range"), HeaderName.of("if-range")};
 
     private final Formats formats;
@@ -97,7 +99,8 @@ public final class TransformFilter implements Filter {
         boolean head = exchange.head().method() == Method.HEAD;
         RequestIds id = exchange.ids();
         exchange.response().translate(() -> new ResponseConversion(plan, head, maxBytes, workers, id));
-        exchange.response().decode(Long.MAX_VALUE); // converted bodies have their own limit; others need none
+        exchange.response()
+                .decode(Long.MAX_VALUE, plan::reads); // converted bodies have their own limit; others need none
         return null;
     }
 
@@ -115,31 +118,39 @@ public final class TransformFilter implements Filter {
         List<BodyEdit> changes = requestEdits(edits, exchange);
         String said = exchange.request().header(CONTENT_TYPE);
         MediaType type = said == null ? null : MediaType.parse(said);
-        BodyFormat own = type == null ? null : BodyFormat.of(type.essence()).orElse(null);
         Transform.Request taken = request;
-        if (taken != null && (own == null || !takes(taken, own))) {
-            exchange.response().addHeader("Accept", accepted(taken));
-            return exchange.deny(TransformProblems.WRONG_TYPE);
+        BodyFormat own = type == null ? null : BodyFormat.of(type.essence()).orElse(null);
+        boolean isFile =
+                type != null && BodyFormat.isFile(type.essence()) && (taken == null || !taken.names(type.essence()));
+        if (taken != null && (own == null || !(isFile ? isOf(taken.to(), own) : takes(taken, own)))) {
+            return reject(exchange, TransformProblems.WRONG_TYPE, accepted(taken));
         }
-        if (type == null || own == null) {
-            if (changes.isEmpty() || type != null && BodyFormat.isFile(type.essence())) {
-                return Outcome.CONTINUE;
-            }
-            exchange.response().addHeader("Accept", "application/json");
-            return exchange.deny(TransformProblems.WRONG_TYPE.withDetail("A body of this media type cannot be edited"));
+        if (isFile) {
+            return Outcome.CONTINUE;
+        }
+        if (said == null || type == null || own == null) {
+            return changes.isEmpty() ? Outcome.CONTINUE : reject(exchange, NOT_EDITABLE, Transform.JSON);
         }
         BodyFormat wanted = taken == null ? own : BodyFormat.of(taken.to()).orElse(own);
         if (own == wanted && changes.isEmpty()) {
             return Outcome.CONTINUE;
         }
-        String coding = exchange.request().header(CONTENT_ENCODING);
-        if (coding != null && !coding.equalsIgnoreCase("identity")) {
-            return exchange.deny(TransformProblems.ENCODED);
+        if (ContentEncoding.isCoded(exchange)) {
+            return exchange.ifBody(() -> exchange.deny(TransformProblems.ENCODED), () -> Outcome.CONTINUE);
         }
-        String contentType = own == wanted || taken == null ? said : Formats.contentType(taken.to());
-        Conversion conversion = new TreeConversion(
-                formats.of(own), type.charset(), changes, formats.of(wanted), String.valueOf(contentType));
+        String contentType = own == wanted || taken == null ? MediaType.inUtf8(said) : Formats.contentType(taken.to());
+        Conversion conversion =
+                new TreeConversion(formats.of(own), type.charset(), changes, formats.of(wanted), contentType);
         return bodies.convert(exchange, conversion, FilterContext::deny);
+    }
+
+    private static Outcome reject(FilterContext exchange, Problem problem, String accepted) {
+        return exchange.ifBody(
+                () -> {
+                    exchange.response().addHeader("Accept", accepted);
+                    return exchange.deny(problem);
+                },
+                () -> Outcome.CONTINUE);
     }
 
     /** In configuration order. */
@@ -205,14 +216,16 @@ public final class TransformFilter implements Filter {
         public @Nullable Conversion conversion(ConversionHead head) {
             MediaType type = MediaType.parse(head.type());
             BodyFormat own = type == null ? null : BodyFormat.of(type.essence()).orElse(null);
-            if (type == null || own == null) {
+            if (type == null
+                    || own == null
+                    || isDocument(type.essence()) && !type.essence().equals(from)) {
                 return null;
             }
             BodyFormat wanted = chosen.isEmpty() ? own : BodyFormat.of(chosen).orElse(own);
             if (wanted == BodyFormat.CSV && head.status() >= 400) {
                 wanted = own; // an error is no table
             }
-            if (own == wanted && edits.isEmpty()) {
+            if (own == wanted && !BodyEdit.anyAppliesTo(edits, head.status())) {
                 return null;
             }
             boolean problem =
@@ -220,8 +233,13 @@ public final class TransformFilter implements Filter {
             if (problem) {
                 return problem(type, own, wanted);
             }
-            String contentType = own == wanted ? head.type() : Formats.contentType(chosen);
+            String contentType = own == wanted ? MediaType.inUtf8(head.type()) : Formats.contentType(chosen);
             return conversion(formats.of(own), type, formats.of(wanted), contentType);
+        }
+
+        /** A picture or a page is no data, even if it is written in XML or JSON. */
+        private static boolean isDocument(String type) {
+            return BodyFormat.isFile(type) || type.equals("application/xhtml+xml");
         }
 
         /** Problems have JSON and XML forms (RFC 9457, appendix B); for other formats they stay unchanged. */
@@ -240,7 +258,7 @@ public final class TransformFilter implements Filter {
 
         @Override
         public boolean converts() {
-            return !edits.isEmpty() || !BodyFormat.of(chosen).equals(BodyFormat.of(from));
+            return BodyEdit.anyAppliesTo(edits, 200) || !BodyFormat.of(chosen).equals(BodyFormat.of(from));
         }
 
         @Override

@@ -9,8 +9,8 @@ import io.weir.policy.transform.format.JsonCodec;
 import io.weir.policy.transform.format.NdjsonCodec;
 import io.weir.policy.transform.format.RecordSplitter;
 import io.weir.policy.transform.format.RecordSplitter.ItemReader;
-import io.weir.policy.transform.format.TextBytes;
 import io.weir.policy.transform.format.XmlCodec;
+import io.weir.protocol.http.value.Charsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,7 +24,7 @@ record TreeConversion(Codec from, String charset, List<BodyEdit> edits, Codec to
         implements Conversion {
     @Override
     public Converted convert(byte[] body, int status, boolean onLoop) throws BodyFault {
-        boolean isJson = from instanceof JsonCodec && TextBytes.isUtf8(charset);
+        boolean isJson = from instanceof JsonCodec && Charsets.isUtf8(charset);
         if (isJson && edits.isEmpty() && to instanceof XmlCodec xml) {
             byte[] direct = xml.fromJson(body);
             if (direct != null) {
@@ -33,16 +33,23 @@ record TreeConversion(Codec from, String charset, List<BodyEdit> edits, Codec to
         }
         JsonNode begun = isJson && !edits.isEmpty() ? edits.get(0).editText(body, status, onLoop) : null;
         JsonNode tree = begun == null ? from.read(body, charset) : begun;
+        boolean changed = begun != null;
         for (int i = begun == null ? 0 : 1; i < edits.size(); i++) {
-            tree = edits.get(i).edit(tree, status, onLoop);
+            JsonNode edited = edits.get(i).edit(tree, status, onLoop);
+            if (edited != null) {
+                tree = edited;
+                changed = true;
+            }
         }
-        return new Converted(status, contentType, to.write(tree));
+        // A tree lacks the layout, the comments, and in XML the order of elements.
+        boolean same = !changed && !edits.isEmpty() && from.getClass() == to.getClass();
+        return same ? Converted.UNCHANGED : new Converted(status, contentType, to.write(tree));
     }
 
     @Override
     public Optional<Streaming> streaming() {
         boolean toLines = to instanceof NdjsonCodec;
-        if (!edits.isEmpty() || !TextBytes.isUtf8(charset) || !toLines && !(to instanceof JsonCodec)) {
+        if (!edits.isEmpty() || !Charsets.isUtf8(charset) || !toLines && !(to instanceof JsonCodec)) {
             return Optional.empty();
         } else if (from instanceof CsvCodec csv) {
             return Optional.of(new Streaming(RecordSplitter.Form.CSV, csv::items, toLines));

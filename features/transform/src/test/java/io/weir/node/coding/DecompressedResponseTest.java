@@ -94,7 +94,7 @@ final class DecompressedResponseTest {
         WireMessage got = get(coding.token(), Packed.of(coding, new byte[99_000]));
         assertThat(got.body()).isEqualTo("99000");
         assertThat(got.values("Content-Encoding")).isEmpty();
-        assertThat(got.values("ETag")).containsExactly("W/\"a\"");
+        assertThat(got.values("ETag")).containsExactly("W/\"a~weir\"");
         assertThat(backend.requests().get(before).values("Accept-Encoding")).containsExactly("identity");
     }
 

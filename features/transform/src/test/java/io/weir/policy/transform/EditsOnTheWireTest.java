@@ -129,7 +129,7 @@ final class EditsOnTheWireTest {
                     """
         /in/7     | image/png         | a=1                     | a=1                        | a file passes untouched
         /skipping | application/json  | {"v":1}                 | {"v":2}                    | the test holds
-        /skipping | application/json  | {"v": 3}                | {"v":3}                    | it does not, and nothing is done
+        /skipping | application/json  | {"v": 3}                | {"v": 3}                   | it does not, and nothing is done
         /strict   | application/json  | {"n":2}                 | {"n":4}                    | projected
         /strict   | application/vnd.x+json | {"n":2}            | {"n":4}                    | JSON by its suffix
         /formats  | application/xml   | <a><b>1</b></a>         | {"a":{"b":1},"added":"1"}  | converted, then merged

@@ -170,7 +170,7 @@ final class FormatsOnTheWireTest {
                     """
         text/html                  | not on offer
         application/json;q=0       | not wanted
-        application/json;q=x       | no weight is none
+        application/json;q=.0      | a weight of zero in any form
         image/*                    | another kind
         """)
     void whatCannotBeAnsweredIsNotAsked(String accept, String reason) {
@@ -245,7 +245,7 @@ final class FormatsOnTheWireTest {
         assertThat(response.field("ETag"))
                 .hasValueSatisfying(tag -> assertThat(tag).startsWith("W/\"v1~"));
         assertThat(response.field("Vary")).contains("Accept");
-        assertThat(last().field("If-None-Match")).contains("W/\"v1\"");
+        assertThat(last().field("If-None-Match")).contains("\"v1\"");
         assertThat(last().field("Range")).isEmpty();
     }
 }

@@ -81,15 +81,15 @@ final class JsonPatchTest {
         """)
     void isDone(String body, String patch, String expected, String reason) throws Exception {
         if (!expected.equals("fails")) {
-            assertThat(patch(patch, false).edit(Trees.of(body))).as(reason).isEqualTo(Trees.of(expected));
-            assertThat(patch(patch, true).edit(Trees.of(body))).as(reason).isEqualTo(Trees.of(expected));
+            assertThat(Trees.edited(patch(patch, false), body)).as(reason).isEqualTo(Trees.of(expected));
+            assertThat(Trees.edited(patch(patch, true), body)).as(reason).isEqualTo(Trees.of(expected));
             return;
         }
         assertThatThrownBy(() -> patch(patch, false).edit(Trees.of(body)))
                 .isInstanceOfSatisfying(
                         BodyFault.class,
                         fault -> assertThat(fault.problem().type()).isEqualTo("uneditable-body"));
-        assertThat(patch(patch, true).edit(Trees.of(body)))
+        assertThat(Trees.edited(patch(patch, true), body))
                 .as("skipped as a whole")
                 .isEqualTo(Trees.of(body));
     }

@@ -42,7 +42,7 @@ final class MergePatchTest {
         {}                | {"a":{"bb":{"ccc":null}}} | {"a":{"bb":{}}}
         """)
     void isMerged(String body, String patch, String expected) throws BodyFault {
-        assertThat(new MergePatch(Trees.of(patch)).edit(Trees.of(body))).isEqualTo(Trees.of(expected));
+        assertThat(Trees.edited(new MergePatch(Trees.of(patch)), body)).isEqualTo(Trees.of(expected));
     }
 
     @Test
@@ -52,7 +52,7 @@ final class MergePatchTest {
         for (int i = 0; i < 3_000; i++) {
             String body = object(random, 2).replaceAll("\\[.*?]", "true");
             String patch = value(random, 3);
-            JsonNode merged = new MergePatch(Trees.of(patch)).edit(Trees.of(body));
+            JsonNode merged = Trees.edited(new MergePatch(Trees.of(patch)), body);
             String expected = String.valueOf(model(plain(Trees.of(body)), plain(Trees.of(patch))));
             assertThat(String.valueOf(plain(merged)))
                     .as("seed %s: %s with %s", seed, body, patch)

@@ -1,10 +1,13 @@
 package io.weir.policy.transform;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.weir.policy.transform.format.BodyFault;
 
 /** Trees as bodies are read into. */
 final class Trees {
@@ -21,5 +24,15 @@ final class Trees {
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(json, e);
         }
+    }
+
+    /** The body after a step. A step that reports no change must have made none. */
+    static JsonNode edited(EditSteps.TreeEdit step, String body) throws BodyFault {
+        JsonNode tree = of(body);
+        JsonNode edited = step.edit(tree);
+        if (edited == null) {
+            assertThat(tree).isEqualTo(of(body));
+        }
+        return edited == null ? tree : edited;
     }
 }

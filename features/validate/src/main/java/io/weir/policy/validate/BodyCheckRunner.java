@@ -1,10 +1,13 @@
 package io.weir.policy.validate;
 
+import io.weir.config.json.BoundedJsonParser;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.Problem.Fault;
+import io.weir.protocol.http.value.Charsets;
+import io.weir.protocol.http.value.MediaType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,21 +40,43 @@ final class BodyCheckRunner {
         this.maxBytes = maxBytes;
     }
 
-    /** Collects and checks the body, and returns the filter's outcome. */
-    Filter.Outcome check(FilterContext exchange, BodyCheck check) {
+    /**
+     * Collects and checks the body, and returns the filter's outcome.
+     *
+     * @param required whether a body that turns out to be empty is rejected
+     */
+    Filter.Outcome check(FilterContext exchange, BodyCheck check, boolean required) {
         Filter.Outcome collected = exchange.body().collect(maxBytes, () -> {
-            Filter.Outcome outcome = checkCollected(exchange, check);
+            Filter.Outcome outcome = checkCollected(exchange, check, required);
             if (outcome != Filter.Outcome.WAIT) {
                 exchange.resume(outcome);
             }
         });
-        return collected == Filter.Outcome.CONTINUE ? checkCollected(exchange, check) : collected;
+        return collected == Filter.Outcome.CONTINUE ? checkCollected(exchange, check, required) : collected;
     }
 
-    private Filter.Outcome checkCollected(FilterContext exchange, BodyCheck check) {
+    static Filter.Outcome withoutBody(FilterContext exchange, boolean required) {
+        return conclude(exchange, required ? ValidationProblems.NO_BODY : null);
+    }
+
+    /** Rejects a body of another type or coding, unless it turns out to be empty, and names what is accepted in {@code header}. */
+    static Filter.Outcome unreadable(
+            FilterContext exchange, boolean required, Problem problem, String header, String accepted) {
+        return exchange.ifBody(
+                () -> {
+                    exchange.response().addHeader(header, accepted);
+                    return exchange.deny(problem);
+                },
+                () -> withoutBody(exchange, required));
+    }
+
+    private Filter.Outcome checkCollected(FilterContext exchange, BodyCheck check, boolean required) {
         byte[] body = exchange.body().bytes();
         if (body == null) {
             throw new IllegalStateException("the body was collected");
+        }
+        if (body.length == 0) {
+            return withoutBody(exchange, required);
         }
         if (body.length <= SMALL) {
             Problem problem = check.check(body, LOOP_STEPS);
@@ -123,5 +148,16 @@ final class BodyCheckRunner {
          */
         @Nullable
         Problem check(byte[] body, long maxSteps);
+
+        /** The same check for bodies in the charset of their {@code Content-Type}. */
+        default BodyCheck inCharsetOf(MediaType type) {
+            if (type.isUtf8()) {
+                return this;
+            }
+            return (body, maxSteps) -> {
+                byte[] text = Charsets.toUtf8(body, type.charset());
+                return text == null ? BoundedJsonParser.NOT_IN_CHARSET : check(text, maxSteps);
+            };
+        }
     }
 }

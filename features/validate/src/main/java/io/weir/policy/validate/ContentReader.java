@@ -11,9 +11,11 @@ import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.policy.validate.JsonValidationFilter.JsonCheck;
 import io.weir.policy.validate.OpenApiParameter.TextValue;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.value.Charsets;
 import io.weir.protocol.http.value.MediaType;
 import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryParameter;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +23,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +72,7 @@ final class ContentReader {
                 } else if (kind.form() == Form.FORM && at != null && schema != null) {
                     Map<String, FormCheck.Member> members = new HashMap<>();
                     if (faults.tolerate(() -> forms.collect(at, members))) {
-                        check = new FormCheck(members, schema, limits);
+                        check = new FormCheck(members, schema, limits, StandardCharsets.UTF_8);
                     } else {
                         faults.unchecked(at, "is a form with such a field");
                     }
@@ -217,7 +220,8 @@ final class ContentReader {
      *
      * @param members by name; undeclared fields are strings
      */
-    private record FormCheck(Map<String, Member> members, BodySchema schema, JsonLimits limits) implements BodyCheck {
+    private record FormCheck(Map<String, Member> members, BodySchema schema, JsonLimits limits, Charset charset)
+            implements BodyCheck {
         private static final Member TEXT = new Member(false, Set.of("string"));
         private static final Problem BROKEN =
                 ValidationProblems.BAD_BODY.withDetail("The form is not correctly encoded");
@@ -231,6 +235,13 @@ final class ContentReader {
          * @param types of its value or items
          */
         record Member(boolean array, Set<String> types) {}
+
+        @Override
+        public BodyCheck inCharsetOf(MediaType type) {
+            return type.isUtf8()
+                    ? this
+                    : new FormCheck(members, schema, limits, Objects.requireNonNull(Charsets.ofForm(type.charset())));
+        }
 
         @Override
         public @Nullable Problem check(byte[] body, long maxSteps) {
@@ -249,8 +260,8 @@ final class ContentReader {
         }
 
         private @Nullable Problem add(ObjectNode form, QueryParameter field) {
-            String name = PercentEncoding.decode(field.name(), true);
-            String value = PercentEncoding.decode(field.value(), true);
+            String name = PercentEncoding.decodeField(field.name(), charset);
+            String value = PercentEncoding.decodeField(field.value(), charset);
             if (name == null || value == null) {
                 return BROKEN;
             }

@@ -33,20 +33,20 @@ final class JsonValidationFilter implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         RequestHead head = exchange.head();
+        boolean needed = required && (head.method().bit() & USUAL_WITH_BODY) != 0;
         if (exchange.body().length() == 0) {
-            boolean needed = required && (head.method().bit() & USUAL_WITH_BODY) != 0;
-            return needed ? exchange.deny(ValidationProblems.NO_BODY) : Outcome.CONTINUE;
+            return BodyCheckRunner.withoutBody(exchange, needed);
         }
         if (ContentEncoding.isCoded(exchange)) {
-            exchange.response().addHeader("Accept-Encoding", "identity");
-            return exchange.deny(ValidationProblems.ENCODED);
+            return BodyCheckRunner.unreadable(
+                    exchange, needed, ValidationProblems.ENCODED, "Accept-Encoding", "identity");
         }
         MediaType type = MediaType.of(head);
         if (type == null || !type.isJson()) {
-            exchange.response().addHeader("Accept", "application/json");
-            return exchange.deny(ValidationProblems.WRONG_TYPE);
+            return BodyCheckRunner.unreadable(
+                    exchange, needed, ValidationProblems.WRONG_TYPE, "Accept", "application/json");
         }
-        return checks.check(exchange, check);
+        return checks.check(exchange, check.inCharsetOf(type), needed);
     }
 
     /**

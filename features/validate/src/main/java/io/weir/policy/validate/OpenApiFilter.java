@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Validates requests against an OpenAPI description: path and method, then parameters, then the body. */
@@ -47,28 +48,32 @@ final class OpenApiFilter implements Filter {
 
     private Outcome body(FilterContext exchange, BodyContent content) {
         RequestHead head = exchange.head();
+        boolean required = content.required();
         if (exchange.body().length() == 0) {
-            return content.required() ? exchange.deny(ValidationProblems.NO_BODY) : Outcome.CONTINUE;
+            return BodyCheckRunner.withoutBody(exchange, required);
         }
         if (content.kinds().isEmpty()) {
-            return exchange.deny(ValidationProblems.NO_BODY_TAKEN);
+            return exchange.ifBody(() -> exchange.deny(ValidationProblems.NO_BODY_TAKEN), () -> Outcome.CONTINUE);
         }
         if (ContentEncoding.isCoded(exchange)) {
-            exchange.response().addHeader("Accept-Encoding", "identity");
-            return exchange.deny(ValidationProblems.ENCODED);
+            return BodyCheckRunner.unreadable(
+                    exchange, required, ValidationProblems.ENCODED, "Accept-Encoding", "identity");
         }
         MediaType type = MediaType.of(head);
         BodyContent.Kind kind = type == null ? null : content.kind(type);
-        if (kind == null || kind.check() != null && type != null && !type.isUtf8()) {
-            exchange.response().addHeader("Accept", content.accepted());
-            return exchange.deny(ValidationProblems.WRONG_TYPE);
+        if (type == null || kind == null || kind.check() != null && !type.isJson() && !type.isForm()) {
+            return BodyCheckRunner.unreadable(
+                    exchange, required, ValidationProblems.WRONG_TYPE, "Accept", content.accepted());
         }
         BodyCheck check = kind.check();
-        return check == null ? Outcome.CONTINUE : checks.check(exchange, check);
+        return check == null ? Outcome.CONTINUE : checks.check(exchange, check.inCharsetOf(type), required);
     }
 
     /** The parameter values of one request, as strings. Single use. */
     private static final class RequestValues {
+        private static final Pattern COMMA = Pattern.compile(",");
+        private static final Pattern ANY_COMMA = Pattern.compile(",|%2[Cc]");
+
         private final RequestHead head;
         private final ContractPaths.OpenApiPath template;
         private final String[] segments;
@@ -101,7 +106,7 @@ final class OpenApiFilter implements Filter {
             return first != null && Cookies.isRepeated(head, name) ? List.of(first, first) : raw(first);
         }
 
-        /** Encoded commas do not separate items. */
+        /** An encoded comma is part of an item (RFC 6570 §3.2.1), unless no item can have one: many clients encode separators. */
         private static @Nullable List<String> decoded(List<String> raw, OpenApiParameter parameter, boolean plus) {
             List<String> decoded = new ArrayList<>(raw.size());
             boolean apart = parameter.array() && !parameter.exploded();
@@ -109,7 +114,9 @@ final class OpenApiFilter implements Filter {
                 return null;
             }
             for (String text : raw) {
-                for (String item : apart ? text.split(",", -1) : new String[] {text}) {
+                for (String item : apart
+                        ? (parameter.itemsLackCommas() ? ANY_COMMA : COMMA).split(text, -1)
+                        : new String[] {text}) {
                     String value = PercentEncoding.decode(item, plus);
                     if (value == null) {
                         return null;

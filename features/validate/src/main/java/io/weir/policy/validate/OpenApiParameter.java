@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param exploded array items are separate parameters instead of comma-separated
  * @param types the allowed types; for an array, of its {@code items}
  * @param array whether the schema allows an array
+ * @param itemsLackCommas whether it is an array of which no valid item contains a comma
  */
 record OpenApiParameter(
         In in,
@@ -33,6 +34,7 @@ record OpenApiParameter(
         boolean mayBeEmpty,
         Set<String> types,
         boolean array,
+        boolean itemsLackCommas,
         BodySchema schema) {
     private static final String TOO_COSTLY = "is too costly to validate";
 
@@ -125,8 +127,11 @@ record OpenApiParameter(
                 if (array && in == OpenApiParameter.In.COOKIE && exploded) {
                     throw new SchemaException(schema, "is an array in a cookie, which needs explode: false");
                 }
+                boolean itemsLackCommas = array
+                        && (!plain.isEmpty() && !plain.contains("string")
+                                || CommaFreeTexts.only(document, types.items(schema)));
                 return new OpenApiParameter(
-                        in, name, required, exploded, mayBeEmpty, plain, array, compiler.at(schema));
+                        in, name, required, exploded, mayBeEmpty, plain, array, itemsLackCommas, compiler.at(schema));
             }
         }
 

@@ -163,7 +163,7 @@ final class OpenApiPolicyTest {
             GET    | /v1/orders?status=new&status=old | ``            | 400 | query:status/1         | an item that is none
             GET    | /v1/orders?status=new&status=new&status=new | `` | 400 | query:status           | too many
             GET    | /v1/orders?ids=1,2,3          | ``               | 200 | ``                     | an array with commas
-            GET    | /v1/orders?ids=1%2C2          | ``               | 400 | query:ids/0            | an encoded comma is none
+            GET    | /v1/orders?ids=1%2Cx          | ``               | 400 | query:ids/1            | an encoded comma separates numbers
             GET    | /v1/orders?ids=1&ids=2        | ``               | 400 | query:ids              | it appears twice
             GET    | /v1/orders?flag=true          | ``               | 200 | ``                     | a truth
             GET    | /v1/orders?flag=              | ``               | 200 | ``                     | which may be empty
@@ -211,7 +211,7 @@ final class OpenApiPolicyTest {
             Content-Type: application/other+json       | {"id":1}                     | 415 | unsupported-media-type | not described
             Content-Type: text/csv                     | a,b                          | 200 | ``                     | any text
             Content-Type: multipart/form-data          | --                           | 200 | ``                     | unchecked, as the policy says
-            Content-Type: application/json; charset=latin1 | {"id":1}                 | 415 | unsupported-media-type | no encoding of JSON
+            Content-Type: application/json; charset=utf-7 | {"id":1}                  | 415 | unsupported-media-type | an unknown charset
             Content-Type: application/json~Content-Encoding: br | {"id":1}            | 415 | unsupported-media-type | compressed
             X-A: b                                     | {"id":1}                     | 415 | unsupported-media-type | it does not say what it is
             """)

@@ -63,7 +63,7 @@ final class ValidatePolicyTest {
             Content-Type: application/json                    | {"id": 1}     | 200 | ``                     | good
             Content-Type: application/order+json              | {"id": 1}     | 200 | ``                     | JSON by its suffix
             Content-Type: Application/JSON; charset="UTF-8"   | {"id": 1}     | 200 | ``                     | its only encoding
-            Content-Type: application/json; charset=utf-16    | {"id": 1}     | 415 | unsupported-media-type | an encoding that JSON has not
+            Content-Type: application/json; charset=utf-7     | {"id": 1}     | 415 | unsupported-media-type | an unknown charset
             Content-Type: application/json; charset=utf-8; charset=utf-7 | {"id": 1} | 415 | unsupported-media-type | two encodings
             Content-Type: text/plain                          | {"id": 1}     | 415 | unsupported-media-type | no JSON, it says
             Content-Type: json                                | {"id": 1}     | 415 | unsupported-media-type | no media type

@@ -2,7 +2,6 @@ package io.weir.protocol.http.value;
 
 /** Evaluates conditional requests against a stored response (RFC 9111 §4.3, RFC 9110 §13). */
 public final class ConditionalRequests {
-    private static final String WEAK = "W/";
 
     /** RFC 9110 §8.8.2.2: a modification date this long before the response is a strong validator. */
     private static final long STRONG_AFTER_SECONDS = 60;
@@ -45,28 +44,13 @@ public final class ConditionalRequests {
         if (list.strip().equals("*")) {
             return true;
         }
-        String wanted = opaque(etag);
-        int at = 0;
-        while (!etag.isEmpty() && at < list.length()) {
-            int open = list.indexOf('"', at);
-            int close = open < 0 ? -1 : list.indexOf('"', open + 1);
-            if (close < 0) {
-                return false;
-            }
-            if (list.substring(open, close + 1).equals(wanted)) {
+        String wanted = EntityTags.opaque(etag);
+        for (String tag : EntityTags.split(list)) {
+            if (EntityTags.opaque(tag).equals(wanted)) {
                 return true;
             }
-            at = close + 1;
         }
         return false;
-    }
-
-    private static boolean isWeak(String etag) {
-        return etag.startsWith(WEAK);
-    }
-
-    private static String opaque(String etag) {
-        return isWeak(etag) ? etag.substring(WEAK.length()) : etag;
     }
 
     /** Evaluates {@code If-Range} with strong comparison (RFC 9110 §13.1.5, §14.2). */
@@ -74,10 +58,10 @@ public final class ConditionalRequests {
         if (ifRange.isEmpty()) {
             return true;
         }
-        if (ifRange.indexOf('"') >= 0) {
-            return !isWeak(ifRange) && ifRange.equals(stored.etag);
+        if (ifRangeDate == HttpDate.NONE) {
+            return !EntityTags.isWeak(ifRange) && ifRange.equals(stored.etag);
         }
-        return ifRangeDate != HttpDate.NONE && ifRangeDate == stored.lastModified && stored.isDateStrong();
+        return ifRangeDate == stored.lastModified && stored.isDateStrong();
     }
 
     /**
@@ -86,9 +70,11 @@ public final class ConditionalRequests {
      */
     public static boolean isConfirmed(Validators said, Validators stored) {
         if (!said.etag.isEmpty() && !stored.etag.isEmpty()) {
-            return isWeak(said.etag) ? opaque(said.etag).equals(opaque(stored.etag)) : said.etag.equals(stored.etag);
+            return EntityTags.isWeak(said.etag)
+                    ? EntityTags.opaque(said.etag).equals(EntityTags.opaque(stored.etag))
+                    : said.etag.equals(stored.etag);
         }
-        boolean strongTag = !said.etag.isEmpty() && !isWeak(said.etag);
+        boolean strongTag = !said.etag.isEmpty() && !EntityTags.isWeak(said.etag);
         if (said.lastModified != HttpDate.NONE) {
             return said.lastModified == stored.lastModified && (!strongTag || said.isDateStrong());
         }

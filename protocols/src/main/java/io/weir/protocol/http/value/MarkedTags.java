@@ -1,83 +1,95 @@
 package io.weir.protocol.http.value;
 
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entity tags extended with a digest of the gateway's transformation rules: {@code W/"abc~k3jf9d2a"}. This prevents a
- * 304 for a response produced under earlier rules. A response with only a date gets a tag derived from it.
+ * Entity tags extended with a digest of the gateway's transformation rules. This prevents a 304 for a response that was produced under
+ * earlier rules. Clients and caches keep such tags across releases, so the forms must keep their meaning:
  *
- * @param tags the upstream's tags
- * @param date the seconds from a date-derived tag; {@link HttpDate#NONE} if there was none
+ * <pre>
+ * backend     client
+ * "a"         "a~k3jf9d2a"             the body is unchanged
+ * "a"         W/"a~k3jf9d2a"           the body is changed
+ * W/"a"       W/"a~w~k3jf9d2a"
+ * a           a~k3jf9d2a
+ * only a date W/"date-6553f100~k3jf9d2a"
+ * </pre>
  */
-public record MarkedTags(List<String> tags, long date) {
-    private static final String WEAK = "W/";
-    private static final String OF_DATE = "date-";
-    private static final char MARK = '~';
-
+public final class MarkedTags {
     /** Length of the rules digest in characters. */
     public static final int DIGEST_LENGTH = 8;
 
-    /** The backend's tag with the digest; without one, a tag for the date. Null: there is neither. */
+    private static final String MARK = "~";
+    private static final String OWN_WEAK = "~w";
+    private static final String OF_DATE = "W/\"date-";
+
+    private MarkedTags() {}
+
+    /**
+     * The tag with the digest; without one, a tag for the date. Null: there is neither.
+     *
+     * @param tag the backend's, which may have been {@linkplain EntityTags#weaken weakened}
+     */
     public static @Nullable String mark(@Nullable String tag, long lastModified, String digest) {
-        if (tag != null && tag.length() > 1 && tag.endsWith("\"")) {
-            return tag.substring(0, tag.length() - 1) + MARK + digest + '"';
+        if (tag == null || tag.isEmpty()) {
+            return lastModified == HttpDate.NONE
+                    ? null
+                    : OF_DATE + Long.toHexString(lastModified) + MARK + digest + '"';
         }
-        return lastModified == HttpDate.NONE
-                ? null
-                : WEAK + '"' + OF_DATE + Long.toHexString(lastModified) + MARK + digest + '"';
+        String form = tag;
+        if (EntityTags.isWeak(tag)) {
+            String own = EntityTags.restore(tag);
+            if (own.equals(tag)) {
+                form = EntityTags.append(tag, OWN_WEAK);
+            } else if (!looksMarked(EntityTags.WEAK + own)) {
+                form = EntityTags.WEAK + own;
+            }
+        }
+        return EntityTags.append(form, MARK + digest);
+    }
+
+    /** Such a tag keeps the mark of its weakening, since it would otherwise be read as another form. */
+    private static boolean looksMarked(String weak) {
+        return weak.startsWith(OF_DATE)
+                || EntityTags.hasSuffix(weak, OWN_WEAK)
+                || EntityTags.hasSuffix(weak, EntityTags.WEAKENED);
     }
 
     /**
-     * Converts client tags back to upstream tags.
+     * The backend's tag for a marked one.
      *
-     * @param list the {@code If-None-Match} or {@code If-Match} value, not {@code *}
-     * @param digest tags without this digest are dropped; null keeps all
+     * @param digest null stands for any
+     * @return null if the tag lacks the digest, or stands for a {@link #date}
      */
-    public static MarkedTags read(String list, @Nullable String digest) {
-        List<String> tags = new ArrayList<>();
-        long date = HttpDate.NONE;
-        int at = 0;
-        while (true) {
-            int open = list.indexOf('"', at);
-            int close = open < 0 ? -1 : list.indexOf('"', open + 1);
-            if (close < 0) {
-                return new MarkedTags(List.copyOf(tags), date);
-            }
-            String weak = list.startsWith(WEAK, open - WEAK.length()) ? WEAK : "";
-            String opaque = list.substring(open + 1, close);
-            int mark = opaque.length() - DIGEST_LENGTH - 1;
-            boolean marked = mark >= 0 && opaque.charAt(mark) == MARK;
-            String own = marked ? opaque.substring(0, mark) : opaque;
-            if (digest == null || marked && opaque.endsWith(digest)) {
-                if (marked && own.startsWith(OF_DATE)) {
-                    date = seconds(own);
-                } else {
-                    tags.add(weak + '"' + own + '"');
-                }
-            }
-            at = close + 1;
+    public static @Nullable String unmark(String tag, @Nullable String digest) {
+        String form = withoutDigest(tag, digest);
+        if (form == null || !EntityTags.isWeak(form)) {
+            return form;
+        } else if (EntityTags.hasSuffix(form, OWN_WEAK)) {
+            return EntityTags.cut(form, OWN_WEAK.length());
         }
+        return seconds(form) == HttpDate.NONE ? EntityTags.opaque(EntityTags.restore(form)) : null;
     }
 
-    /** The tags as a header value; empty if none remain. */
-    public String list() {
-        return String.join(", ", tags);
+    /** The seconds that a tag stands for; {@link HttpDate#NONE} for all other tags. */
+    public static long date(String tag, @Nullable String digest) {
+        String form = withoutDigest(tag, digest);
+        return form == null ? HttpDate.NONE : seconds(form);
     }
 
-    /** The same in strong form. */
-    public String strongList() {
-        return String.join(
-                ", ",
-                tags.stream()
-                        .map(tag -> tag.startsWith(WEAK) ? tag.substring(WEAK.length()) : tag)
-                        .toList());
+    private static @Nullable String withoutDigest(String tag, @Nullable String digest) {
+        int length = MARK.length() + DIGEST_LENGTH;
+        boolean marked = tag.startsWith(MARK, EntityTags.end(tag) - length)
+                && (digest == null || EntityTags.hasSuffix(tag, digest));
+        return marked ? EntityTags.cut(tag, length) : null;
     }
 
-    private static long seconds(String ofDate) {
+    private static long seconds(String form) {
+        if (!form.startsWith(OF_DATE)) {
+            return HttpDate.NONE;
+        }
         try {
-            return Long.parseLong(ofDate, OF_DATE.length(), ofDate.length(), 16);
+            return Long.parseLong(form, OF_DATE.length(), form.length() - 1, 16);
         } catch (NumberFormatException notOurs) {
             return HttpDate.NONE;
         }

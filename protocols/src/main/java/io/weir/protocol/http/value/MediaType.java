@@ -4,6 +4,7 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
 import java.util.Locale;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,23 +70,42 @@ public record MediaType(String essence, String charset) {
         return quoted ? value.substring(1, value.length() - 1) : value;
     }
 
-    /** Whether it is a JSON type (RFC 6839 §3.1) in UTF-8 (RFC 8259 §8.1). */
+    /** Whether it is a JSON type (RFC 6839 §3.1) in a charset that can be read. Clients send others than UTF-8, despite RFC 8259 §8.1. */
     public boolean isJson() {
-        return (essence.equals("application/json") || essence.endsWith("+json")) && isUtf8();
+        return (essence.equals("application/json") || essence.endsWith("+json")) && hasKnownCharset();
     }
 
-    /** Like {@link #isJson}, but also accepts {@code text/json} and any charset. */
+    /** Like {@link #isJson}, but also accepts {@code text/json}. */
     public boolean isJsonText() {
-        return essence.equals("application/json") || essence.equals("text/json") || essence.endsWith("+json");
+        return isJson() || essence.equals("text/json") && hasKnownCharset();
     }
 
-    /** Whether it is a UTF-8 form, as in the WHATWG URL standard. */
+    /** Whether it is a form (WHATWG URL, urlencoded) in a charset that can be read. */
     public boolean isForm() {
-        return essence.equals("application/x-www-form-urlencoded") && isUtf8();
+        return essence.equals("application/x-www-form-urlencoded") && Charsets.ofForm(charset) != null;
     }
 
     /** True unless another charset is declared. */
     public boolean isUtf8() {
-        return charset.isEmpty() || charset.equals("utf-8");
+        return Charsets.isUtf8(charset);
+    }
+
+    private boolean hasKnownCharset() {
+        return Charsets.of(charset) != null;
+    }
+
+    /** A {@code Content-Type} for the same text in UTF-8. JSON needs no charset for that (RFC 8259 §11). */
+    public static String inUtf8(String field) {
+        MediaType type = parse(field);
+        if (type == null || type.isUtf8()) {
+            return field;
+        }
+        StringJoiner kept = new StringJoiner(";");
+        for (String part : field.split(";", -1)) {
+            if (!part.strip().toLowerCase(Locale.ROOT).startsWith("charset=")) {
+                kept.add(part);
+            }
+        }
+        return type.isJsonText() ? kept.toString() : kept + "; charset=utf-8";
     }
 }

@@ -1,6 +1,7 @@
 package io.weir.protocol.http.value;
 
 import io.weir.protocol.http.Octets;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,15 @@ public final class PercentEncoding {
     public static @Nullable String decode(String text, boolean plus) {
         String bytes = decode(text, plus, true);
         return bytes == null ? null : Utf8.decode(bytes.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /** A name or value of a form, whose bytes are held as an ISO-8859-1 string. Null for an invalid escape or invalid text. */
+    public static @Nullable String decodeField(String text, Charset charset) {
+        if (charset.equals(StandardCharsets.UTF_8)) {
+            return decode(text, true);
+        }
+        String bytes = decode(text, true, true);
+        return bytes == null ? null : Charsets.decode(bytes.getBytes(StandardCharsets.ISO_8859_1), 0, charset);
     }
 
     /** Never fails: keeps invalid escapes and replaces invalid UTF-8 with U+FFFD. */

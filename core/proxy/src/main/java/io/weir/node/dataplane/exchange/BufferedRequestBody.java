@@ -74,9 +74,20 @@ final class BufferedRequestBody implements RequestBody {
         }
         HeaderTable headers = exchange.request.headers();
         BodyReader reader = exchange.bodyReader();
-        boolean framed =
-                headers.contentLength() < 0 && reader.framing() == BodyReader.Framing.FRAMES && !reader.ended();
-        return framed || headers.chunked() || !translations.isEmpty() ? -1 : Math.max(0, headers.contentLength());
+        if (!translations.isEmpty()) {
+            return -1;
+        } else if (headers.contentLength() >= 0
+                || !headers.chunked() && reader.framing() != BodyReader.Framing.FRAMES) {
+            return Math.max(0, headers.contentLength());
+        }
+        return reader.ended() ? reader.data() : -1;
+    }
+
+    /** Whether only more input can show if there is a body. */
+    boolean mayBeEmpty() {
+        return length() < 0
+                && exchange.request.headers().contentLength() <= 0
+                && exchange.bodyReader().data() == 0;
     }
 
     @Override
@@ -239,7 +250,12 @@ final class BufferedRequestBody implements RequestBody {
             case MALFORMED -> exchange.respondWithProblem(DataPlaneProblems.BAD_BODY);
             case WHOLE, MESSAGE -> {
                 exchange.awaitDecision(0);
-                exchange.continueWith(exchange.bodyReader().ended() ? collector.finish() : collector.pause());
+                boolean ended = exchange.bodyReader().ended();
+                Runnable then = ended ? collector.finish() : collector.pause();
+                if (ended && exchange.bodyReader().data() == 0) {
+                    replace(BodyCollector.NOTHING); // filters and the backend see the same as with a length of 0
+                }
+                exchange.continueWith(then);
             }
         }
     }

@@ -596,6 +596,14 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     }
 
     @Override
+    public Filter.Outcome ifBody(Supplier<Filter.Outcome> present, Supplier<Filter.Outcome> absent) {
+        BufferedRequestBody body = exchange.held;
+        return body.mayBeEmpty()
+                ? body.collectStart(0, start -> start.length == 0 ? absent.get() : present.get())
+                : CoreContext.super.ifBody(present, absent);
+    }
+
+    @Override
     public void setSessionCookie(String headerValue) {
         exchange.response.sessionCookie = headerValue;
     }

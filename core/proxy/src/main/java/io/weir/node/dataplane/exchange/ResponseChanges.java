@@ -7,12 +7,15 @@ import io.weir.policy.api.ResponseObserver;
 import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.ServedResponse;
 import io.weir.policy.api.StreamingResponse;
+import io.weir.policy.api.support.Preconditions;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
+import io.weir.protocol.http.ParsedResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -225,8 +228,14 @@ final class ResponseChanges implements ClientResponse {
 
     @Override
     public void decode(long maxBytes) {
+        decode(maxBytes, head -> true);
+    }
+
+    @Override
+    public void decode(long maxBytes, Predicate<ParsedResponse> isRead) {
         boolean isHead = exchange.request.method() == Method.HEAD;
         exchange.changes.setHeader(ACCEPT_ENCODING, "identity");
-        translate(() -> new DecompressedResponse(maxBytes, isHead));
+        String held = Preconditions.restoreWeakened(exchange.changes);
+        translate(() -> new DecompressedResponse(maxBytes, isHead, isRead, held));
     }
 }

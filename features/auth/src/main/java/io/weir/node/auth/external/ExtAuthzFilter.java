@@ -58,8 +58,12 @@ public final class ExtAuthzFilter implements Filter {
             return server.apply(null);
         }
         if (exchange.body().length() != 0 && ContentEncoding.isCoded(exchange)) {
-            exchange.response().addHeader("Accept-Encoding", "identity");
-            return exchange.deny(CODED);
+            return exchange.ifBody(
+                    () -> {
+                        exchange.response().addHeader("Accept-Encoding", "identity");
+                        return exchange.deny(CODED);
+                    },
+                    () -> server.apply(new byte[0]));
         }
         return CoreContext.of(exchange)
                 .readFirstMessage(

@@ -5,9 +5,9 @@ import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.ByteRanges;
 import io.weir.protocol.http.value.ConditionalRequests;
+import io.weir.protocol.http.value.EntityTags;
 import io.weir.protocol.http.value.HttpDate;
 import java.time.Instant;
-import java.util.Arrays;
 
 /** The responses for one version of a file in one coding: whole, a range, or the result of a condition (RFC 9110 §13.2.2). */
 public final class FileHead {
@@ -92,9 +92,7 @@ public final class FileHead {
     private boolean isChanged(RequestHead request) {
         String tags = request.joined(IF_MATCH, ",");
         if (tags != null) {
-            return Arrays.stream(tags.split(","))
-                    .map(String::strip)
-                    .noneMatch(tag -> tag.equals("*") || !tag.isEmpty() && tag.equals(validators.etag()));
+            return EntityTags.split(tags).stream().noneMatch(tag -> tag.equals("*") || tag.equals(validators.etag()));
         }
         long since = date(request, IF_UNMODIFIED_SINCE);
         return since != HttpDate.NONE && validators.lastModified() > since;

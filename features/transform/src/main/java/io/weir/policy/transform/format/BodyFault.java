@@ -31,9 +31,11 @@ public final class BodyFault extends Exception {
                 .withDetail(detail));
     }
 
+    /** The name comes from the client, and is shown only if it is short and printable. */
     static BodyFault charset(String name) {
+        boolean shown = !name.isEmpty() && name.length() < 40 && name.chars().allMatch(c -> c > ' ' && c < 127);
         return new BodyFault(Problem.of(415, "unsupported-media-type", "Unsupported media type")
-                .withDetail("The charset " + name + " is not supported"));
+                .withDetail("The charset " + (shown ? name : "of the body") + " is not supported"));
     }
 
     public Problem problem() {

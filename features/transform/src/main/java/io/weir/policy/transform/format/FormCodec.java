@@ -7,9 +7,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.weir.config.json.JsonEncoding;
 import io.weir.policy.transform.Transform.Types;
+import io.weir.protocol.http.value.Charsets;
+import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryParameter;
-import java.net.URLDecoder;
 import java.net.URLEncoder;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,7 +34,11 @@ public final class FormCodec implements Codec {
 
     @Override
     public JsonNode read(byte[] body, String charset) throws BodyFault {
-        return new FormReader(types, depth).read(TextBytes.utf8(body, charset));
+        Charset known = Charsets.ofForm(charset);
+        if (known == null) {
+            throw BodyFault.charset(charset);
+        }
+        return new FormReader(types, depth, known).read(new String(body, StandardCharsets.ISO_8859_1));
     }
 
     @Override
@@ -112,10 +118,12 @@ public final class FormCodec implements Codec {
 
         private final Types types;
         private final int depth;
+        private final Charset charset;
 
-        FormReader(Types types, int depth) {
+        FormReader(Types types, int depth, Charset charset) {
             this.types = types;
             this.depth = depth;
+            this.charset = charset;
         }
 
         /** A node under construction. It has values or children, never both. */
@@ -142,16 +150,12 @@ public final class FormCodec implements Codec {
             return object(root);
         }
 
-        private static String decoded(String text) throws BodyFault {
-            try {
-                String decoded = URLDecoder.decode(text, StandardCharsets.UTF_8);
-                if (decoded.indexOf('\ufffd') >= 0 && !text.contains("%EF%BF%BD") && !text.contains("\ufffd")) {
-                    throw BodyFault.malformed("A field is not UTF-8");
-                }
-                return decoded;
-            } catch (IllegalArgumentException e) {
-                throw BodyFault.malformed("A field has invalid percent-encoding");
+        private String decoded(String text) throws BodyFault {
+            String decoded = PercentEncoding.decodeField(text, charset);
+            if (decoded == null) {
+                throw BodyFault.malformed("A field has invalid percent-encoding, or is not " + charset.name());
             }
+            return decoded;
         }
 
         /** Splits {@code a[b][]} into "a", "b" and "". */

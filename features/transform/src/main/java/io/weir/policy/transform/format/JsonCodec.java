@@ -26,8 +26,7 @@ public final class JsonCodec implements Codec {
 
     @Override
     public JsonNode read(byte[] body, String charset) throws BodyFault {
-        TextBytes.checkUtf8(charset);
-        return read(body, depth);
+        return read(TextBytes.toUtf8(body, charset), depth);
     }
 
     static JsonNode read(byte[] body, int depth) throws BodyFault {

@@ -16,8 +16,8 @@ public final class NdjsonCodec implements Codec {
     }
 
     @Override
-    public JsonNode read(byte[] body, String charset) throws BodyFault {
-        TextBytes.checkUtf8(charset);
+    public JsonNode read(byte[] sent, String charset) throws BodyFault {
+        byte[] body = TextBytes.toUtf8(sent, charset);
         ArrayNode items = JsonNodeFactory.instance.arrayNode();
         int start = 0;
         for (int i = 0; i <= body.length; i++) {

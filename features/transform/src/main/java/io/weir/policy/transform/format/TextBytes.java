@@ -1,36 +1,46 @@
 package io.weir.policy.transform.format;
 
-import io.weir.protocol.http.value.Utf8;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import io.weir.protocol.http.value.Charsets;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-import java.util.Map;
 
-/** Decodes UTF-8 bodies. */
-public final class TextBytes {
+/** Decodes bodies by their charset, which is empty if unspecified. */
+final class TextBytes {
     private TextBytes() {}
 
-    /** @param charset empty if unspecified */
-    public static boolean isUtf8(String charset) {
-        return charset.isEmpty() || charset.equals("utf-8") || charset.equals("us-ascii");
+    /** The same text in UTF-8. A body that is declared as UTF-8 is not checked. */
+    static byte[] toUtf8(byte[] body, String charset) throws BodyFault {
+        Charset known = known(charset);
+        byte[] text = Charsets.toUtf8(body, charset);
+        if (text == null) {
+            throw malformed(known);
+        }
+        return text;
     }
 
-    /** @throws BodyFault if another charset is declared */
-    static void checkUtf8(String charset) throws BodyFault {
-        if (!isUtf8(charset)) {
-            throw BodyFault.charset(
-                    charset.length() < 40 && charset.chars().allMatch(c -> c > ' ' && c < 127) ? charset : "");
-        }
+    static String text(byte[] body, String charset) throws BodyFault {
+        return decode(body, 0, known(charset));
     }
 
-    static String utf8(byte[] body, String charset) throws BodyFault {
-        checkUtf8(charset);
-        if (!Utf8.isValid(body)) {
-            throw BodyFault.malformed("The body is not UTF-8");
+    private static Charset known(String name) throws BodyFault {
+        Charset charset = Charsets.of(name);
+        if (charset == null) {
+            throw BodyFault.charset(name);
         }
-        return new String(body, StandardCharsets.UTF_8);
+        return charset;
+    }
+
+    private static String decode(byte[] body, int start, Charset charset) throws BodyFault {
+        String text = Charsets.decode(body, start, charset);
+        if (text == null) {
+            throw malformed(charset);
+        }
+        return text;
+    }
+
+    private static BodyFault malformed(Charset charset) {
+        return BodyFault.malformed("The body is not " + charset.name());
     }
 
     /**
@@ -39,43 +49,24 @@ public final class TextBytes {
      */
     static final class XmlCharsets {
         private static final int MAX_DECLARATION_LENGTH = 200;
-        private static final Map<String, Charset> KNOWN = Map.of(
-                "utf-8", StandardCharsets.UTF_8,
-                "utf8", StandardCharsets.UTF_8,
-                "us-ascii", StandardCharsets.US_ASCII,
-                "iso-8859-1", StandardCharsets.ISO_8859_1,
-                "latin1", StandardCharsets.ISO_8859_1,
-                "windows-1252", Charset.forName("windows-1252"),
-                "utf-16", StandardCharsets.UTF_16BE,
-                "utf-16be", StandardCharsets.UTF_16BE,
-                "utf-16le", StandardCharsets.UTF_16LE);
 
         private XmlCharsets() {}
 
         static String decode(byte[] body, String charset) throws BodyFault {
             if (begins(body, 0xef, 0xbb, 0xbf)) {
-                return decode(body, 3, StandardCharsets.UTF_8);
+                return TextBytes.decode(body, 3, StandardCharsets.UTF_8);
             } else if (begins(body, 0xfe, 0xff)) {
-                return decode(body, 2, StandardCharsets.UTF_16BE);
+                return TextBytes.decode(body, 2, StandardCharsets.UTF_16BE);
             } else if (begins(body, 0xff, 0xfe)) {
-                return decode(body, 2, StandardCharsets.UTF_16LE);
+                return TextBytes.decode(body, 2, StandardCharsets.UTF_16LE);
             } else if (!charset.isEmpty()) {
-                return decode(body, 0, known(charset));
+                return TextBytes.decode(body, 0, known(charset));
             } else if (begins(body, 0, '<', 0, '?')) {
-                return decode(body, 0, StandardCharsets.UTF_16BE);
+                return TextBytes.decode(body, 0, StandardCharsets.UTF_16BE);
             } else if (begins(body, '<', 0, '?', 0)) {
-                return decode(body, 0, StandardCharsets.UTF_16LE);
+                return TextBytes.decode(body, 0, StandardCharsets.UTF_16LE);
             }
-            return decode(body, 0, declared(body));
-        }
-
-        private static Charset known(String name) throws BodyFault {
-            Charset charset = KNOWN.get(name.toLowerCase(Locale.ROOT));
-            if (charset == null) {
-                throw BodyFault.charset(
-                        name.length() < 40 && name.chars().allMatch(c -> c > ' ' && c < 127) ? name : "of the body");
-            }
-            return charset;
+            return TextBytes.decode(body, 0, declared(body));
         }
 
         /** Reads the declaration of a document that starts in ASCII, whatever encoding it declares. */
@@ -92,8 +83,11 @@ public final class TextBytes {
             String rest = begin.substring(at + "encoding".length(), end).strip();
             String quoted = rest.startsWith("=") ? rest.substring(1).strip() : "";
             int close = quoted.isEmpty() ? -1 : quoted.indexOf(quoted.charAt(0), 1);
-            Charset charset = known(close < 0 ? "" : quoted.substring(1, close));
-            if (charset.equals(StandardCharsets.UTF_16BE) || charset.equals(StandardCharsets.UTF_16LE)) {
+            if (close <= 1) {
+                throw BodyFault.charset("");
+            }
+            Charset charset = known(quoted.substring(1, close).toLowerCase(Locale.ROOT));
+            if (Charsets.isUtf16(charset)) {
                 throw BodyFault.malformed("The body is declared as UTF-16 but has another encoding");
             }
             return charset;
@@ -109,16 +103,6 @@ public final class TextBytes {
                 }
             }
             return true;
-        }
-
-        private static String decode(byte[] body, int start, Charset charset) throws BodyFault {
-            try {
-                return charset.newDecoder()
-                        .decode(ByteBuffer.wrap(body, start, body.length - start))
-                        .toString();
-            } catch (CharacterCodingException e) {
-                throw BodyFault.malformed("The body is not " + charset.name());
-            }
         }
     }
 }

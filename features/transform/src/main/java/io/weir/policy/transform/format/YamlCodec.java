@@ -36,7 +36,7 @@ public final class YamlCodec implements Codec {
 
     @Override
     public JsonNode read(byte[] body, String charset) throws BodyFault {
-        return new YamlReader(depth).read(TextBytes.utf8(body, charset));
+        return new YamlReader(depth).read(TextBytes.text(body, charset));
     }
 
     @Override

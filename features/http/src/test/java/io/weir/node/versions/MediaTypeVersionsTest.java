@@ -1,0 +1,86 @@
+package io.weir.node.versions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.node.testkit.NoLeaks;
+import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestGateway;
+import io.weir.node.testkit.WireClient;
+import io.weir.node.testkit.WireMessage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The media types that the backend of a version gets, and what passes an adapted version unchanged. */
+@ExtendWith(NoLeaks.class)
+@Tag("wire")
+final class MediaTypeVersionsTest {
+    private static final String DOCUMENT =
+            """
+        weir: 1
+        listeners: [ { name: public, address: 127.0.0.1:0 } ]
+        upstreams: [ { name: shop, endpoints: [ "%s" ] } ]
+        apis:
+          - name: shop
+            path: /shop
+            versioning: { by: media-type }
+            versions:
+              - { name: v1, to: shop, default: true }
+              - { name: v3.beta, to: shop }
+              - name: v2.1
+                adapt:
+                  from: v3.beta
+                  request: [ { move: { from: "query:page", to: /page } } ]
+                  errors: [ { rename: { from: /fault, to: /error } } ]
+        """;
+    private static final String V2 = "Accept: application/vnd.shop.v2.1+json\r\n";
+
+    private final TestBackend backend =
+            TestBackend.answering(request -> request.target().endsWith("/expired")
+                    ? "HTTP/1.1 401 Unauthorized\r\nContent-Type: application/json\r\nWWW-Authenticate: Bearer\r\nContent-Length: 7\r\n\r\nexpired"
+                    : TestBackend.ok("x"));
+    private final TestGateway gateway = TestGateway.single(DOCUMENT.formatted(backend.address()));
+    private final WireClient client = gateway.client();
+
+    @AfterEach
+    void close() {
+        client.close();
+        gateway.close();
+        backend.close();
+    }
+
+    @ParameterizedTest(name = "{0} arrives as {1}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+        application/vnd.shop.v2.1+json                                    | application/vnd.shop.v3.beta+json
+        application/vnd.shop.v1+json;q=0, application/vnd.shop.v3.beta+json | application/vnd.shop.v3.beta+json
+        application/vnd.shop.v2.1+json;q=0.2, application/vnd.shop.v1+json  | application/vnd.shop.v1+json;q=0.2, application/vnd.shop.v1+json
+        """)
+    void theBackendIsAskedOnlyForItsVersion(String sent, String arrives) {
+        assertThat(client.get("/shop/a", "Accept: " + sent + "\r\n").status()).isEqualTo(200);
+        assertThat(backend.request().values("Accept")).containsExactly(arrives);
+    }
+
+    @Test
+    void anErrorThatOnlyClaimsToBeJsonPasses() {
+        WireMessage error = client.get("/shop/expired", V2);
+
+        assertThat(error.status()).isEqualTo(401);
+        assertThat(error.field("WWW-Authenticate")).contains("Bearer");
+        assertThat(error.body()).isEqualTo("expired");
+    }
+
+    @Test
+    void aRuleCreatesABodyWhereTheChunksAreEmpty() {
+        client.send("POST /shop/a?page=2 HTTP/1.1\r\nHost: a\r\n" + V2 + "Transfer-Encoding: chunked\r\n\r\n0\r\n\r\n")
+                .answer();
+
+        assertThat(backend.request().body()).isEqualTo("{\"page\":\"2\"}");
+        assertThat(backend.request().values("Content-Type")).containsExactly("application/json");
+    }
+}
