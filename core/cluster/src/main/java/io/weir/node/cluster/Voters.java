@@ -128,7 +128,9 @@ public final class Voters implements Extension {
                 log.withOtherLog().stream().map(Peer::name).sorted().toList();
         return others.isEmpty()
                 ? ""
-                : "hears another cluster: the data of " + String.join(", ", others) + " does not belong to this one";
+                : "hears another cluster: the data of " + String.join(", ", others)
+                        + " does not belong to this one. Both sides may have consumers and counts that the other lacks, so save each with"
+                        + " `weir backup FILE`. Then stop one side, move its data directories aside, and start it again";
     }
 
     public void registerMetrics(Metrics metrics) {

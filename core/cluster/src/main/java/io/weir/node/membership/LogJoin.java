@@ -214,8 +214,13 @@ public final class LogJoin {
                 .toList();
         return others.size() <= status.withSameLog().size()
                 ? Optional.empty()
-                : Optional.of("data of this cluster: the data directory belongs to another cluster than "
-                        + String.join(", ", others) + "; empty it to join them, or correct weir.cluster.seeds");
+                : Optional.of(
+                        "data of this cluster: the data directory belongs to another cluster than "
+                                + String.join(", ", others)
+                                + ". Only this directory may have the configuration, consumers, keys, revocations and counts of its cluster,"
+                                + " so do not delete it. If they are the ones to keep, stop the other nodes, move their data directories"
+                                + " aside, and start this node before them. Otherwise start this node with its former weir.cluster.seeds,"
+                                + " save them with `weir backup FILE`, and then move its data directory aside to join the others");
     }
 
     /** @param lasts running voters have had time to reply */

@@ -157,7 +157,8 @@ public final class FileDisk implements LogDisk {
     @Override
     public String remedy() {
         return "No other node has this data. `weir recover " + dataDir
-                + "` keeps what can still be read; or empty the data directory and restore a backup";
+                + "` keeps what can still be read. Restoring a backup instead loses the configuration, consumers, revocations and"
+                + " counts that came after it, so move the data directory aside first, and keep it";
     }
 
     @Override
