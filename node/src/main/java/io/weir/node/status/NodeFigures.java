@@ -1,6 +1,5 @@
 package io.weir.node.status;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.weir.config.controller.ControllerProblem;
 import io.weir.node.state.NodeCalls;
@@ -9,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What one node reports for the status.
@@ -18,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param warnings their name in messages is from the time when only plugins had any
  * @param configFailure why the node cannot apply the live revision; empty if it can
  * @param controller the problem of the Kubernetes controller, if this node runs it
- * @param readiness null from a node of release 0.5.0
  */
 public record NodeFigures(
         NodeResources dataPlane,
@@ -28,7 +25,7 @@ public record NodeFigures(
         @JsonProperty("pluginProblems") List<String> warnings,
         String configFailure,
         Optional<ControllerProblem> controller,
-        @Nullable Readiness readiness) {
+        Readiness readiness) {
     public static final NodeCalls.Topic<Integer, NodeFigures> TOPIC =
             new NodeCalls.Topic<>("resources", Integer.class, NodeFigures.class);
 
@@ -44,14 +41,8 @@ public record NodeFigures(
         public interface Source extends Supplier<Readiness> {}
     }
 
-    /** A node of release 0.5.0 replies once it follows the configuration, and has no warm-up. */
-    @JsonIgnore
-    public boolean isReady() {
-        return readiness == null ? configFailure.isEmpty() : readiness.ready;
-    }
-
     boolean isIn(WarmUpPhase phase) {
-        return readiness != null && readiness.warmUp == phase;
+        return readiness.warmUp == phase;
     }
 
     /** Blocks on the disk, but needs no file descriptor. */

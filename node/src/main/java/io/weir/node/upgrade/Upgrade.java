@@ -145,7 +145,7 @@ public final class Upgrade {
         if (log.position().history().exists() || core.knowsCluster()) {
             finish(members);
         } else if (members.leads()
-                && members.allAtLeast(Release.V0_5_0)
+                && members.allAtLeast(Release.REQUIRED)
                 && members.cores().stream().anyMatch(DurableDataAge::hasData)) {
             run(countSeeds().thenCompose(counted -> migrate()));
         }

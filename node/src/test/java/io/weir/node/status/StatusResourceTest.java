@@ -18,7 +18,6 @@ import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -35,6 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = Await.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("wire")
 class StatusResourceTest {
+    private static final NodeFigures.Readiness READY = new NodeFigures.Readiness(true, NodeFigures.WarmUpPhase.NONE);
+
     private static final Instant NOW = Instant.parse("2026-12-01T14:02:00Z");
     private final FakeNode node = new FakeNode();
     private final AdminClient admin = AdminClient.of(node);
@@ -64,7 +65,7 @@ class StatusResourceTest {
                 List.of(),
                 "",
                 Optional.empty(),
-                null);
+                READY);
         assertThat(Findings.ofResources(Map.of("a", figures)))
                 .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
                 .isEqualTo(expected.isEmpty() ? List.of() : List.of(expected));
@@ -83,7 +84,7 @@ class StatusResourceTest {
                                 List.of(),
                                 "",
                                 Optional.empty(),
-                                null),
+                                READY),
                 "crowded",
                         new NodeFigures(
                                 new NodeResources(0, 128 * mib, 800, 1000, 900, 1000, false),
@@ -93,7 +94,7 @@ class StatusResourceTest {
                                 List.of(),
                                 "",
                                 Optional.empty(),
-                                null),
+                                READY),
                 "full",
                         new NodeFigures(
                                 new NodeResources(120 * mib, 128 * mib, 10, 1000, 10, 1000, false),
@@ -103,7 +104,7 @@ class StatusResourceTest {
                                 List.of(),
                                 "",
                                 Optional.empty(),
-                                null)));
+                                READY)));
         assertThat(Findings.ofResources(nodes))
                 .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
                 .containsExactly(
@@ -123,7 +124,7 @@ class StatusResourceTest {
                 List.of(),
                 "",
                 Optional.of(problem),
-                null);
+                READY);
         assertThat(Findings.ofResources(Map.of("a", figures)))
                 .map(finding -> finding.name() + ": " + finding.text() + " since " + finding.since())
                 .containsExactly("a: unreachable since 2026-01-02T03:04:05Z");
@@ -147,7 +148,7 @@ class StatusResourceTest {
                 List.of(),
                 "no plugin",
                 Optional.empty(),
-                null);
+                READY);
         assertThat(Findings.ofResources(Map.of("b", figures)))
                 .map(finding -> finding.severity() + " " + finding.name() + ": " + finding.text())
                 .containsExactly("critical b: configuration not applied: no plugin");
@@ -157,19 +158,15 @@ class StatusResourceTest {
     void aWarmUpIsAProblemOnlyBeforeReadiness() {
         Map<String, NodeFigures> nodes = Map.of(
                 "a", withReadiness(new NodeFigures.Readiness(false, NodeFigures.WarmUpPhase.BEFORE_READINESS)),
-                "b", withReadiness(new NodeFigures.Readiness(true, NodeFigures.WarmUpPhase.WHILE_IDLE)),
-                "old", withReadiness(null));
+                "b", withReadiness(new NodeFigures.Readiness(true, NodeFigures.WarmUpPhase.WHILE_IDLE)));
 
         assertThat(Findings.ofResources(nodes))
                 .map(finding -> finding.name() + ": " + finding.text())
                 .containsExactly("a: warming up: it is not ready for up to 20 s");
         assertThat(Findings.notesOfWarmUp(nodes)).containsExactly("b is ready, and warms up while it is idle.");
-        assertThat(nodes.keySet())
-                .filteredOn(name -> Objects.requireNonNull(nodes.get(name)).isReady())
-                .containsOnly("b", "old");
     }
 
-    private static NodeFigures withReadiness(NodeFigures.@Nullable Readiness readiness) {
+    private static NodeFigures withReadiness(NodeFigures.Readiness readiness) {
         return new NodeFigures(
                 new NodeResources(0, 1L << 30, 0, 100, 0, 100, false),
                 "/data",

@@ -5,6 +5,7 @@ import static io.weir.node.testkit.PreviousRelease.V0_2_0;
 import static io.weir.node.testkit.PreviousRelease.V0_3_0;
 import static io.weir.node.testkit.PreviousRelease.V0_4_0;
 import static io.weir.node.testkit.PreviousRelease.V0_5_0;
+import static io.weir.node.testkit.PreviousRelease.V0_6_0;
 import static io.weir.node.upgrade.StoredData.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -47,43 +48,43 @@ class StoredDataTest {
     /** The entries of the audit log, with the releases whose data has them. A star stands for an id or a port. The line of bans stands for those of the admin, and one of a policy. */
     private static final String AUDIT =
             """
-            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 | node-0 PUT /v1/config 200
-            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 | node-0 PUT /v1/config 200
-            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 | node-0 POST /v1/revocations 200
-            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 | node-0 POST /v1/tokens 201
-            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 | node-0 POST /v1/upstreams/retired/endpoints/127.0.0.1:2/drain 200
-            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 | node-0 PUT /v1/certificates/partner 200
-                        0.3.0             | node-0 POST /v1/revocations 200
-                  0.2.0 0.3.0 0.4.0 0.5.0 | node-0 POST /v1/maintenance/works/on 200
-                  0.2.0 0.3.0 0.4.0 0.5.0 | node-0 POST /v1/errors/*/mute 200
-                  0.2.0 0.3.0 0.4.0 0.5.0 | node-0 POST /v1/errors/*/comments 200
-                        0.3.0             | node-1 PUT /v1/config 200
-                        0.3.0             | node-1 DELETE /v1/revocations/* 200
-                        0.3.0             | node-0 POST /v1/revocations 200
-                        0.3.0             | node-0 POST /v1/tokens 201
-                        0.3.0             | node-1 POST /v1/revocations 200
-                        0.3.0             | node-1 POST /v1/tokens 201
-                        0.3.0             | node-2 POST /v1/revocations 200
-                        0.3.0             | node-2 POST /v1/tokens 201
-                                    0.5.0 | node-0 POST /v1/bans 200
-                              0.4.0 0.5.0 | node-0 PUT /v1/consumers/bob 201
-                              0.4.0 0.5.0 | node-0 POST /v1/consumers/bob/keys 201
-                              0.4.0 0.5.0 | node-0 PUT /v1/upstreams/app/registrations/* 200
-                              0.4.0 0.5.0 | node-0 POST /v1/budgets/prepaid/top-ups 200
-                                    0.5.0 | node-0 PUT /portal/api/plan 200
-                                    0.5.0 | node-0 POST /portal/api/keys 201
-                                    0.5.0 | node-0 PUT /portal/api/plan 202
-                              0.4.0 0.5.0 | node-0 POST /v1/budgets/prepaid/top-ups 200
-                              0.4.0 0.5.0 | node-0 DELETE /v1/upstreams/app/registrations/* 200
-                                    0.5.0 | node-0 POST /portal/api/team/invitations 201
-                                    0.5.0 | node-0 POST /portal/api/invitation/accept 200
-                                    0.5.0 | node-0 POST /portal/api/team/invitations 201
-                                    0.5.0 | node-0 POST /portal/api/invitation/accept 200
-                                    0.5.0 | node-0 DELETE /portal/api/team/members/* 200
-                                    0.5.0 | node-0 POST /portal/api/team/invitations 201
-                                    0.5.0 | node-0 PUT /v1/upstreams/regional/registrations/* 200
-                                    0.5.0 | node-0 PUT /v1/consumers/gina 201
-                                    0.5.0 | node-0 DELETE /v1/consumers/gina 200
+            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 PUT /v1/config 200
+            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 PUT /v1/config 200
+            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 POST /v1/revocations 200
+            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 POST /v1/tokens 201
+            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 POST /v1/upstreams/retired/endpoints/127.0.0.1:2/drain 200
+            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 PUT /v1/certificates/partner 200
+                        0.3.0                   | node-0 POST /v1/revocations 200
+                  0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 POST /v1/maintenance/works/on 200
+                  0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 POST /v1/errors/*/mute 200
+                  0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 POST /v1/errors/*/comments 200
+                        0.3.0                   | node-1 PUT /v1/config 200
+                        0.3.0                   | node-1 DELETE /v1/revocations/* 200
+                        0.3.0                   | node-0 POST /v1/revocations 200
+                        0.3.0                   | node-0 POST /v1/tokens 201
+                        0.3.0                   | node-1 POST /v1/revocations 200
+                        0.3.0                   | node-1 POST /v1/tokens 201
+                        0.3.0                   | node-2 POST /v1/revocations 200
+                        0.3.0                   | node-2 POST /v1/tokens 201
+                                    0.5.0 0.6.0 | node-0 POST /v1/bans 200
+                              0.4.0 0.5.0 0.6.0 | node-0 PUT /v1/consumers/bob 201
+                              0.4.0 0.5.0 0.6.0 | node-0 POST /v1/consumers/bob/keys 201
+                              0.4.0 0.5.0 0.6.0 | node-0 PUT /v1/upstreams/app/registrations/* 200
+                              0.4.0 0.5.0 0.6.0 | node-0 POST /v1/budgets/prepaid/top-ups 200
+                                    0.5.0 0.6.0 | node-0 PUT /portal/api/plan 200
+                                    0.5.0 0.6.0 | node-0 POST /portal/api/keys 201
+                                    0.5.0 0.6.0 | node-0 PUT /portal/api/plan 202
+                              0.4.0 0.5.0 0.6.0 | node-0 POST /v1/budgets/prepaid/top-ups 200
+                              0.4.0 0.5.0 0.6.0 | node-0 DELETE /v1/upstreams/app/registrations/* 200
+                                    0.5.0 0.6.0 | node-0 POST /portal/api/team/invitations 201
+                                    0.5.0 0.6.0 | node-0 POST /portal/api/invitation/accept 200
+                                    0.5.0 0.6.0 | node-0 POST /portal/api/team/invitations 201
+                                    0.5.0 0.6.0 | node-0 POST /portal/api/invitation/accept 200
+                                    0.5.0 0.6.0 | node-0 DELETE /portal/api/team/members/* 200
+                                    0.5.0 0.6.0 | node-0 POST /portal/api/team/invitations 201
+                                    0.5.0 0.6.0 | node-0 PUT /v1/upstreams/regional/registrations/* 200
+                                    0.5.0 0.6.0 | node-0 PUT /v1/consumers/gina 201
+                                    0.5.0 0.6.0 | node-0 DELETE /v1/consumers/gina 200
             """;
 
     @TempDir
@@ -120,6 +121,11 @@ class StoredDataTest {
                 assertRegion(data);
                 assertFormerConsumer(data);
                 assertBans(data);
+            }
+            if (release.isAtLeast(V0_6_0)) {
+                assertThat(rows(data.get(0, USAGE + "late-0").path("rows"), "key/consumer", "figures/requests"))
+                        .as("the second is only in a file of changed rows")
+                        .containsExactlyInAnyOrder("alice 1", "dave 1");
             }
             assertRestore(data, 0);
             if (release.isAtLeast(V0_5_0)) {

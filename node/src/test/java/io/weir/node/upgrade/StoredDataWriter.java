@@ -4,6 +4,7 @@ import static io.weir.node.testkit.PreviousRelease.V0_2_0;
 import static io.weir.node.testkit.PreviousRelease.V0_3_0;
 import static io.weir.node.testkit.PreviousRelease.V0_4_0;
 import static io.weir.node.testkit.PreviousRelease.V0_5_0;
+import static io.weir.node.testkit.PreviousRelease.V0_6_0;
 import static io.weir.node.upgrade.StoredData.WRITTEN;
 import static io.weir.node.upgrade.StoredData.bytes;
 import static io.weir.node.upgrade.StoredData.json;
@@ -31,6 +32,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -49,6 +51,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("on-request")
 class StoredDataWriter {
     private static final Instant END_OF_MAY = Instant.parse("2026-05-31T12:00:00Z");
+
+    /** A minute of usage with fewer rows is always stored as a whole. */
+    private static final int LATE_ROUTES = 64;
 
     /** A line that names a release is left out for the earlier ones. */
     private static final String CONFIGURATION =
@@ -89,6 +94,7 @@ class StoredDataWriter {
               - { name: metered, match: { path: /metered }, policies: [keys], respond: { status: 200 } } # 0.5.0
               - { name: guarded, match: { path: /guarded }, policies: [networks, keys, abusers], respond: { status: 404 } } # 0.5.0
               - { name: regional, match: { path: /regional }, to: regional } # 0.5.0
+            @LATE@ # 0.6.0
             plans: # 0.4.0
               - { name: free, routes: [sold], quota: { requests: 3, per: month } } # 0.4.0
               - { name: gold, routes: [sold], quota: { requests: 100, per: month }, approval: true } # 0.4.0
@@ -144,6 +150,9 @@ class StoredDataWriter {
             if (release == V0_3_0) {
                 diverge(data);
             }
+            if (release.isAtLeast(V0_6_0)) {
+                crashWithChangedUsage(data, folder.resolve("node-0/usage"));
+            }
             pack(folder);
             if (release.isAtLeast(V0_5_0)) {
                 cluster.startAgain(0);
@@ -163,6 +172,13 @@ class StoredDataWriter {
                 .replace("@MALLORY@", Sha256.hex(bytes("mallory-key")))
                 .replace("@DAVE@", Sha256.hex(bytes("dave-key")))
                 .replace("@SCANNER@", Sha256.hex(bytes("scanner-key")))
+                .replace(
+                        "@LATE@",
+                        IntStream.range(0, LATE_ROUTES)
+                                .mapToObj(
+                                        "  - { name: late-%d, match: { path: /late-%<d }, policies: [keys], respond: { status: 200 } }"
+                                                ::formatted)
+                                .collect(Collectors.joining("\n")))
                 .replace("@TEXT@", text);
         // A rejected attempt would be in the audit log.
         Await.until(cluster.node(node)::output, () -> cluster.isReady(node) || lacksOnlyAConfiguration(cluster));
@@ -354,6 +370,26 @@ class StoredDataWriter {
         Await.until(
                 () -> "the audit log has the ban",
                 () -> data.cluster.get(0, "/v1/audit?limit=1000").contains("abusers"));
+    }
+
+    /** An orderly stop would merge the changed rows into the file of their minute. */
+    private static void crashWithChangedUsage(StoredData data, Path usage) {
+        FakeTime.startingAt(WRITTEN.plus(Duration.ofMinutes(5))).forEach(data.cluster::set);
+        data.cluster.startAgain(0);
+        for (int route = 0; route < LATE_ROUTES; route++) {
+            expect(200, data.request(0, "/late-" + route, "alice-key"));
+        }
+        awaitFile(usage, "MINUTE-.*-" + LATE_ROUTES + "(\\.usage1|-after-.*)");
+        expect(200, data.request(0, "/late-0", "dave-key"));
+        awaitFile(usage, "MINUTE-.*-after-" + LATE_ROUTES + "\\.change1");
+        data.cluster.node(0).kill();
+    }
+
+    private static void awaitFile(Path folder, String pattern) {
+        Await.result(
+                names -> pattern + " among " + names,
+                () -> List.of(Objects.requireNonNull(folder.toFile().list())),
+                names -> names.stream().anyMatch(name -> name.matches(pattern)));
     }
 
     /** The command line of the release encrypts it. */

@@ -450,7 +450,7 @@ public final class CoreLog implements Extension {
 
         @Override
         public boolean isClusterUpdated() {
-            return view().allAtLeast(Release.V0_5_0);
+            return view().allAtLeast(Release.REQUIRED);
         }
 
         @Override

@@ -107,13 +107,12 @@ public final class EdgeRoster implements Extension {
     }
 
     private void onMessage(EdgeMessage message) {
-        if (message instanceof EdgeMessage.Heartbeat beat && !Release.V0_5_0.isReachedBy(member(beat.edge()))) {
+        if (message instanceof EdgeMessage.Heartbeat beat && !Release.REQUIRED.isReachedBy(member(beat.edge()))) {
             new Effects()
                     .send(
                             beat.edge().address(),
                             new EdgeMessage.Rejected(
-                                    system.address().toString(),
-                                    "it runs release 0.4.0 or older (expected 0.5.0 or newer); update it"));
+                                    system.address().toString(), "it " + Release.TOO_OLD + "; update it"));
         } else {
             state.onMessage(message, System.nanoTime());
         }

@@ -80,11 +80,10 @@ final class LogNetwork implements Network {
         }
     }
 
-    /** Only a reachable member of another region does. A node that restarts may return with the previous release. */
+    /** Only a reachable member of another region does. */
     private boolean takesCompressed(String address) {
         Members members = Members.of(system);
         return members.hasRegions()
-                && members.allAtLeast(Release.V0_6_0)
                 && members.reachable().stream()
                         .anyMatch(member -> !members.isNear(member)
                                 && member.address().toString().equals(address));

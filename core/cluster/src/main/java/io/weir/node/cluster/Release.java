@@ -5,13 +5,20 @@ import java.util.stream.Stream;
 import org.apache.pekko.cluster.Member;
 
 /**
- * The releases that can be members of this node's cluster, oldest first. A node announces the roles of all of them, so a later release
+ * The releases whose roles members look for, oldest first. A node announces the roles of all of them, so a later release
  * also counts as each earlier one. Features use {@link Members#allAtLeast}.
  */
 public enum Release {
-    /** Its nodes require the first four roles of each member, and use what the release has added only if all have the last. */
+    /** Nodes of 0.6.0 require these roles of each member. */
     V0_5_0("quiet", "serves-edges", "refreshes", "log", "release:0.5.0"),
-    V0_6_0("release:0.6.0");
+    V0_6_0("release:0.6.0"),
+    V0_7_0("release:0.7.0");
+
+    /** The oldest release that may be a member. */
+    public static final Release REQUIRED = V0_6_0;
+
+    /** Describes a node that has not reached {@link #REQUIRED}. */
+    public static final String TOO_OLD = "runs release 0.5.0 or older (expected 0.6.0 or newer)";
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
     private final List<String> roles;

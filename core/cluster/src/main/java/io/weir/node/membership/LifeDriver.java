@@ -5,7 +5,6 @@ import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
-import io.weir.node.cluster.Release;
 import io.weir.node.cluster.decide.NodeLife;
 import io.weir.node.cluster.decide.NodeLife.Action;
 import io.weir.node.cluster.decide.NodeLife.Contact;
@@ -134,8 +133,7 @@ public final class LifeDriver {
                 members.isCore(),
                 members.isIsolated(),
                 present.log.whenCaughtUp().toCompletableFuture().isDone(),
-                intact && stored.equals(history) && !pauses.isCatchingUp(),
-                !members.all().stream().allMatch(Release.V0_6_0::isReachedBy));
+                intact && stored.equals(history) && !pauses.isCatchingUp());
     }
 
     private void perform(Action action, Attached present) {

@@ -267,8 +267,7 @@ final class ModelLife implements Machine.Life, LogJoin.Effects {
                 link.isEmpty(),
                 isIsolated(),
                 hasLog,
-                intact && !paused,
-                false);
+                intact && !paused);
         perform(life.observe(facts, now()));
     }
 

@@ -144,7 +144,7 @@ final class ConfigProposer {
                 Outcome.Unavailable.timedOut(liveState.compiling().map(LiveConfigState.Compiling::describe)));
     }
 
-    /** Nodes must fetch and store the configuration. Those of 0.5.0 do not report that they are compiling it. */
+    /** Nodes must fetch and store the configuration. */
     private Duration timeout(Configuration configuration) {
         return log.roundTrips()
                 .extend(log.decideWithin(), ROUND_TRIPS)

@@ -143,7 +143,7 @@ final class StagingWait {
             return !verdict.isCompletedExceptionally() && verdict.getNow(LATE).rejected();
         }
 
-        /** A node that is done has to keep its candidate, so it is called too. Nodes of 0.5.0 do not serve the call. */
+        /** A node that is done has to keep its candidate, so it is called too. */
         void prolong() {
             calls.call(
                             node,

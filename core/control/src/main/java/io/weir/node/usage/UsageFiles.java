@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class UsageFiles {
     static final String FETCHED_AGAIN = "; the counts are fetched again if another node has them";
 
-    /** The suffixes have the version of the format. Release 0.5.0 ignores changes. */
+    /** The suffixes have the version of the format. */
     private static final Pattern NAME = Pattern.compile(
             "(MINUTE|HOUR|DAY)-(\\d{1,18})-([0-9a-f]{1,16})-(\\d{1,18})(?:\\.usage1|-after-(\\d{1,18})\\.change1)");
 

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /** Saves this node's counts, and copies from another node the segments that are newer there. Thread-safe, never blocks. */
 final class UsageReplicator implements CursorPull.Store<Cursor> {
@@ -39,10 +38,9 @@ final class UsageReplicator implements CursorPull.Store<Cursor> {
 
     /**
      * @param deflated for another region
-     * @param held what the caller {@link UsageStore#held has} of each segment. A node of 0.5.0 sends none and ignores it, so it gets and
-     *     sends whole segments
+     * @param held what the caller {@link UsageStore#held has} of each segment
      */
-    record Wanted(List<Segment> segments, boolean deflated, @Nullable List<Long> held) {}
+    record Wanted(List<Segment> segments, boolean deflated, List<Long> held) {}
 
     /** @param handled how many of the wanted segments this covers, including those that are gone */
     record Fetched(List<Content> contents, int handled, boolean deflated) {}
@@ -110,13 +108,10 @@ final class UsageReplicator implements CursorPull.Store<Cursor> {
 
     private List<Content> lacking(Wanted wanted, int index) throws IOException {
         Segment segment = wanted.segments.get(index);
-        if (wanted.held != null) {
-            List<Content> chain = store.since(segment, wanted.held.get(index));
-            if (chain.size() <= 1 || Content.size(chain) <= MAX_CHANGE_BYTES) {
-                return chain;
-            }
-        }
-        return store.get(segment).stream().toList();
+        List<Content> chain = store.since(segment, wanted.held.get(index));
+        return chain.size() <= 1 || Content.size(chain) <= MAX_CHANGE_BYTES
+                ? chain
+                : store.get(segment).stream().toList();
     }
 
     @Override

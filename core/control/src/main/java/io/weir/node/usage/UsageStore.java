@@ -178,7 +178,7 @@ final class UsageStore {
         }
     }
 
-    /** Leaves only files that release 0.5.0 reads too. */
+    /** Leaves one file for each segment. */
     void close() throws IOException {
         tryWriteInventory();
         merge(Long.MAX_VALUE);

@@ -4,9 +4,7 @@ import static io.weir.node.testkit.TestUsage.request;
 import static io.weir.node.usage.UsageTableTest.allRows;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.weir.node.state.ExchangeRecord;
-import io.weir.node.state.NodeCalls.Topic;
 import io.weir.node.support.Folders;
 import io.weir.node.support.Worker;
 import io.weir.node.testkit.Damage;
@@ -19,7 +17,6 @@ import io.weir.node.usage.UsageStore.Segment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,19 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UsageReplicatorTest {
     private static final Instant START = Instant.parse("2026-12-01T00:00:00Z");
     private static final Cursor BEGINNING = new Cursor(0, 0);
-
-    /** The messages as release 0.5.0 has them. */
-    private static final Topic<OldWanted, OldFetched> OLD_FETCH =
-            new Topic<>("usage-fetch", OldWanted.class, OldFetched.class);
-
-    @JsonIgnoreProperties(ignoreUnknown = true)
-    record OldWanted(List<Segment> segments, boolean deflated) {}
-
-    @JsonIgnoreProperties(ignoreUnknown = true)
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record OldContent(Segment segment, byte[] bytes) {}
-
-    record OldFetched(List<OldContent> contents, int handled, boolean deflated) {}
 
     @TempDir
     private Path folder;
@@ -302,27 +286,5 @@ class UsageReplicatorTest {
         assertThat(origin.files(".change1")).isEmpty();
         assertThat(allRows(Files.readAllBytes(origin.files("-130.usage1").get(0))))
                 .isEqualTo(allRows(expected.values().iterator().next().encode()));
-    }
-
-    @Test
-    void aNodeOfThePreviousReleaseGetsAndSendsWholeMinutes() throws IOException {
-        Node origin = withTwoChanges("origin");
-        Node old = new Node("old");
-        OldFetched fetched = old.calls
-                .call("origin", OLD_FETCH, new OldWanted(origin.segments(), false), Duration.ofMinutes(1))
-                .toCompletableFuture()
-                .join();
-        assertThat(fetched.contents).hasSize(1);
-        old.store.put(new Content(fetched.contents.get(0).segment, fetched.contents.get(0).bytes));
-        old.calls.serve(OLD_FETCH, wanted -> disk.call(() -> fetched));
-
-        Node copy = new Node("near");
-        copy.pull(old);
-        copy.assertComplete();
-
-        origin.saveNewCustomers(3);
-        copy.pull(origin);
-        assertThat(copy.files(".change1")).hasSize(1);
-        copy.assertComplete();
     }
 }

@@ -11,7 +11,9 @@ import java.util.function.BooleanSupplier;
  * no timer. Confined to one loop.
  */
 public final class Housekeeping {
-    private static final String FORMATS = "formats";
+    /** What all members of the cluster can read. */
+    public static final String FORMATS = "formats";
+
     private static final String COMPARISONS = Change.UNFOLLOWED + "comparisons";
 
     /** They are in no backup. */

@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -48,13 +47,9 @@ final class StrikeSender {
     /**
      * @param cause of the last one
      * @param standby whether another node writes the ban if it can
-     * @param routes where they came from; a node of 0.5.0 sends none
+     * @param routes where they came from
      */
-    record Strikes(BanKey key, int count, String cause, boolean standby, List<String> routes) {
-        Strikes {
-            routes = Objects.requireNonNullElse(routes, List.of());
-        }
-    }
+    record Strikes(BanKey key, int count, String cause, boolean standby, List<String> routes) {}
 
     private record Queued(BanKey key, BanTerms terms, String cause, List<String> routes, int count, long time) {
         Queued followedBy(Queued last) {

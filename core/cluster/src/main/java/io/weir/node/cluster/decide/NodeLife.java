@@ -150,16 +150,9 @@ public final class NodeLife {
      * @param isolated see {@code Members.isIsolated}
      * @param hasLog whether the copy of the log has caught up once in this actor system
      * @param trusted false after a pause until the node has caught up, after damage, and if the cluster was formed anew
-     * @param oldMembers whether a member runs a release that does not name a node that goes on as missing
      */
     public record Facts(
-            Contact contact,
-            Standing standing,
-            boolean core,
-            boolean isolated,
-            boolean hasLog,
-            boolean trusted,
-            boolean oldMembers) {}
+            Contact contact, Standing standing, boolean core, boolean isolated, boolean hasLog, boolean trusted) {}
 
     private record Transition(Event event, Set<State> from, State to, Action action) {}
 
@@ -173,7 +166,6 @@ public final class NodeLife {
 
     private boolean goesOn;
     private boolean trusted = true;
-    private boolean oldMembers;
     private OptionalLong lastCutOff = OptionalLong.empty();
     private OptionalLong majoritySince = OptionalLong.empty();
     private Duration pause = Duration.ZERO;
@@ -241,9 +233,6 @@ public final class NodeLife {
         attempt.isolatedSince = since(facts.isolated, attempt.isolatedSince, now);
         majoritySince =
                 since(returning && (facts.contact == Contact.LEADER || member && !facts.isolated), majoritySince, now);
-        oldMembers = member ? facts.oldMembers : oldMembers;
-        // A node that has started alone has not known the releases of the others.
-        goesOn &= !facts.oldMembers;
         lastCutOff = state == CUT_OFF ? OptionalLong.of(now) : lastCutOff;
         // A follower gets no status while all is well, so the leader was there until the first status without it.
         if (facts.contact == Contact.LEADER || attempt.hadLeader) {
@@ -313,7 +302,7 @@ public final class NodeLife {
     private void restart(Transition row, long now) {
         if (!returning) {
             boolean wasCutOff = state == CUT_OFF || wasCutOffWithin(RECENT_CUT, now);
-            goesOn = mode == IsolationMode.SERVE && wasCutOff && trusted && !oldMembers;
+            goesOn = mode == IsolationMode.SERVE && wasCutOff && trusted;
             majoritySince = OptionalLong.empty();
         }
         goesOn &= row.action == RESTART; // an orderly leave ends the voter

@@ -19,7 +19,6 @@ class NodeLifeTest {
     private NodeLife life = new NodeLife(IsolationMode.SERVE, true);
     private boolean core = true;
     private boolean trusted = true;
-    private boolean updated = true;
 
     private static long nanos(int second) {
         return Duration.ofSeconds(second - 1_000L).toNanos(); // the clock may be negative
@@ -32,13 +31,12 @@ class NodeLifeTest {
 
     /** Before the log has caught up. */
     private Action joining(int second, Contact contact, Standing standing) {
-        return life.observe(new Facts(contact, standing, core, false, false, trusted, !updated), nanos(second));
+        return life.observe(new Facts(contact, standing, core, false, false, trusted), nanos(second));
     }
 
     private Action member(int second, boolean isolated) {
         Contact contact = isolated ? Contact.CUT_OFF : Contact.LEADER;
-        return life.observe(
-                new Facts(contact, Standing.MEMBER, core, isolated, true, trusted, !updated), nanos(second));
+        return life.observe(new Facts(contact, Standing.MEMBER, core, isolated, true, trusted), nanos(second));
     }
 
     private void serve(int second) {
@@ -60,17 +58,15 @@ class NodeLifeTest {
 
     @ParameterizedTest
     @CsvSource({
-        "SERVE,              true,  true,  true,  RESTART, true",
-        "SERVE,              false, true,  true,  RESTART, false",
-        "SERVE,              true,  false, true,  RESTART, false",
-        "SERVE,              true,  true,  false, RESTART, false",
-        "REFUSE_CREDENTIALS, true,  true,  true,  RESTART, false",
-        "STOP,               true,  true,  true,  EXIT,    false"
+        "SERVE,              true,  true,  RESTART, true",
+        "SERVE,              false, true,  RESTART, false",
+        "SERVE,              true,  false, RESTART, false",
+        "REFUSE_CREDENTIALS, true,  true,  RESTART, false",
+        "STOP,               true,  true,  EXIT,    false"
     })
     void aRemovedNodeGoesOnOnlyIfItHasServedThroughACut(
-            IsolationMode mode, boolean cut, boolean isTrusted, boolean allUpdated, Action action, boolean goesOn) {
+            IsolationMode mode, boolean cut, boolean isTrusted, Action action, boolean goesOn) {
         life = new NodeLife(mode, false);
-        updated = allUpdated;
         serve(0);
         member(10, cut);
         trusted = isTrusted;
@@ -107,14 +103,6 @@ class NodeLifeTest {
         life.on(Event.CAUGHT_UP, nanos(3));
         assertThat(life.holds()).isFalse();
         assertThat(life.state()).isEqualTo(State.SERVING);
-    }
-
-    @Test
-    void aNodeThatGoesOnHoldsRequestsOnceItFindsAMemberOfThePreviousRelease() {
-        returnFromACut();
-        updated = false;
-        joining(1, Contact.LEADER, Standing.JOINING);
-        assertThat(life.holds()).isTrue();
     }
 
     @ParameterizedTest
