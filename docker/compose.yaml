@@ -14,7 +14,7 @@ x-node: &node
   environment: &settings
     WEIR_PROFILE: static
     WEIR_CLUSTER_SEEDS: 172.30.77.11:7400,172.30.77.12:7400,172.30.77.13:7400
-    WEIR_NODE_DOCUMENT: /etc/weir/weir.yaml
+    WEIR_NODE_DOCUMENT: /etc/weir/conf/weir.yaml
     WEIR_CLUSTER_TLS_TRUST: /etc/weir/certs/cluster-ca.pem
     WEIR_ADMIN_ADDRESS: 0.0.0.0
     WEIR_ADMIN_TLS_CERTIFICATE: /etc/weir/certs/localhost.pem
@@ -53,7 +53,7 @@ services:
       WEIR_CLUSTER_TLS_KEY: /etc/weir/certs/node-node-1.key
     volumes:
       - node-1:/var/lib/weir
-      - ./weir.yaml:/etc/weir/weir.yaml:ro
+      - ./conf:/etc/weir/conf:ro
       - certs-node-1:/etc/weir/certs:ro
     ports: ["127.0.0.1:8080:8080", "127.0.0.1:8180:8180"]
     networks: { weir: { ipv4_address: 172.30.77.11 } }
@@ -67,7 +67,7 @@ services:
       WEIR_CLUSTER_TLS_KEY: /etc/weir/certs/node-node-2.key
     volumes:
       - node-2:/var/lib/weir
-      - ./weir.yaml:/etc/weir/weir.yaml:ro
+      - ./conf:/etc/weir/conf:ro
       - certs-node-2:/etc/weir/certs:ro
     ports: ["127.0.0.1:8081:8080", "127.0.0.1:8181:8180"]
     networks: { weir: { ipv4_address: 172.30.77.12 } }
@@ -81,7 +81,7 @@ services:
       WEIR_CLUSTER_TLS_KEY: /etc/weir/certs/node-node-3.key
     volumes:
       - node-3:/var/lib/weir
-      - ./weir.yaml:/etc/weir/weir.yaml:ro
+      - ./conf:/etc/weir/conf:ro
       - certs-node-3:/etc/weir/certs:ro
     ports: ["127.0.0.1:8082:8080", "127.0.0.1:8182:8180"]
     networks: { weir: { ipv4_address: 172.30.77.13 } }

@@ -27,6 +27,14 @@ class ContainerFilesTest {
         assertThat(service.at("/environment/WEIR_NODE_NAME").asText()).isEqualTo(node);
     }
 
+    /** Such a mount keeps the old text when an editor replaces the file. */
+    @ParameterizedTest
+    @CsvSource({"README.md", "docs/operate/installation.md", "docker/compose.yaml", "examples/compose-site/compose.yaml"
+    })
+    void noConfigurationIsMountedAsASingleFile(String file) throws IOException {
+        assertThat(Files.readString(Repository.path(file))).doesNotContainPattern("\\.yaml:/etc/weir");
+    }
+
     @Test
     void onlyTheServiceThatMakesTheCertificatesHasTheKeysOfTheAuthorities() throws IOException {
         JsonNode services = new ObjectMapper()
