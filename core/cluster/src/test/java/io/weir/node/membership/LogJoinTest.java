@@ -82,6 +82,15 @@ class LogJoinTest {
                 .isTrue();
     }
 
+    @Test
+    void aNodeWithTheDataOfAnotherClusterSaysWhatOnlyItHasAndHowToSaveIt() {
+        Peer other = new Peer("new", "new", "new", new History("second", 1), SERVING, Phase.RUNNING, Role.LEADER, 0, 0);
+
+        assertThat(LogJoin.obstacle(leaderWith(other)).orElseThrow())
+                .contains("another cluster than new", "consumers, keys, revocations and counts", "weir backup FILE")
+                .doesNotContain("empty");
+    }
+
     private static LogStatus withThirdVoter(LogStatus status, boolean alive) {
         List<LogStatus.Voting> voters = List.of(
                 new LogStatus.Voting("self", status.self().presence().uid(), true),
