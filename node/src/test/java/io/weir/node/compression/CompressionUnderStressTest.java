@@ -3,6 +3,7 @@ package io.weir.node.compression;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.coding.Plain;
+import io.weir.node.support.Parallelism;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.NoLeaks;
@@ -36,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CompressionUnderStressTest {
     private static final String HEAD = "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\n";
     private static final String CHUNKED = HEAD + "Transfer-Encoding: chunked\r\n\r\n";
-    private static final int MAX_AT_WORK = 256;
+    private static final int MAX_AT_WORK = Parallelism.ofProcess().limitPerLoop(256);
 
     private static TestGateway gateway(TestBackend backend, String policies, String names) {
         return TestGateway.single(Documents.to(backend)

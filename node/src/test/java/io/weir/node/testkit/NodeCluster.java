@@ -195,7 +195,7 @@ public abstract sealed class NodeCluster implements AutoCloseable permits Embedd
         }
         for (String given : more) {
             String setting = given.startsWith(node + ":") ? given.substring(2) : given;
-            if (Character.isUpperCase(setting.charAt(0))) {
+            if (Character.isUpperCase(setting.charAt(0)) || setting.startsWith("_")) {
                 variables.put(setting.split("=", 2)[0], setting.split("=", 2)[1]);
             } else if (!Character.isDigit(setting.charAt(0))) {
                 settings.add(setting.replace("@CLUSTER@", clusterPorts.get(0).toString()));

@@ -11,6 +11,7 @@ import io.weir.config.model.ContentCoding;
 import io.weir.node.coding.ContentDecoder.BrotliDecompressor;
 import io.weir.node.coding.ContentDecoder.DeflateDecompressor;
 import io.weir.node.coding.ContentDecoder.ZstdDecompressor;
+import io.weir.node.support.Parallelism;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -228,7 +229,7 @@ public final class Codings {
 
     /** Writes one gzip member (RFC 1952). Deflaters are pooled per event loop and released with its thread. */
     private static final class GzipCompressor implements Compressor {
-        private static final int MAX_IDLE = 8;
+        private static final int MAX_IDLE = Parallelism.ofProcess().limitPerLoop(8);
         private static final int MAX_LEVEL = 9;
         private static final byte[] HEAD = {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0, 0, (byte) 0xff};
         private static final FastThreadLocal<Idle> IDLE = new FastThreadLocal<>() {

@@ -19,7 +19,15 @@ class ParallelismTest {
         "192, 16384, 192, 32768"
     })
     void theHeapLimitsTheCoresAndTheirQueues(int processors, long heapMib, int cores, int completions) {
-        assertThat(Parallelism.of(processors, heapMib << 20)).isEqualTo(new Parallelism(cores, completions));
+        assertThat(Parallelism.of(processors, heapMib << 20))
+                .extracting(Parallelism::cores, Parallelism::completions)
+                .containsExactly(cores, completions);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 256, 256", "8, 512, 256", "32, 512, 64", "192, 512, 32", "192, 16384, 256"})
+    void theLimitsOfManyLoopsShrink(int processors, long heapMib, int limit) {
+        assertThat(Parallelism.of(processors, heapMib << 20).limitPerLoop(256)).isEqualTo(limit);
     }
 
     @Test

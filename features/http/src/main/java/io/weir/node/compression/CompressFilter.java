@@ -5,6 +5,7 @@ import io.weir.config.model.ContentCoding;
 import io.weir.config.model.Route.Action;
 import io.weir.node.coding.Codings;
 import io.weir.node.coding.Compressor;
+import io.weir.node.support.Parallelism;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.ResponseTranslation;
@@ -31,7 +32,7 @@ public final class CompressFilter implements Filter {
     static final HeaderName ACCEPT_ENCODING = HeaderName.of("accept-encoding");
 
     /** Active compressors per loop. Each takes up to 1.5 MiB, and event streams can last for hours. */
-    private static final int MAX_ACTIVE = 256;
+    private static final int MAX_ACTIVE = Parallelism.ofProcess().limitPerLoop(256);
 
     private static final FastThreadLocal<int[]> ACTIVE = new FastThreadLocal<>() {
         @Override
