@@ -69,7 +69,11 @@ final class ProxyCommand implements Callable<Integer> {
     @Option(names = "--acme-trust", paramLabel = "FILE", description = "Verifies a private ACME server, in PEM.")
     private @Nullable Path trust;
 
-    @Option(names = "--email", paramLabel = "ADDRESS", description = "Where the authority sends its messages.")
+    @Option(
+            names = "--email",
+            paramLabel = "ADDRESS",
+            description =
+                    "A contact for the authority. Let's Encrypt sends no warnings of expiry; weir status has them.")
     private @Nullable String email;
 
     @Option(names = "--print", description = "Only prints the configuration.")
@@ -152,8 +156,13 @@ final class ProxyCommand implements Callable<Integer> {
         requireHost("--listen", listen);
         requireHost("--listen-tls", listenTls);
         for (String host : hosts) {
+            if (host.matches("[\\d.]+|\\[?[\\p{XDigit}.]*:[\\p{XDigit}.]*:[\\p{XDigit}:.]*]?")) {
+                throw new IllegalArgumentException("--host " + host
+                        + ": Weir orders no certificates for IP addresses (expected a DNS name)."
+                        + " Without --host, there is plain HTTP; weir cert local makes a local certificate");
+            }
             if (directory == null
-                    && (!host.contains(".") || host.matches("(?i).*\\.(?:localhost|local|test|internal)|[\\d.]+"))) {
+                    && (!host.contains(".") || host.matches("(?i).*\\.(?:localhost|local|test|internal)"))) {
                 throw new IllegalArgumentException("--host " + host
                         + ": Let's Encrypt has no certificate for it (expected a public name, or --acme-directory)."
                         + " Without --host, there is plain HTTP; weir cert local makes a local certificate");

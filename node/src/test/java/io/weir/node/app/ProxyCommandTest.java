@@ -63,7 +63,7 @@ class ProxyCommandTest {
                 "99999|endpoints",
                 "https://a:1 b:2|expected all or none",
                 "3000 --host localhost|weir cert local",
-                "3000 --host 192.0.2.7|a public name",
+                "3000 --host 192.0.2.7|Weir orders no certificates for IP addresses",
                 "3000 --host *.example.com|dns-01",
                 "3000 --email ops@example.com|expected --host",
                 "3000 --listen :80|--listen :80 has no host (expected 127.0.0.1:80"

@@ -14,6 +14,7 @@ import io.weir.node.support.NodeClock;
 import io.weir.node.x509.decide.CertificateHosts;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -80,6 +81,18 @@ final class OrderAttempt {
                         .allMatch(CertificateHosts.of(held.get().leaf())::covers);
         return course.due(
                 OrderFingerprint.of(terms), held.map(material -> ValidityPeriod.of(material.chain())), covers);
+    }
+
+    /** Why a certificate that is still missing is not ordered now. A pause after failures outlasts a restart. */
+    Optional<String> pause(String name, Acme terms) {
+        OrderState course = history.get(name);
+        Instant due = due(course, terms, Optional.empty());
+        if (course.failures() == 0 || !due.isAfter(clock.instant())) {
+            return Optional.empty();
+        }
+        return Optional.of("the next order is at " + due.truncatedTo(ChronoUnit.SECONDS) + ", because the last one "
+                + (course.ordering() ? "did not finish" : "failed: " + course.problem())
+                + ". To try again now, run: weir cert order " + name);
     }
 
     /** Whether it is time for {@link #checkRenewal}. */
@@ -208,9 +221,10 @@ final class OrderAttempt {
 
     private Outcome failed(String name, OrderState course) throws InterruptedException {
         LOG.error(
-                "certificate {}: not issued: {}; the previous one stays in use; attempt {}, next at {}",
+                "certificate {}: not issued: {}; {}; attempt {}, next at {}",
                 name,
                 course.problem(),
+                held(name).isPresent() ? "the previous one stays in use" : "its hosts have no certificate yet",
                 course.failures(),
                 course.notBefore());
         try {

@@ -54,6 +54,9 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
     /** Certificates whose attempt could not start. All others go first. */
     private final Set<String> passedOver = new HashSet<>();
 
+    /** Certificates whose state this node has logged, by an attempt or as a pause. */
+    private final Set<String> logged = new HashSet<>();
+
     private String trying = "";
     private boolean busy;
     private int resting;
@@ -106,11 +109,13 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
             Set<String> declared = ports.live().get().certificates().stream()
                     .map(Certificate::name)
                     .collect(Collectors.toSet());
+            logged.retainAll(declared);
             thread.execute(() -> ports.run().cleanUp(declared));
         }
         if (resting > 0) {
             resting--;
         } else if (!busy) {
+            logPauses();
             Optional<Certificate> next = longestOverdue();
             if (next.isEmpty() && !passedOver.isEmpty()) {
                 passedOver.clear();
@@ -119,6 +124,19 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
             next.ifPresentOrElse(certificate -> begin(certificate, true), this::checkRenewals);
         }
         return this;
+    }
+
+    private void logPauses() {
+        for (Certificate one : ports.live().get().certificates()) {
+            if (one.source() instanceof Acme terms
+                    && !logged.contains(one.name())
+                    && ports.certificates().current(one.name()) == null) {
+                ports.run().pause(one.name(), terms).ifPresent(reason -> {
+                    logged.add(one.name());
+                    LOG.warn("certificate {}: {}", one.name(), reason);
+                });
+            }
+        }
     }
 
     private Optional<Certificate> longestOverdue() {
@@ -176,6 +194,9 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
     private Behavior<OrderCommand> ended(OrderCommand.Ended ended) {
         busy = false;
         resting = 0;
+        if (ended.outcome() == Outcome.FAILED || ended.outcome() == Outcome.ISSUED) {
+            logged.add(trying);
+        }
         if (ended.outcome() == Outcome.NOT_TRIED) {
             resting = BACKOFF_TICKS;
             passedOver.add(trying);

@@ -62,11 +62,14 @@ final class OrderAttemptTest {
                 new TestClock());
     }
 
-    private Outcome order() throws InterruptedException {
+    private Certificate shop() {
         String text = "weir: 1\ncertificates: [{ name: shop, acme: { hosts: [shop.test], directory: \""
                 + server.directory() + "\" } }]\n";
-        Certificate certificate =
-                ConfigReader.read(text, "test.yaml").orThrow().certificates().get(0);
+        return ConfigReader.read(text, "test.yaml").orThrow().certificates().get(0);
+    }
+
+    private Outcome order() throws InterruptedException {
+        Certificate certificate = shop();
         return run.order(certificate, (Acme) certificate.source());
     }
 
@@ -99,6 +102,20 @@ final class OrderAttemptTest {
         ahead = Duration.ofMinutes(61);
         assertThat(order()).isEqualTo(Outcome.FAILED);
         assertThat(courses.get("shop").failures()).isEqualTo(2);
+    }
+
+    @Test
+    void aPauseAfterAFailureIsExplainedWithTheCommandThatEndsIt() throws Exception {
+        Acme terms = (Acme) shop().source();
+        assertThat(run.pause("shop", terms)).isEmpty();
+        refuse(Map.of("Retry-After", "3600"));
+        order();
+
+        assertThat(run.pause("shop", terms).orElseThrow())
+                .contains("the next order is at 2", "rateLimited")
+                .endsWith("weir cert order shop");
+        ahead = Duration.ofMinutes(61);
+        assertThat(run.pause("shop", terms)).isEmpty();
     }
 
     @Test
