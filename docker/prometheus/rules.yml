@@ -59,13 +59,13 @@ groups:
           summary: "{{ $labels.upstream }} has no healthy endpoint"
           description: GET /v1/upstreams has the reasons.
       - alert: WeirCertificateExpires
-        # A short-lived ACME certificate never has 14 days left.
+        # It covers the certificates of the cluster and the admin API, and trusted authorities too. A short-lived one never has 14 days left.
         expr: min by (job, certificate) (weir_certificate_expiry_days unless weir_certificate_on_schedule == 1) < 14
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.certificate }} expires in {{ $value | humanize }} days"
-          description: Replace it, or see in GET /v1/certificates why it is not renewed.
+          description: Replace it. weir status names its nodes, and why it is not renewed.
       - alert: WeirLimitsWithoutOwner
         expr: weir_limit_shares_awake > 0
         for: 1m

@@ -87,7 +87,7 @@ enum Kind {
             "certificate",
             "certificates",
             "certificates",
-            "name source DAYS-LEFT=daysLeft names ORDER=order/state problem ORDER-PROBLEM=order/problem | issuer serial listeners",
+            "name source DAYS-LEFT=daysLeft names ORDER=order/state problem ORDER-PROBLEM=order/problem | issuer serial listeners USED-BY=usedBy",
             "name"),
     SESSIONS(
             "session",
@@ -227,7 +227,8 @@ enum Kind {
             case CERTIFICATES ->
                 !Json.text(item, "problem").isEmpty()
                         || Json.text(item, "order/state").equals("failed")
-                        || item.path("daysLeft").asDouble() < (item.hasNonNull("order") ? 0 : 14);
+                        || item.path("daysLeft").asDouble()
+                                < (item.hasNonNull("order") || item.has("shortLived") ? 0 : 14);
             case ERRORS, ALERTS -> Json.text(item, "state").matches("open|regressed|firing");
             case ROLLOUTS -> Json.text(item, "state").equals("rolled-back");
             case MAINTENANCE -> item.path("enabled").asBoolean();

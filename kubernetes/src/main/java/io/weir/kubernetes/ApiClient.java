@@ -49,6 +49,11 @@ final class ApiClient implements AutoCloseable {
     private final HttpClient http;
     private final String server;
 
+    /** PEM, as it was when the client was made; empty if there is none. */
+    final byte[] authorities;
+
+    final byte[] clientCertificate;
+
     /** A response other than 2xx, or an error in a watch. */
     static final class StatusException extends IOException {
         private static final long serialVersionUID = 1L;
@@ -77,7 +82,9 @@ final class ApiClient implements AutoCloseable {
         void accept(JsonNode event) throws IOException;
     }
 
-    private ApiClient(Config config) {
+    private ApiClient(Config config) throws IOException {
+        authorities = Kubeconfig.pem(config.getCaCertData(), config.getCaCertFile());
+        clientCertificate = Kubeconfig.pem(config.getClientCertData(), config.getClientCertFile());
         // Each watch has its own connection, so one that has died silently ends with that watch.
         config.setHttp2Disable(true);
         // The library would repeat a throttled request at once: it misses Retry-After, whose name the JDK has in lower

@@ -8,8 +8,11 @@ import io.fabric8.kubernetes.client.OAuthTokenProvider;
 import io.fabric8.kubernetes.client.internal.KubeConfigUtils;
 import io.weir.config.parse.NamedFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a kubeconfig, including the user's {@code tokenFile}, which the library ignores. Blocks. */
 final class Kubeconfig {
@@ -31,6 +34,19 @@ final class Kubeconfig {
             config.setOauthTokenProvider(new TokenFile(tokenFile, inline == null ? readToken(tokenFile) : inline));
         }
         return config;
+    }
+
+    /** A certificate that is given in base64, or else by its file. Empty if it is not given. */
+    static byte[] pem(@Nullable String data, @Nullable String file) throws IOException {
+        if (data != null) {
+            return data.contains("-----")
+                    ? data.getBytes(StandardCharsets.UTF_8)
+                    : Base64.getMimeDecoder().decode(data);
+        }
+        return file == null
+                ? new byte[0]
+                : NamedFiles.text("a certificate for the API server", Path.of(file))
+                        .getBytes(StandardCharsets.UTF_8);
     }
 
     private static String readToken(Path file) throws IOException {

@@ -27,6 +27,7 @@ public final class KubernetesController implements Controller {
     @Override
     public Runnable start(NodeSettings.Kubernetes settings, ControllerHost host) throws IOException {
         ApiClient api = ApiClient.connect(settings.kubeconfig());
+        host.setCertificates(api.authorities, api.clientCertificate);
         Reconciler reconciler = new Reconciler(api, host, settings(settings));
         Definitions definitions = new Definitions();
         ReadFailures failures = new ReadFailures(host.clock(), host::setProblem);

@@ -48,4 +48,12 @@ public interface ControllerHost {
         /** The cause is not in the text, so another attempt may succeed. */
         record Failed(String reason) implements Result {}
     }
+
+    /**
+     * Reports what the controller uses towards the API server, so that its expiry is watched.
+     *
+     * @param authorities PEM; empty if there are none
+     * @param client PEM; empty if it has no client certificate
+     */
+    void setCertificates(byte[] authorities, byte[] client);
 }

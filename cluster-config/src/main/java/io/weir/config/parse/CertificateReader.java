@@ -88,7 +88,8 @@ final class CertificateReader {
                                     + " loopback. By using it, you accept the server's terms of service.")
                             .required("directory", ValueTypes.SECURE_URL, NOWHERE),
                     hosts(fields),
-                    fields.about("The address to which the server sends its messages.")
+                    fields.about(
+                                    "The address to which the server may send messages. Let's Encrypt sends no warnings of expiry.")
                             .value("contact", ValueType.matching("`mailto:ADDRESS`", MAIL, CONTACT)),
                     fields.about(
                                     "How the server checks that the hosts are yours. `http-01` uses"
@@ -136,8 +137,9 @@ final class CertificateReader {
             if (!fields.has("hosts")) {
                 fields.missing("hosts", "a list of " + HOSTS);
             }
-            List<String> hosts = fields.about("The names in the certificate, at most 100."
-                            + " [Wildcards](reference/acme.md#wildcards) need `dns-01` or `dns-persist-01`.")
+            List<String> hosts = fields.about(
+                            "The DNS names in the certificate, at most 100. Let's Encrypt allows only 25 with the profiles `shortlived` and `tlsserver`."
+                                    + " [Wildcards](reference/acme.md#wildcards) need `dns-01` or `dns-persist-01`.")
                     .words("hosts", ValueTypes.HOST.parsedBy(AcmeReader::host, HOSTS));
             Set<String> seen = new HashSet<>();
             for (String host : hosts) {
@@ -153,7 +155,7 @@ final class CertificateReader {
             return hosts;
         }
 
-        /** Most CAs do not issue for IP addresses. */
+        /** Orders for IP addresses (RFC 8738) are not supported. */
         private static Optional<String> host(String text) {
             return ValueParsers.hostPattern(text)
                     .filter(host -> !host.equals("*") && !host.startsWith("[") && !ValueParsers.isV4(host));

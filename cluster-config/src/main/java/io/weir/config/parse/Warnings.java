@@ -81,6 +81,7 @@ public final class Warnings {
         all.addAll(bounded(ofVariables(document)));
         all.addAll(bounded(ofCredentials(document)));
         all.addAll(bounded(ofStickyCookies(document)));
+        all.addAll(bounded(AcmeWarnings.of(document)));
         all.addAll(bounded(UnknownNames.warnings(document, isStored)));
         return all;
     }

@@ -14,7 +14,6 @@ import io.weir.node.audit.ClusterAudit;
 import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.backup.S3Store;
 import io.weir.node.certificates.CertificateWiring;
-import io.weir.node.certificates.NodeCertificates;
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreRole;
@@ -51,6 +50,7 @@ import io.weir.node.support.Metrics;
 import io.weir.node.support.NodeClock;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.tokens.ClusterTokens;
+import io.weir.node.x509.UsedCertificates;
 import io.weir.protocol.admin.NodeReport;
 import java.io.IOException;
 import java.util.List;
@@ -96,6 +96,7 @@ final class ControlWiring {
                         .with(Telemetry.class, telemetry)
                         .with(Metrics.class, telemetry)
                         .with(Thresholds.class, use -> {}));
+        node.provide(UsedCertificates.class, new UsedCertificates(node.clock(), node.blocking()));
         Voters.get(system).serve(calls);
         Voters.get(system).registerMetrics(telemetry);
         SentMessages.of(system).registerMetrics(telemetry);
@@ -113,7 +114,6 @@ final class ControlWiring {
         node.provide(EndpointObservations.class, dataPlane);
         node.provide(EndpointStatus.EndpointStatuses.class, process.statuses);
         node.provide(CertificateWiring.class, keys);
-        node.provide(NodeCertificates.class, keys.certificates());
         node.provide(Vault.class, keys.vault());
         node.provide(Secrets.class, secrets);
         modules.forEach(module -> module.joined(node));

@@ -34,6 +34,7 @@ import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.internals.pekko.PrivateActors;
+import io.weir.node.membership.ClusterTls;
 import io.weir.node.membership.JoinWatch;
 import io.weir.node.membership.LifeDriver;
 import io.weir.node.membership.Membership;
@@ -60,6 +61,7 @@ import io.weir.node.upgrade.Upgrade;
 import io.weir.node.upgrade.UpgradeModule;
 import io.weir.node.warmup.ReadyPeers;
 import io.weir.node.warmup.WarmUp;
+import io.weir.node.x509.UsedCertificates;
 import io.weir.policy.api.ConfigFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -223,6 +225,7 @@ final class WeirNode {
         SystemdNotifier.ofEnvironment().ifPresent(systemd -> notifySystemd(systemd, own, admin));
         Optional<String> others = discoveryTarget(settings.cluster());
         others.ifPresent(they -> lifecycle.starting("a cluster: this node has not joined " + they + " yet"));
+        ClusterTls.find(own.system()).ifPresent(tls -> lifecycle.watchObstacle(tls::obstacle));
         Membership.seedAliasWarning(settings.cluster()).ifPresent(LOG::warn);
         CompletableFuture<?> ended = own.whenEnded().toCompletableFuture();
         awaitRole(own, ended);
@@ -264,6 +267,7 @@ final class WeirNode {
             join(own, ended);
         }
         if (!ended.isDone()) {
+            lifecycle.watchObstacle(Optional::empty);
             lifecycle.starting("the node is starting");
             DataPlane dataPlane = open(own, control, telemetry, admin);
             control.node
@@ -393,6 +397,9 @@ final class WeirNode {
         watchFiles(own, "listener-tls-files", FILE_POLL_INTERVAL, dataPlane::refreshTls);
         adminTls.ifPresent(
                 ownTls -> Periodic.startBlocking(own.system(), "admin-tls-files", FILE_POLL_INTERVAL, ownTls::refresh));
+        UsedCertificates used = control.node.get(UsedCertificates.class);
+        adminTls.ifPresent(ownTls -> used.add(ownTls::inUse));
+        ClusterTls.find(own.system()).ifPresent(ownTls -> used.add(now -> ownTls.inUse()));
         control.joined(dataPlane, keys, secrets);
         NodeContext node = control.node;
         SnapshotCompiler compiler = new SnapshotCompiler(

@@ -59,7 +59,9 @@ public record CacheWiring(Caches caches, ClusterPurges purges, ClusterPeers peer
         if (server == null) {
             return;
         }
-        PeerTls tls = settings.tls().map(files -> tls(files, system)).orElse(null);
+        PeerTls tls = ClusterTls.find(system)
+                .map(credential -> tls(credential, system))
+                .orElse(null);
         HostPort address = new HostPort(settings.address().host(), settings.peerPort());
         try {
             int port = dataPlane.openPeerListener(address, server, tls).getPort();
@@ -71,8 +73,7 @@ public record CacheWiring(Caches caches, ClusterPurges purges, ClusterPeers peer
         }
     }
 
-    private static PeerTls tls(NodeSettings.ClusterTls files, ActorSystem<?> system) {
-        ClusterTls credential = ClusterTls.of(files);
+    private static PeerTls tls(ClusterTls credential, ActorSystem<?> system) {
         Periodic.startBlocking(
                 system,
                 "peer-tls-files",

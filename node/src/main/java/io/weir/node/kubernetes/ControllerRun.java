@@ -10,7 +10,12 @@ import io.weir.config.parse.Parts;
 import io.weir.config.size.HeapGuard;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Outcome;
+import io.weir.node.certificates.PemText;
+import io.weir.node.x509.UsedCertificate;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +34,8 @@ final class ControllerRun implements ControllerHost {
     private final boolean awaitsDocument;
     private volatile Runnable onRevision = () -> {};
     private volatile Optional<ControllerProblem> problem = Optional.empty();
+    private volatile List<X509Certificate> authorities = List.of();
+    private volatile List<X509Certificate> clientChain = List.of();
     private boolean ended;
 
     /** Used only by the thread that calls {@link #apply}. */
@@ -51,6 +58,24 @@ final class ControllerRun implements ControllerHost {
     @Override
     public InstantSource clock() {
         return clock;
+    }
+
+    @Override
+    public void setCertificates(byte[] trusted, byte[] client) {
+        authorities = PemText.certificatesIn(trusted);
+        clientChain = PemText.certificatesIn(client);
+    }
+
+    List<UsedCertificate> certificates(String source, Instant now) {
+        String user = "Kubernetes controller";
+        List<UsedCertificate> all = new ArrayList<>();
+        if (!authorities.isEmpty()) {
+            all.add(UsedCertificate.ofTrust("weir.kubernetes.trust", source, List.of(user), authorities, now));
+        }
+        if (!clientChain.isEmpty()) {
+            all.add(UsedCertificate.ofClient("weir.kubernetes.certificate", source, user, clientChain));
+        }
+        return all;
     }
 
     void activated() {

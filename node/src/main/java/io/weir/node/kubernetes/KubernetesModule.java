@@ -7,6 +7,7 @@ import io.weir.node.feature.NodeModule;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.LocalSecrets;
 import io.weir.node.status.ControllerStatus;
+import io.weir.node.x509.UsedCertificates;
 import java.util.Optional;
 
 /** The Kubernetes controller. Unless it is enabled, none of its other classes is loaded. */
@@ -25,6 +26,7 @@ public final class KubernetesModule implements NodeModule {
         node.provide(Pods.class, kubernetes::pods);
         node.provide(LocalSecrets.OfCluster.class, new LocalSecrets.OfCluster(kubernetes.secrets()));
         node.provide(ControllerStatus.class, kubernetes::problem);
+        node.get(UsedCertificates.class).add(kubernetes::certificates);
         node.beforeFirstRevision(kubernetes::whenCaughtUp);
     }
 

@@ -15,8 +15,10 @@ import io.weir.node.state.Snapshots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;
+import io.weir.node.x509.UsedCertificate;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,6 +94,16 @@ public final class KubernetesWiring {
         return (current == null ? startProblem : current.problem()).filter(problem -> problem.since()
                 .plus(MIN_PROBLEM_AGE)
                 .isBefore(NodeScope.clock(system).instant()));
+    }
+
+    /** Empty unless this node runs the controller. */
+    public List<UsedCertificate> certificates(Instant now) {
+        ControllerRun current = run;
+        String source = settings.kubernetes()
+                .flatMap(NodeSettings.Kubernetes::kubeconfig)
+                .map(file -> "file:" + file)
+                .orElse("service account");
+        return current == null ? List.of() : current.certificates(source, now);
     }
 
     public void registerMetrics(Metrics metrics) {

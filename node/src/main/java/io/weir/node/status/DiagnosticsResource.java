@@ -14,6 +14,7 @@ import io.weir.node.state.NodeCalls;
 import io.weir.node.status.NodeChecks.ClockReading;
 import io.weir.node.support.OpenFiles;
 import io.weir.node.support.ProcessMemory;
+import io.weir.node.x509.decide.CertificatePurpose;
 import io.weir.protocol.admin.DiagnosticsReport;
 import io.weir.protocol.admin.DiagnosticsReport.Check;
 import io.weir.protocol.admin.DiagnosticsReport.Task;
@@ -198,6 +199,15 @@ public final class DiagnosticsResource implements AdminExtension {
     private Check certificate(Path file) {
         try {
             X509Certificate own = ClusterTls.readCertificate(file);
+            Optional<String> unfit = CertificatePurpose.problem(List.of(CertificatePurpose.values()), own);
+            if (unfit.isPresent()) {
+                return judge.check(
+                        "cluster-tls",
+                        true,
+                        false,
+                        file + " " + unfit.get(),
+                        "replace it with one for servers and clients");
+            }
             return judge.certificate(
                     own.getNotBefore().toInstant(), own.getNotAfter().toInstant(), clock.instant());
         } catch (IOException e) {

@@ -16,6 +16,7 @@ import io.weir.node.admin.FakeNode;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.TestClock;
+import io.weir.node.x509.UsedCertificate;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -330,5 +332,32 @@ class AdminTlsTest {
                 .build()
                 .send(request.build(), HttpResponse.BodyHandlers.discarding())
                 .statusCode();
+    }
+
+    @Test
+    void aReplacementThatIsExpiredOrNotForServersIsReportedAndNotUsed() throws IOException {
+        AdminTls tls = AdminTls.of(
+                new NodeSettings.AdminTls(
+                        folder.resolve("admin.pem"),
+                        folder.resolve("admin.key"),
+                        Optional.of(folder.resolve("clients.pem")),
+                        false,
+                        WHO),
+                Duration.ZERO,
+                new TestClock());
+        List<UsedCertificate> before = tls.inUse(Instant.now());
+        assertThat(before.get(1).chain()).containsExactly(CLIENTS.certificate());
+
+        Map.of(
+                        "lacks serverAuth",
+                        SERVERS.leaf("localhost").client(),
+                        "expired at",
+                        SERVERS.leaf("localhost").expired())
+                .forEach((reason, leaf) -> {
+                    leaf.issue().write(folder, "admin");
+                    UsedCertificate after = tls.inUse(Instant.now()).get(0);
+                    assertThat(after.chain()).isEqualTo(before.get(0).chain());
+                    assertThat(after.problem()).contains(reason);
+                });
     }
 }

@@ -44,6 +44,7 @@ import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestUsage;
 import io.weir.node.usage.ClusterUsage;
+import io.weir.node.x509.UsedCertificates;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
@@ -110,7 +111,12 @@ class MetricsDocumentTest {
             new KubernetesWiring(system, settings, snapshots, Sealer.UNAVAILABLE).registerMetrics(metrics);
             ClusterDns.start(system, settings.dns(), snapshots).registerMetrics(metrics);
             CertificateWiring.start(settings, Sealer.UNAVAILABLE, LocalSecrets.NO_CLUSTER, system)
-                    .open(system, snapshots, new OutboundCalls(new TestClock()), metrics);
+                    .open(
+                            system,
+                            snapshots,
+                            new OutboundCalls(new TestClock()),
+                            new UsedCertificates(new TestClock(), Runnable::run),
+                            metrics);
             new IdentityProviders(
                             new OutboundCalls(new TestClock()),
                             ref -> new byte[0],

@@ -13,13 +13,16 @@ public record CertificatesReport(List<Certificate> certificates) {
     /**
      * Times are RFC 3339. Certificate details are omitted if there is no usable certificate.
      *
+     * @param name in the configuration; or a node setting, or the reference in a field {@code trust}
      * @param source {@code file:PATH} or {@code env:NAME} of its chain, {@code uploaded} or {@code acme}
      * @param live whether it is in the live configuration
      * @param listeners the live listeners that serve it
+     * @param usedBy what presents or trusts it, such as {@code upstream orders}
      * @param names the DNS names and addresses it covers
      * @param key e.g. {@code EC P-256}
      * @param chain subjects, leaf first
      * @param daysLeft until the earliest expiry in the chain, rounded down; negative once expired
+     * @param shortLived true for a short-lived certificate of a setting or a {@code trust} file that has more than a quarter of its lifetime left
      * @param sha256 of the leaf in DER, lower-case hex
      * @param since when it was read, uploaded or issued
      * @param problem an issue that needs attention
@@ -31,6 +34,7 @@ public record CertificatesReport(List<Certificate> certificates) {
             String source,
             boolean live,
             List<String> listeners,
+            List<String> usedBy,
             String subject,
             String issuer,
             String serial,
@@ -40,6 +44,7 @@ public record CertificatesReport(List<Certificate> certificates) {
             @Schema(format = "date-time") String notBefore,
             @Schema(format = "date-time") String notAfter,
             @Nullable Long daysLeft,
+            @Nullable Boolean shortLived,
             String sha256,
             boolean stapled,
             @Schema(format = "date-time") String since,

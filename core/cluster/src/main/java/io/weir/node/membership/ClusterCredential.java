@@ -2,6 +2,9 @@ package io.weir.node.membership;
 
 import io.weir.config.parse.NamedFiles;
 import io.weir.node.state.TlsContexts;
+import io.weir.node.state.TrustAnchors;
+import io.weir.node.x509.decide.CertificatePurpose;
+import io.weir.node.x509.decide.CertificateRules;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +23,9 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -37,10 +42,11 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
  *
  * @param context accepts only trusted peers that share a name with the leaf
  * @param chain leaf first
- * @param trustEnd when the last authority expires that has issued a certificate of the chain; {@link Instant#MAX} if none has
+ * @param authority the trusted one that has issued a certificate of the chain; of several, the last to expire
  * @param names the leaf's alternative names, in lower case
  */
-record ClusterCredential(SSLContext context, List<X509Certificate> chain, Instant trustEnd, Set<String> names) {
+record ClusterCredential(
+        SSLContext context, List<X509Certificate> chain, Optional<X509Certificate> authority, Set<String> names) {
     private static final byte[] SAMPLE = "weir".getBytes(StandardCharsets.US_ASCII);
 
     /**
@@ -65,8 +71,11 @@ record ClusterCredential(SSLContext context, List<X509Certificate> chain, Instan
         }
     }
 
-    /** @throws IOException naming the unusable part, never quoting its content */
-    static ClusterCredential of(Texts texts) throws IOException {
+    /**
+     * @param onServer see {@link NamesakesTrust#of}
+     * @throws IOException naming the unusable part, never quoting its content
+     */
+    static ClusterCredential of(Texts texts, Consumer<Optional<String>> onServer) throws IOException {
         List<X509Certificate> chain = certificates(texts.certificate(), "certificate");
         List<X509Certificate> authorities = certificates(texts.trust(), "trust");
         PrivateKey key = key(texts.key());
@@ -76,20 +85,49 @@ record ClusterCredential(SSLContext context, List<X509Certificate> chain, Instan
             checkKeyMatches(key, chain.get(0));
             Set<String> names = names(chain.get(0));
             return new ClusterCredential(
-                    TlsContexts.of(keys, NamesakesTrust.of(trust, names)), chain, trustEnd(chain, authorities), names);
+                    TlsContexts.of(keys, NamesakesTrust.of(trust, names, onServer)),
+                    chain,
+                    authority(chain, authorities),
+                    names);
         } catch (GeneralSecurityException e) {
             throw new IOException(
                     "the node's certificate, key and trust cannot be used together: " + e.getMessage(), e);
         }
     }
 
-    private static Instant trustEnd(List<X509Certificate> chain, List<X509Certificate> authorities) {
+    private static Optional<X509Certificate> authority(List<X509Certificate> chain, List<X509Certificate> authorities) {
         return authorities.stream()
                 .filter(authority -> chain.stream()
-                        .anyMatch(one -> one.getIssuerX500Principal().equals(authority.getSubjectX500Principal())))
-                .map(authority -> authority.getNotAfter().toInstant())
-                .max(Comparator.naturalOrder())
-                .orElse(Instant.MAX);
+                        .anyMatch(one -> one.equals(authority) || CertificateRules.ChainOrder.isIssuer(authority, one)))
+                .max(Comparator.comparing(authority -> authority.getNotAfter().toInstant()));
+    }
+
+    /** Why other nodes reject the certificate at this time. */
+    Optional<String> problem(Instant now) {
+        return CertificateRules.validityProblem(chain, now)
+                .or(this::usageProblem)
+                .or(() -> authority
+                        .filter(own -> TrustAnchors.isExpired(own, now))
+                        .map(own -> "has an authority in weir.cluster.tls.trust that expired at "
+                                + own.getNotAfter().toInstant()));
+    }
+
+    /** A node is both a server and a client of the others. */
+    Optional<String> usageProblem() {
+        return CertificatePurpose.problem(List.of(CertificatePurpose.values()), chain.get(0))
+                .or(() -> names.isEmpty()
+                        ? Optional.of("has no subject alternative name (expected one that all nodes have)")
+                        : Optional.empty());
+    }
+
+    /** Why {@code next} must not replace this one. A change of the trusted authorities alone is always accepted. */
+    Optional<String> objection(ClusterCredential next, Instant now) {
+        if (next.chain.equals(chain) || problem(now).isPresent()) {
+            return Optional.empty();
+        }
+        return authority.isPresent() && next.authority.isEmpty()
+                ? Optional.of("is not issued by an authority in weir.cluster.tls.trust")
+                : next.problem(now);
     }
 
     /** Whether a verified peer belongs to this cluster, whose nodes share a name. */

@@ -1,10 +1,11 @@
 package io.weir.node.membership;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.weir.config.formation.NodeSettings;
+import io.weir.node.cluster.NodeScope;
 import io.weir.node.membership.ClusterCredential.Texts;
+import io.weir.node.support.NodeClock;
 import io.weir.node.x509.ExpiryLog;
+import io.weir.node.x509.UsedCertificate;
 import io.weir.node.x509.decide.ExpiryLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,14 +14,15 @@ import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,86 +32,94 @@ import scala.Option;
  * Mutual TLS 1.3 between nodes. Both ends verify the chain against {@code weir.cluster.tls.trust} and require a name in
  * common with their own certificate, so that a shared CA admits only nodes.
  *
- * <p>A new connection triggers a file reload at most every few seconds. Unusable files are reported and the last valid
+ * <p>A new connection triggers a file reload at most every few seconds. Files that other nodes would reject are reported, and the last valid
  * ones stay in use.
  *
  * <p>Modelled on Pekko's {@code RotatingKeysSSLEngineProvider}, which supports neither EC keys, intermediates, nor a
- * second CA during rotation. Instantiated by Artery by class name. Thread-safe.
+ * second CA during rotation. A node has one instance, for all its actor systems and its peer port. Thread-safe.
  */
 public final class ClusterTls implements SSLEngineProvider {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterTls.class);
-    private static final String SECTION = "pekko.remote.artery.ssl.weir";
     private static final String[] PROTOCOLS = {"TLSv1.3"};
 
-    private final Path certificate;
-    private final Path key;
-    private final Path trust;
-    private final long reloadIntervalNanos;
+    private static final String NAME = "weir.cluster.tls.certificate";
+    private static final List<String> USED_BY = List.of("cluster traffic");
 
+    private final NodeSettings.ClusterTls files;
+    private final long reloadIntervalNanos;
     private final ExpiryLog expiry;
     private final ExpiryLog trustExpiry;
-
     private volatile Held held;
 
-    /** @param lookedNanos when the files were last compared with it */
-    private record Held(Texts texts, ClusterCredential credential, long lookedNanos) {}
+    /** Why the certificate of the node that this one has last connected to is out of date. */
+    private volatile Optional<String> peerProblem = Optional.empty();
 
-    /** Called by Artery. */
-    public ClusterTls(ActorSystem system) {
-        this(system.settings().config().getConfig(SECTION));
-    }
+    /**
+     * @param lookedNanos when the files were last compared with it
+     * @param rejection why the files are not in use; empty if they are
+     */
+    private record Held(Texts texts, ClusterCredential credential, long lookedNanos, String rejection) {}
 
-    private ClusterTls(Config config) {
-        certificate = Path.of(config.getString("certificate"));
-        key = Path.of(config.getString("key"));
-        trust = Path.of(config.getString("trust"));
-        expiry = new ExpiryLog(LOG, "weir.cluster.tls.certificate (" + certificate + ")");
-        trustExpiry = new ExpiryLog(LOG, "of this node's authority in weir.cluster.tls.trust (" + trust + ")");
-        reloadIntervalNanos = config.getDuration("look-again").toNanos();
+    /**
+     * @param lookAgain the minimum interval between the reloads that connections cause
+     * @throws UncheckedIOException if the files are unusable
+     */
+    ClusterTls(NodeSettings.ClusterTls files, Duration lookAgain) {
+        this.files = files;
+        expiry = new ExpiryLog(LOG, NAME + " (" + files.certificate() + ")");
+        trustExpiry = new ExpiryLog(LOG, "of this node's authority in weir.cluster.tls.trust (" + files.trust() + ")");
+        reloadIntervalNanos = lookAgain.toNanos();
         try {
-            held = load(Texts.read(certificate, key, trust));
+            held = load(read());
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }
+        LOG.info("cluster traffic uses TLS, as {}", held.credential.names());
+        held.credential
+                .problem(NodeClock.SYSTEM.instant())
+                .ifPresent(problem -> LOG.error("other nodes reject this one, because {} {}", NAME, problem));
     }
 
-    private static Map<String, Object> own(NodeSettings.ClusterTls settings, Duration lookAgain) {
-        Map<String, Object> own = new LinkedHashMap<>();
-        own.put("certificate", settings.certificate().toString());
-        own.put("key", settings.key().toString());
-        own.put("trust", settings.trust().toString());
-        own.put("look-again", lookAgain);
-        return own;
+    /** @throws UncheckedIOException if the files are unusable */
+    public static ClusterTls of(NodeSettings.ClusterTls files) {
+        return new ClusterTls(files, Duration.ZERO);
     }
 
-    /**
-     * The settings that enable TLS in Artery.
-     *
-     * @param lookAgain the minimum interval between reloads
-     * @throws UncheckedIOException if the files are unusable, to fail before the actor system starts
-     */
-    static Config config(NodeSettings.ClusterTls settings, Duration lookAgain) {
-        Map<String, Object> own = own(settings, lookAgain);
-        ClusterTls checked = new ClusterTls(ConfigFactory.parseMap(own));
-        LOG.info("cluster traffic uses TLS, as {}", checked.held.credential.names());
-        return ConfigFactory.parseMap(
-                Map.of(
-                        "pekko.remote.artery.transport",
-                        "tls-tcp",
-                        "pekko.remote.artery.ssl.ssl-engine-provider",
-                        ClusterTls.class.getName(),
-                        SECTION,
-                        own),
-                "weir cluster TLS");
+    /** The node's instance; empty if its cluster traffic is not encrypted. */
+    public static Optional<ClusterTls> find(ActorSystem<?> system) {
+        return NodeScope.of(system).find(ClusterTls.class);
     }
 
-    /**
-     * Creates an instance for connections outside Artery.
-     *
-     * @throws UncheckedIOException if the files are unusable
-     */
-    public static ClusterTls of(NodeSettings.ClusterTls settings) {
-        return new ClusterTls(ConfigFactory.parseMap(own(settings, Duration.ZERO)));
+    /** Logs why the node cannot join. If a certificate is the cause, the usual advice would split the cluster. */
+    static void warnOfWait(ActorSystem<?> system, Logger log, String usual) {
+        log.warn(find(system)
+                .flatMap(ClusterTls::obstacle)
+                .map(obstacle -> "this node waits for " + obstacle)
+                .orElse(usual));
+    }
+
+    /** What the node waits for, if a certificate keeps it from other nodes. Does not block. */
+    public Optional<String> obstacle() {
+        return held.credential
+                .problem(NodeClock.SYSTEM.instant())
+                .map(problem -> NAME + " (" + files.certificate() + ") " + problem)
+                .or(() -> peerProblem)
+                .map(problem -> "a usable certificate: " + problem + ". Replace the files; a restart is not needed");
+    }
+
+    /** Reloads the files, and returns the certificate and the authority in use. Blocks. */
+    public List<UsedCertificate> inUse() {
+        Held now = reload();
+        String problem = now.rejection.isEmpty()
+                ? now.credential.usageProblem().orElse("")
+                : UsedCertificate.notReplaced(now.rejection);
+        List<UsedCertificate> all = new ArrayList<>();
+        all.add(new UsedCertificate(NAME, "file:" + files.certificate(), USED_BY, now.credential.chain(), problem));
+        now.credential
+                .authority()
+                .ifPresent(own -> all.add(new UsedCertificate(
+                        "weir.cluster.tls.trust", "file:" + files.trust(), USED_BY, List.of(own), "")));
+        return all;
     }
 
     /** The context from the last reload. It accepts only cluster nodes. */
@@ -125,12 +135,14 @@ public final class ClusterTls implements SSLEngineProvider {
 
     /** Reloads the files and checks certificate expiry. Blocks; one thread at a time. */
     public void refresh(Instant now) {
-        ClusterCredential credential = current();
+        ClusterCredential credential = reload().credential;
         Instant end = ExpiryLevel.end(credential.chain());
         expiry.check(end, now);
-        if (credential.trustEnd().isBefore(end)) {
-            trustExpiry.check(credential.trustEnd(), now);
-        }
+        credential
+                .authority()
+                .map(own -> own.getNotAfter().toInstant())
+                .filter(end::isAfter)
+                .ifPresent(trustEnd -> trustExpiry.check(trustEnd, now));
     }
 
     @Override
@@ -179,33 +191,46 @@ public final class ClusterTls implements SSLEngineProvider {
 
     private ClusterCredential current() {
         Held now = held;
-        if (System.nanoTime() - now.lookedNanos < reloadIntervalNanos) {
-            return now.credential;
-        }
-        // Concurrent connections may reload the same files; the last write wins.
-        held = reload(now);
-        return held.credential;
+        return (System.nanoTime() - now.lookedNanos < reloadIntervalNanos ? now : reload()).credential;
     }
 
-    private Held reload(Held before) {
-        Held unchanged = new Held(before.texts, before.credential, System.nanoTime());
+    /** Concurrent callers may reload the same files; the last write wins. */
+    private Held reload() {
+        Held before = held;
+        Held after;
         try {
-            Texts texts = Texts.read(certificate, key, trust);
-            if (texts.equals(before.texts)) {
-                return unchanged;
-            }
-            Held after = load(texts);
-            LOG.info("the certificate for cluster traffic was reloaded for new connections");
-            return after;
+            after = replacement(before);
         } catch (IOException e) {
-            LOG.warn(
-                    "the certificate for cluster traffic cannot be reloaded, the previous one stays in use: {}",
-                    e.getMessage());
-            return unchanged;
+            after = new Held(before.texts, before.credential, System.nanoTime(), String.valueOf(e.getMessage()));
+            if (!after.rejection.equals(before.rejection)) {
+                LOG.warn(
+                        "the certificate for cluster traffic cannot be reloaded, the previous one stays in use: {}",
+                        after.rejection);
+            }
         }
+        held = after;
+        return after;
     }
 
-    private static Held load(Texts texts) throws IOException {
-        return new Held(texts, ClusterCredential.of(texts), System.nanoTime());
+    private Held replacement(Held before) throws IOException {
+        Texts texts = read();
+        if (texts.equals(before.texts)) {
+            return new Held(texts, before.credential, System.nanoTime(), "");
+        }
+        Held after = load(texts);
+        Optional<String> objection = before.credential.objection(after.credential, NodeClock.SYSTEM.instant());
+        if (objection.isPresent()) {
+            throw new IOException("the new certificate " + objection.get());
+        }
+        LOG.info("the certificate for cluster traffic was reloaded for new connections");
+        return after;
+    }
+
+    private Texts read() throws IOException {
+        return Texts.read(files.certificate(), files.key(), files.trust());
+    }
+
+    private Held load(Texts texts) throws IOException {
+        return new Held(texts, ClusterCredential.of(texts, problem -> peerProblem = problem), System.nanoTime(), "");
     }
 }

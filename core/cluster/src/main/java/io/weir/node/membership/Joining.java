@@ -207,7 +207,9 @@ final class Joining {
                         return false;
                     }
                     if (contacts.knowsCluster() && !warned.getAndSet(true)) {
-                        LOG.warn(
+                        ClusterTls.warnOfWait(
+                                system,
+                                LOG,
                                 "this node waits for a majority of the core nodes to give it a role. If all of them are"
                                         + " lost for good, start it with --form-cluster and restore a backup");
                     }
@@ -379,6 +381,11 @@ final class Joining {
         @Override
         public void warn(String message) {
             LOG.warn(message);
+        }
+
+        @Override
+        public void warnOfWait(String message) {
+            ClusterTls.warnOfWait(system, LOG, message);
         }
     }
 }

@@ -45,6 +45,11 @@ public final class LogJoin {
         void waitFor(String reason);
 
         void warn(String message);
+
+        /** The message has advice for the case that the other nodes are down. */
+        default void warnOfWait(String message) {
+            warn(message);
+        }
     }
 
     /** @param cores the uids of the core nodes in this node's cluster */
@@ -249,7 +254,7 @@ public final class LogJoin {
         effects.waitFor(reason);
         if (logs && !warned) {
             warned = true;
-            effects.warn("this node waits for " + reason);
+            effects.warnOfWait("this node waits for " + reason);
         }
     }
 

@@ -48,6 +48,7 @@ import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.remote.RemoteTransportException;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,11 +107,15 @@ public final class Membership {
         Config plain = Notifications.bounded(
                 ControlPlaneConfig.pekkoConfig(settings, Joining.startsAsCore(settings, durable, known)),
                 settings.role());
-        Config pekko = settings.cluster()
-                .tls()
-                .map(tls -> ClusterTls.config(tls, plain.getDuration("pekko.remote.artery.ssl.weir.look-again")))
-                .orElse(ConfigFactory.empty())
-                .withFallback(plain);
+        Optional<ClusterTls> tls = settings.cluster().tls().map(files -> {
+            Duration lookAgain = plain.getDuration("pekko.remote.artery.ssl.weir.look-again");
+            return scope.map(kept -> kept.keep(ClusterTls.class, () -> new ClusterTls(files, lookAgain)))
+                    .orElseGet(() -> new ClusterTls(files, lookAgain));
+        });
+        Config pekko = tls.isEmpty()
+                ? plain
+                : ConfigFactory.parseMap(Map.of("pekko.remote.artery.transport", "tls-tcp"))
+                        .withFallback(plain);
         Downing downing = new Downing(pekko);
         Config stopping = stopTimeouts(pekko, scope.map(NodeScope::clock).orElse(NodeClock.SYSTEM));
         List<String> roles = new ArrayList<>(pluginRoles);
@@ -118,7 +123,9 @@ public final class Membership {
             roles.add(Members.RETURNING_ROLE);
         }
         ActorSystem<Void> system = create(
-                downing.config().withFallback(withOwn(settings, durable, roles, pekko.withFallback(stopping))), scope);
+                downing.config().withFallback(withOwn(settings, durable, roles, pekko.withFallback(stopping))),
+                scope,
+                tls);
         EndedProcesses.Detector.useClockOf(system);
 
         if (settings.cluster().tls().isEmpty() && settings.profile() != Profile.LOCAL) {
@@ -162,13 +169,15 @@ public final class Membership {
                 });
     }
 
-    private static ActorSystem<Void> create(Config config, Optional<NodeScope> scope) {
-        ActorSystemSetup plain = ActorSystemSetup.create(BootstrapSetup.create(config));
+    private static ActorSystem<Void> create(Config config, Optional<NodeScope> scope, Optional<ClusterTls> tls) {
+        ActorSystemSetup bare = ActorSystemSetup.create(BootstrapSetup.create(config));
+        ActorSystemSetup setup = tls.map(engines -> bare.withSetup(SSLEngineProviderSetup.create(system -> engines)))
+                .orElse(bare);
         try {
             return ActorSystem.create(
                     Behaviors.empty(),
                     ControlPlaneConfig.SYSTEM_NAME,
-                    scope.map(plain::withSetup).orElse(plain));
+                    scope.map(setup::withSetup).orElse(setup));
         } catch (RemoteTransportException e) {
             throw new IllegalStateException(e.getMessage() + " (see weir.cluster.address and weir.cluster.port)", e);
         }

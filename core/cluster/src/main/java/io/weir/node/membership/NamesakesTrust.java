@@ -1,12 +1,17 @@
 package io.weir.node.membership;
 
+import io.weir.node.support.NodeClock;
+import io.weir.node.x509.decide.CertificateRules;
 import java.net.Socket;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -19,16 +24,19 @@ final class NamesakesTrust extends X509ExtendedTrustManager {
 
     private final X509ExtendedTrustManager chains;
     private final Set<String> names;
+    private final Consumer<Optional<String>> onServer;
 
-    private NamesakesTrust(X509ExtendedTrustManager chains, Set<String> names) {
+    private NamesakesTrust(X509ExtendedTrustManager chains, Set<String> names, Consumer<Optional<String>> onServer) {
+        this.onServer = onServer;
         this.chains = chains;
         this.names = names;
     }
 
-    static TrustManager[] of(TrustManager[] managers, Set<String> names) {
+    /** @param onServer for each node that this one connects to, gets why its certificate is out of date, or nothing */
+    static TrustManager[] of(TrustManager[] managers, Set<String> names, Consumer<Optional<String>> onServer) {
         for (TrustManager manager : managers) {
             if (manager instanceof X509ExtendedTrustManager chains) {
-                return new TrustManager[] {new NamesakesTrust(chains, names)};
+                return new TrustManager[] {new NamesakesTrust(chains, names, onServer)};
             }
         }
         throw new IllegalStateException("no X.509 trust manager is available");
@@ -82,6 +90,8 @@ final class NamesakesTrust extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        onServer.accept(CertificateRules.validityProblem(List.of(chain), NodeClock.SYSTEM.instant())
+                .map(problem -> "the certificate of the node " + chain[0].getSubjectX500Principal() + " " + problem));
         check(chain, () -> chains.checkServerTrusted(chain, type, engine));
     }
 

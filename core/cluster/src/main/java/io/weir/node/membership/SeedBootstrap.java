@@ -383,10 +383,13 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
                 && !known.containsValue(ClusterFormation.Seed.MEMBER)
                 && !hasMajority(known)) {
             warned = true;
-            LOG.warn(
-                    "too few of the other seeds ({}) can be reached: this node waits until a majority of weir.cluster.seeds can"
-                            + " form a cluster. If no other node runs, and none will, start it with --form-cluster",
-                    others.stream().map(HostPort::toString).collect(Collectors.joining(", ")));
+            ClusterTls.warnOfWait(
+                    getContext().getSystem(),
+                    LOG,
+                    "too few of the other seeds ("
+                            + others.stream().map(HostPort::toString).collect(Collectors.joining(", "))
+                            + ") can be reached: this node waits until a majority of weir.cluster.seeds can"
+                            + " form a cluster. If no other node runs, and none will, start it with --form-cluster");
         }
     }
 

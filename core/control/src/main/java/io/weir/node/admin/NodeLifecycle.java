@@ -13,6 +13,7 @@ public final class NodeLifecycle {
     private volatile boolean stopping;
     private volatile Supplier<Duration> loopStall = () -> Duration.ZERO;
     private volatile Supplier<Optional<String>> repair = Optional::empty;
+    private volatile Supplier<Optional<String>> obstacle = Optional::empty;
     private volatile BooleanSupplier warmingUp = () -> false;
     private volatile BooleanSupplier readyMeanwhile = () -> false;
     private volatile BooleanSupplier returnsWithRegion = () -> false;
@@ -40,6 +41,11 @@ public final class NodeLifecycle {
     /** @param stall the longest time for which one of the event loops has not turned */
     public void watchLoops(Supplier<Duration> stall) {
         loopStall = stall;
+    }
+
+    /** @param cause if present while the node starts, it is shown in place of the reason */
+    public void watchObstacle(Supplier<Optional<String>> cause) {
+        obstacle = cause;
     }
 
     /** @param damage present while the node repairs its files */
@@ -90,6 +96,6 @@ public final class NodeLifecycle {
             return Optional.of("the node is shutting down");
         }
         String reason = pending;
-        return reason.isEmpty() ? Optional.empty() : Optional.of(reason);
+        return reason.isEmpty() ? Optional.empty() : Optional.of(obstacle.get().orElse(reason));
     }
 }

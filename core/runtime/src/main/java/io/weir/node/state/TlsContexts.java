@@ -86,21 +86,30 @@ public final class TlsContexts {
      */
     public static List<X509Certificate> trustedCertificates(SecretRef ref, Secrets secrets) {
         try {
-            byte[] text = secrets.read(ref);
+            return certificates(secrets.read(ref), ref.toString());
+        } catch (IOException e) {
+            throw new StagingException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * @param what names the text in messages
+     * @throws IOException if it has no certificate
+     */
+    public static List<X509Certificate> certificates(byte[] pem, String what) throws IOException {
+        try {
             List<X509Certificate> found =
                     CertificateFactory.getInstance("X.509")
-                            .generateCertificates(new ByteArrayInputStream(NamedFiles.pem(text)))
+                            .generateCertificates(new ByteArrayInputStream(NamedFiles.pem(pem)))
                             .stream()
                             .map(X509Certificate.class::cast)
                             .toList();
             if (found.isEmpty()) {
-                throw new StagingException(ref + " has no certificate");
+                throw new IOException(what + " has no certificate");
             }
             return found;
-        } catch (IOException e) {
-            throw new StagingException(String.valueOf(e.getMessage()));
         } catch (CertificateException e) {
-            throw new StagingException(ref + " has certificates that cannot be read");
+            throw new IOException(what + " has certificates that cannot be read", e);
         }
     }
 }

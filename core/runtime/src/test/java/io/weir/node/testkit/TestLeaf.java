@@ -32,7 +32,7 @@ public final class TestLeaf {
     private final Map<ASN1ObjectIdentifier, byte[]> further = new LinkedHashMap<>();
     private String algorithm = "EC";
     private int rsaBits = 2048;
-    private KeyPurposeId purpose = KeyPurposeId.id_kp_serverAuth;
+    private KeyPurposeId[] purposes = {KeyPurposeId.id_kp_serverAuth};
     private Instant from = Instant.now().minus(Duration.ofDays(1));
     private Instant until = Instant.now().plus(Duration.ofDays(90));
 
@@ -104,7 +104,13 @@ public final class TestLeaf {
 
     /** For a client instead of a server. */
     public TestLeaf client() {
-        purpose = KeyPurposeId.id_kp_clientAuth;
+        purposes = new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth};
+        return this;
+    }
+
+    /** For a server and a client. */
+    public TestLeaf both() {
+        purposes = new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
         return this;
     }
 
@@ -146,7 +152,7 @@ public final class TestLeaf {
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
             builder.addExtension(
                     Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature | KeyUsage.keyEncipherment));
-            builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purpose));
+            builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
             builder.addExtension(
                     Extension.authorityKeyIdentifier, false, extensions.createAuthorityKeyIdentifier(signer));
             if (!names.isEmpty()) {

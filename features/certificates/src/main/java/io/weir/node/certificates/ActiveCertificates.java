@@ -1,5 +1,7 @@
 package io.weir.node.certificates;
 
+import io.weir.config.model.CertificateUses;
+import io.weir.config.model.GatewayConfig;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -126,8 +128,19 @@ final class ActiveCertificates {
     static final class CertificateSet {
         private volatile Map<String, LoadedCertificate> byName;
 
+        private final CertificateUses uses;
+
         CertificateSet(Map<String, LoadedCertificate> byName) {
+            this(byName, CertificateUses.of(GatewayConfig.EMPTY));
+        }
+
+        CertificateSet(Map<String, LoadedCertificate> byName, CertificateUses uses) {
             this.byName = Map.copyOf(byName);
+            this.uses = uses;
+        }
+
+        CertificateUses uses() {
+            return uses;
         }
 
         @Nullable

@@ -6,15 +6,22 @@ import io.weir.node.certificates.AdminTls.AdminTlsContext.Texts;
 import io.weir.node.state.TlsContexts;
 import io.weir.node.support.NodeClock;
 import io.weir.node.x509.ExpiryLog;
+import io.weir.node.x509.UsedCertificate;
+import io.weir.node.x509.decide.CertificatePurpose;
+import io.weir.node.x509.decide.CertificateRules;
+import io.weir.node.x509.decide.ExpiryLevel;
 import io.weir.node.x509.decide.KeyMatch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -29,21 +36,27 @@ import org.slf4j.LoggerFactory;
 public final class AdminTls implements Supplier<SSLEngine> {
     private static final Logger LOG = LoggerFactory.getLogger(AdminTls.class);
 
+    private static final Set<CertificatePurpose> PURPOSE = Set.of(CertificatePurpose.SERVER);
+    private static final List<String> USED_BY = List.of("admin API");
+
     private final NodeSettings.AdminTls settings;
     private final NodeClock clock;
     private final long reloadIntervalNanos;
     private final ExpiryLog expiry;
     private volatile Held held;
 
-    /** @param lookedNanos when the files were last compared with it */
-    private record Held(AdminTlsContext credential, long lookedNanos) {}
+    /**
+     * @param lookedNanos when the files were last compared with it
+     * @param rejection why the files are not in use; empty if they are
+     */
+    private record Held(AdminTlsContext credential, long lookedNanos, String rejection) {}
 
     private AdminTls(NodeSettings.AdminTls settings, Duration lookAgain, AdminTlsContext credential, NodeClock clock) {
         this.clock = clock;
         this.settings = settings;
         this.expiry = new ExpiryLog(LOG, "weir.admin.tls.certificate (" + settings.certificate() + ")");
         this.reloadIntervalNanos = lookAgain.toNanos();
-        this.held = new Held(credential, clock.nanos());
+        this.held = new Held(credential, clock.nanos(), "");
     }
 
     /**
@@ -70,27 +83,62 @@ public final class AdminTls implements Supplier<SSLEngine> {
     /** Reloads the files and checks certificate expiry. Blocks; one thread at a time. */
     public void refresh() {
         held = reload(held);
-        expiry.check(held.credential.leaf().getNotAfter().toInstant(), clock.instant());
+        expiry.check(ExpiryLevel.end(held.credential.chain()), clock.instant());
+    }
+
+    /** Reloads the files, and returns the certificate and the authorities in use. Blocks. */
+    public List<UsedCertificate> inUse(Instant now) {
+        Held latest = reload(held);
+        held = latest;
+        List<X509Certificate> chain = latest.credential.chain();
+        String problem = latest.rejection.isEmpty()
+                ? CertificatePurpose.problem(PURPOSE, chain.get(0)).orElse("")
+                : UsedCertificate.notReplaced(latest.rejection);
+        List<UsedCertificate> all = new ArrayList<>();
+        all.add(new UsedCertificate(
+                "weir.admin.tls.certificate", "file:" + settings.certificate(), USED_BY, chain, problem));
+        settings.trust()
+                .ifPresent(file -> all.add(UsedCertificate.ofTrust(
+                        "weir.admin.tls.trust", "file:" + file, USED_BY, latest.credential.authorities(), now)));
+        return all;
     }
 
     private Held reload(Held before) {
         try {
-            Texts texts = Texts.read(settings);
-            if (!before.credential.texts().equals(texts)) {
-                Held after = new Held(AdminTlsContext.of(texts), clock.nanos());
-                LOG.info("the certificate of the admin API was reloaded for new connections");
-                return after;
-            }
+            return new Held(replacement(before.credential), clock.nanos(), "");
         } catch (IOException e) {
-            LOG.warn(
-                    "the certificate of the admin API cannot be reloaded, the previous one stays in use: {}",
-                    e.getMessage());
+            String rejection = String.valueOf(e.getMessage());
+            if (!rejection.equals(before.rejection)) {
+                LOG.warn(
+                        "the certificate of the admin API cannot be reloaded, the previous one stays in use: {}",
+                        rejection);
+            }
+            return new Held(before.credential, clock.nanos(), rejection);
         }
-        return new Held(before.credential, clock.nanos());
+    }
+
+    private AdminTlsContext replacement(AdminTlsContext current) throws IOException {
+        Texts texts = Texts.read(settings);
+        if (current.texts().equals(texts)) {
+            return current;
+        }
+        AdminTlsContext next = AdminTlsContext.of(texts);
+        Instant now = clock.instant();
+        Optional<String> objection = CertificateRules.validityProblem(next.chain(), now)
+                .filter(problem ->
+                        CertificateRules.validityProblem(current.chain(), now).isEmpty())
+                .or(() -> CertificatePurpose.loss(
+                        PURPOSE, current.chain().get(0), next.chain().get(0)));
+        if (objection.isPresent()) {
+            throw new IOException("the new certificate " + objection.get());
+        }
+        LOG.info("the certificate of the admin API was reloaded for new connections");
+        return next;
     }
 
     /** A snapshot of the admin API's certificate, key and trusted CAs. Immutable. */
-    record AdminTlsContext(Texts texts, SSLContext context, X509Certificate leaf) {
+    record AdminTlsContext(
+            Texts texts, SSLContext context, List<X509Certificate> chain, List<X509Certificate> authorities) {
         private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
         /** The file contents. */
@@ -129,7 +177,7 @@ public final class AdminTls implements Supplier<SSLEngine> {
                 List<X509Certificate> authorities =
                         texts.trust().isPresent() ? certificates(texts.trust().get(), "trust") : List.of();
                 return new AdminTlsContext(
-                        texts, TlsContexts.of(keys, TlsContexts.trusting(authorities)), chain.get(0));
+                        texts, TlsContexts.of(keys, TlsContexts.trusting(authorities)), chain, authorities);
             } catch (UnusableCertificateException e) {
                 throw new IOException(e.reason());
             } catch (GeneralSecurityException e) {

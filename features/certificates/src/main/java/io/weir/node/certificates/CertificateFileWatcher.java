@@ -74,6 +74,7 @@ final class CertificateFileWatcher {
             CertificateTexts texts = files.read(pem);
             List<X509Certificate> chain = texts.assemble(name, time).chain();
             validFrom = ValidityPeriod.nextStart(chain, time);
+            held.requireFit(chain, active.live().uses(), time);
             // A renewal does not wait for its OCSP response, but an unusable response does not replace a good one.
             boolean renewed =
                     held.material().filter(old -> old.chain().equals(chain)).isEmpty();

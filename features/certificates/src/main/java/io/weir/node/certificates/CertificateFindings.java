@@ -1,10 +1,15 @@
 package io.weir.node.certificates;
 
+import io.weir.node.certificates.decide.ValidityPeriod;
 import io.weir.node.support.Wording;
 import io.weir.node.x509.decide.ExpiryLevel;
 import io.weir.protocol.admin.StatusReport.Finding;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Decides which certificates need attention. Pure. */
@@ -32,7 +37,7 @@ final class CertificateFindings {
         long days = Duration.between(now, end).toDays();
         // ACME certificates may be short-lived by design.
         boolean renews =
-                certificate.order().filter(order -> order.failures() == 0).isPresent();
+                certificate.order().filter(order -> order.failures() == 0).isPresent() || isRotated(certificate, now);
         if (days < EXPIRY_WARNING_DAYS && !renews) {
             return days == 0
                     ? certificate(Finding.CRITICAL, certificate, "expires within a day", reason, "")
@@ -41,6 +46,33 @@ final class CertificateFindings {
         return reason.isEmpty()
                 ? Optional.empty()
                 : certificate(Finding.WARNING, certificate, "needs attention", reason, "");
+    }
+
+    /** Whether it is a short-lived certificate outside of the configuration that another program still replaces in time. */
+    static boolean isRotated(CertificateService.Status certificate, Instant now) {
+        return !certificate.declared()
+                && !certificate.chain().isEmpty()
+                && ValidityPeriod.of(certificate.chain())
+                        .isShortAndOnSchedule(Duration.ofDays(EXPIRY_WARNING_DAYS), now);
+    }
+
+    /** Reports the same finding once, and names its nodes unless all have it. */
+    static List<Finding> ofCluster(Map<String, List<Finding>> byNode) {
+        Map<Finding, List<String>> nodes = new LinkedHashMap<>();
+        byNode.forEach((node, findings) -> findings.forEach(finding ->
+                nodes.computeIfAbsent(finding, first -> new ArrayList<>()).add(node)));
+        List<Finding> all = new ArrayList<>();
+        nodes.forEach((one, where) -> all.add(
+                where.size() == byNode.size()
+                        ? one
+                        : new Finding(
+                                one.severity(),
+                                one.kind(),
+                                one.name(),
+                                one.text() + " (on " + String.join(", ", where) + ")",
+                                one.since(),
+                                one.id())));
+        return all;
     }
 
     private static Optional<Finding> certificate(

@@ -1,16 +1,21 @@
 package io.weir.node.certificates;
 
 import io.weir.config.model.Certificate;
+import io.weir.config.model.CertificateUses;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.certificates.ClusterCertificateStore.StoredCertificate;
 import io.weir.node.certificates.decide.CertificateWarnings;
+import io.weir.node.certificates.decide.Purposes;
 import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
 import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.support.Failures;
+import io.weir.node.x509.UsedCertificates;
 import io.weir.node.x509.decide.CertificateHosts;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,11 +40,17 @@ public final class CertificateManager implements CertificateService {
     private final NodeCertificates certificates;
     private final ClusterCertificateStore kept;
     private final CertificateOrders orders;
+    private final UsedCertificates used;
     private final Executor blocking;
 
     /** @param blocking validates certificates, which takes milliseconds */
     public CertificateManager(
-            NodeCertificates certificates, ClusterCertificateStore kept, CertificateOrders orders, Executor blocking) {
+            NodeCertificates certificates,
+            ClusterCertificateStore kept,
+            CertificateOrders orders,
+            UsedCertificates used,
+            Executor blocking) {
+        this.used = used;
         this.certificates = certificates;
         this.orders = orders;
         this.kept = kept;
@@ -58,21 +70,36 @@ public final class CertificateManager implements CertificateService {
     }
 
     @Override
+    public CompletionStage<List<Status>> listAll() {
+        return used.read().thenApply(others -> Stream.concat(
+                        list().stream(), others.stream().map(Status::of))
+                .toList());
+    }
+
+    @Override
     public Optional<Status> find(String name) {
         return list().stream().filter(status -> status.name().equals(name)).findFirst();
     }
 
     private Status status(LoadedCertificate held) {
         Optional<CertificateMaterial> material = held.material();
+        String name = held.declared().name();
+        CertificateUses uses = certificates.uses();
+        String unfit = material.flatMap(found -> Purposes.of(uses, name).problem(found.chain()))
+                .orElse("");
         return new Status(
-                held.declared().name(),
+                name,
                 word(held.declared().source()),
                 material.map(CertificateMaterial::chain).orElse(List.of()),
                 material.map(found -> held.since()),
                 material.filter(found -> found.ocsp().length > 0).isPresent(),
                 true,
-                held.problem(),
-                orders.of(held.declared(), material));
+                held.problem().isEmpty() ? unfit : held.problem(),
+                orders.of(held.declared(), material),
+                Stream.of(uses.asServer(), uses.asClient())
+                        .flatMap(users -> users.getOrDefault(name, List.of()).stream())
+                        .toList(),
+                true);
     }
 
     private static String word(Certificate.Source source) {
@@ -95,9 +122,21 @@ public final class CertificateManager implements CertificateService {
                     false,
                     false,
                     problem,
-                    Optional.empty());
+                    Optional.empty(),
+                    List.of(),
+                    true);
         } catch (UnusableCertificateException e) {
-            return new Status(name, word, List.of(), Optional.empty(), false, false, e.reason(), Optional.empty());
+            return new Status(
+                    name,
+                    word,
+                    List.of(),
+                    Optional.empty(),
+                    false,
+                    false,
+                    e.reason(),
+                    Optional.empty(),
+                    List.of(),
+                    true);
         }
     }
 
@@ -125,6 +164,14 @@ public final class CertificateManager implements CertificateService {
 
     private CompletionStage<Outcome> keep(String name, String chain, String key, byte[] ocsp) {
         try {
+            certificates.requireFit(
+                    name,
+                    new StoredCertificate(
+                                    chain.getBytes(StandardCharsets.UTF_8),
+                                    key.getBytes(StandardCharsets.UTF_8),
+                                    ocsp,
+                                    Instant.EPOCH)
+                            .texts());
             return kept.store(Origin.UPLOADED, name, chain, key, ocsp).handle((reach, failure) -> {
                 if (reach != null) {
                     LOG.info("certificate {}: uploaded", name);
@@ -186,15 +233,22 @@ public final class CertificateManager implements CertificateService {
     @Override
     public List<String> warnings(GatewayConfig document) {
         Map<String, CertificateHosts> names = new HashMap<>();
+        CertificateUses uses = CertificateUses.of(document);
+        List<String> lines = new ArrayList<>();
         for (Certificate one : document.certificates()) {
             CertificateMaterial material = certificates.current(one.name());
+            if (material != null) {
+                Purposes.of(uses, one.name())
+                        .problem(material.chain())
+                        .ifPresent(problem -> lines.add("certificate " + one.name() + ": " + problem));
+            }
             if (one.source() instanceof Certificate.Source.Acme acme) {
                 names.put(one.name(), new CertificateHosts(Set.copyOf(acme.hosts()), Set.of()));
             } else if (material != null) {
                 names.put(one.name(), CertificateHosts.of(material.leaf()));
             }
         }
-        List<String> lines = new ArrayList<>(CertificateWarnings.uncovered(document, names));
+        lines.addAll(CertificateWarnings.uncovered(document, names));
         lines.addAll(certificates.outOfDate(document));
         lines.addAll(CertificateWarnings.ofChallengeListeners(document));
         return lines;

@@ -72,14 +72,24 @@ public final class CertificateResource implements AdminExtension {
 
     CompletionStage<HttpResponse> list(AdminRequest call) {
         call.allowQuery();
-        return AdminResponses.ok(new CertificatesReport(
-                certificateService.list().stream().map(this::report).toList()));
+        return certificateService
+                .listAll()
+                .thenCompose(all -> AdminResponses.ok(
+                        new CertificatesReport(all.stream().map(this::report).toList())));
     }
 
     CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
-        String name = name(call);
-        return AdminResponses.ok(report(certificateService.find(name).orElseThrow(() -> unknown(name))));
+        String wanted = call.segment("name");
+        return certificateService
+                .find(wanted)
+                .map(declared -> AdminResponses.ok(report(declared)))
+                .orElseGet(() -> certificateService
+                        .listAll()
+                        .thenCompose(all -> AdminResponses.ok(report(all.stream()
+                                .filter(one -> one.name().equals(wanted))
+                                .findFirst()
+                                .orElseThrow(() -> unknown(name(call)))))));
     }
 
     CompletionStage<HttpResponse> put(AdminRequest call) {
@@ -165,6 +175,7 @@ public final class CertificateResource implements AdminExtension {
                 status.source(),
                 status.live(),
                 listeners,
+                status.usedBy(),
                 leaf == null ? "" : String.valueOf(leaf.getSubjectX500Principal()),
                 leaf == null ? "" : String.valueOf(leaf.getIssuerX500Principal()),
                 leaf == null ? "" : leaf.getSerialNumber().toString(16),
@@ -176,6 +187,7 @@ public final class CertificateResource implements AdminExtension {
                 leaf == null ? "" : leaf.getNotBefore().toInstant().toString(),
                 leaf == null ? "" : leaf.getNotAfter().toInstant().toString(),
                 leaf == null ? null : (long) Math.floor(ExpiryLevel.daysLeft(end, now)),
+                CertificateFindings.isRotated(status, now) ? true : null,
                 fingerprint(leaf),
                 status.stapled(),
                 status.since().map(Instant::toString).orElse(""),

@@ -2,6 +2,7 @@ package io.weir.node.certificates;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.certificates.decide.OrderState.OrderPhase;
+import io.weir.node.x509.UsedCertificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
@@ -12,6 +13,9 @@ import java.util.concurrent.CompletionStage;
 public interface CertificateService {
     /** The configured certificates, then unused uploads; each group sorted by name. */
     List<Status> list();
+
+    /** As {@link #list}, followed by those of the node's settings and the authorities that it trusts. */
+    CompletionStage<List<Status>> listAll();
 
     Optional<Status> find(String name);
 
@@ -43,6 +47,8 @@ public interface CertificateService {
      * @param live whether the live configuration uses it
      * @param problem a warning; empty if none
      * @param order present for ACME certificates
+     * @param usedBy such as {@code upstream orders}
+     * @param declared false for a {@link UsedCertificate}
      */
     record Status(
             String name,
@@ -52,9 +58,26 @@ public interface CertificateService {
             boolean stapled,
             boolean live,
             String problem,
-            Optional<Order> order) {
+            Optional<Order> order,
+            List<String> usedBy,
+            boolean declared) {
         public Status {
             chain = List.copyOf(chain);
+            usedBy = List.copyOf(usedBy);
+        }
+
+        static Status of(UsedCertificate used) {
+            return new Status(
+                    used.name(),
+                    used.source(),
+                    used.chain(),
+                    Optional.empty(),
+                    false,
+                    true,
+                    used.problem(),
+                    Optional.empty(),
+                    used.usedBy(),
+                    false);
         }
     }
 

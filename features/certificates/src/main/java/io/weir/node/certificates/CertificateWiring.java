@@ -14,11 +14,17 @@ import io.weir.node.state.Snapshots;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.NodeClock;
+import io.weir.node.x509.UsedCertificate;
+import io.weir.node.x509.UsedCertificates;
+import io.weir.node.x509.decide.ExpiryLevel;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
@@ -57,34 +63,72 @@ public record CertificateWiring(
     }
 
     /** Starts the renewal by ACME, registers the metrics, and returns the service for the admin API. */
-    public CertificateService open(ActorSystem<?> system, Snapshots snapshots, HttpCalls calls, Metrics metrics) {
+    public CertificateService open(
+            ActorSystem<?> system, Snapshots snapshots, HttpCalls calls, UsedCertificates used, Metrics metrics) {
+        NodeClock clock = NodeScope.clock(system);
         AcmeOrders orders = AcmeOrders.start(
                 system,
-                new AcmeOrders.Ports(vault, kept, challenges, certificates, secrets, calls, NodeScope.clock(system)),
+                new AcmeOrders.Ports(vault, kept, challenges, certificates, secrets, calls, clock),
                 () -> snapshots.current().document(),
                 listener -> snapshots.onActivate(snapshot -> listener.run()));
         metrics.gauges(
                 "weir.certificate.expiry.days",
                 "Days until the certificate expires",
                 "certificate",
-                certificates::daysLeft);
+                () -> daysLeft(used, clock.instant()));
         metrics.counter(
                 "weir.certificate.failures",
                 "Files of certificates that changed and could not be used",
                 certificates::failures);
         metrics.gauges(
                 "weir.certificate.on.schedule",
-                "1: ACME renews the certificate, and that is not overdue",
+                "1: the certificate is renewed by ACME or is short-lived, and its renewal is not overdue",
                 "certificate",
-                () -> certificates.renewedInTime().entrySet().stream()
-                        .collect(Collectors.toMap(Map.Entry::getKey, inTime -> inTime.getValue() ? 1.0 : 0.0)));
+                () -> onSchedule(used, clock.instant()));
         metrics.counters(
                 "weir.acme.orders",
                 "Certificates that this node ordered for the cluster",
                 "outcome",
                 () -> Map.of("issued", orders.issued(), "failed", orders.failed()));
         return new CertificateManager(
-                certificates, kept, orders, system.dispatchers().lookup(DispatcherSelector.blocking()));
+                certificates, kept, orders, used, system.dispatchers().lookup(DispatcherSelector.blocking()));
+    }
+
+    /** Cannot wait for the disk, so it reports the last reading and starts the next one. */
+    private Map<String, Double> daysLeft(UsedCertificates used, Instant now) {
+        Map<String, Double> days = new LinkedHashMap<>(certificates.daysLeft());
+        for (UsedCertificate one : used.latest()) {
+            if (!one.chain().isEmpty()) {
+                days.put(one.name(), ExpiryLevel.daysLeft(ExpiryLevel.end(one.chain()), now));
+            }
+        }
+        used.read();
+        return days;
+    }
+
+    private Map<String, Double> onSchedule(UsedCertificates used, Instant now) {
+        Map<String, Double> all = new LinkedHashMap<>();
+        certificates.renewedInTime().forEach((name, inTime) -> all.put(name, inTime ? 1.0 : 0.0));
+        for (UsedCertificate one : used.latest()) {
+            all.put(one.name(), CertificateFindings.isRotated(CertificateService.Status.of(one), now) ? 1.0 : 0.0);
+        }
+        return all;
+    }
+
+    /** The {@code trust} files of the live configuration, and that of the admin API's identity provider. */
+    TrustFiles trustFiles(NodeSettings settings) {
+        return new TrustFiles(secrets, () -> {
+            List<TrustFiles.Entry> all = new ArrayList<>();
+            certificates
+                    .uses()
+                    .trusted()
+                    .forEach((file, users) -> all.add(new TrustFiles.Entry(file.toString(), file, users)));
+            settings.admin()
+                    .oidc()
+                    .flatMap(NodeSettings.AdminOidc::trust)
+                    .ifPresent(file -> all.add(TrustFiles.Entry.ofSetting("weir.admin.oidc.trust", file, "admin API")));
+            return all;
+        });
     }
 
     /** @throws IOException when the cluster's secret cannot be read */

@@ -4,16 +4,20 @@ import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.state.HttpCalls;
-import java.util.concurrent.CompletableFuture;
+import io.weir.node.x509.UsedCertificates;
 
 /** Renews and manages certificates. The data plane needs them earlier, so the node starts their {@link CertificateWiring}. */
 public final class CertificatesModule implements NodeModule {
     @Override
     public void open(NodeContext node) {
-        node.provide(
+        CertificateWiring wiring = node.get(CertificateWiring.class);
+        UsedCertificates used = node.get(UsedCertificates.class);
+        used.add(wiring.trustFiles(node.settings()));
+        node.snapshots().onActivate(snapshot -> used.read());
+        CertificateService own = node.provide(
                 CertificateService.class,
-                node.get(CertificateWiring.class)
-                        .open(node.system(), node.snapshots(), node.get(HttpCalls.class), node.metrics()));
+                wiring.open(node.system(), node.snapshots(), node.get(HttpCalls.class), used, node.metrics()));
+        node.provide(CertificateReports.class, new ClusterCertificateReports(node.calls(), own));
     }
 
     @Override
@@ -21,14 +25,6 @@ public final class CertificatesModule implements NodeModule {
         CertificateService certificates = admin.get(CertificateService.class);
         admin.add(new CertificateResource(admin.system(), certificates, admin.config()));
         admin.changes().addWarnings((before, next) -> certificates.warnings(next));
-        admin.status()
-                .add(
-                        "certificates",
-                        () -> CompletableFuture.completedFuture(certificates.list().stream()
-                                .flatMap(certificate ->
-                                        CertificateFindings.ofCertificate(
-                                                certificate, admin.clock().instant())
-                                                .stream())
-                                .toList()));
+        admin.status().add("certificates", admin.get(CertificateReports.class)::findings);
     }
 }

@@ -1,11 +1,15 @@
 package io.weir.node.certificates;
 
 import io.weir.config.model.Certificate;
+import io.weir.config.model.CertificateUses;
+import io.weir.node.certificates.decide.Purposes;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.support.FileStamp;
 import io.weir.node.x509.decide.CertificateRules;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -66,6 +70,15 @@ record LoadedCertificate(
     /** Whether this one is within its validity period and {@code next} is not, so that it must not be replaced yet. */
     boolean isPreferredTo(LoadedCertificate next, Instant now) {
         return isValid(now) && !next.isValid(now);
+    }
+
+    /** Rejects a replacement that does not fit what this one is used for. */
+    void requireFit(List<X509Certificate> next, CertificateUses uses, Instant now) throws UnusableCertificateException {
+        Optional<String> objection =
+                material.flatMap(current -> Purposes.of(uses, declared.name()).objection(current.chain(), next, now));
+        if (objection.isPresent()) {
+            throw new UnusableCertificateException("the new certificate " + objection.get());
+        }
     }
 
     private boolean isValid(Instant now) {

@@ -1,6 +1,7 @@
 package io.weir.node.certificates;
 
 import io.weir.config.model.Certificate;
+import io.weir.config.model.CertificateUses;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.SecretRef;
 import io.weir.node.certificates.ActiveCertificates.CertificateSet;
@@ -144,6 +145,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     public Staged stage(GatewayConfig document, Occasion occasion) {
         Map<String, LoadedCertificate> loaded = new LinkedHashMap<>();
         Optional<String> failure = Optional.empty();
+        CertificateUses uses = CertificateUses.of(document);
         Map<Certificate, LoadedCertificate> unchanged = new HashMap<>();
         active.live().all().stream()
                 .filter(held -> isConstant(held.declared()))
@@ -152,7 +154,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
             String name = certificate.name();
             try {
                 LoadedCertificate held = unchanged.get(certificate);
-                loaded.put(name, held == null ? load(certificate, occasion) : held);
+                loaded.put(name, held == null ? load(certificate, uses, occasion) : held);
             } catch (UnusableCertificateException e) {
                 loaded.put(name, LoadedCertificate.kept(certificate, Optional.empty(), Instant.EPOCH, e.reason()));
                 failure = failure.or(() -> Optional.of("certificate " + name + ": " + e.reason()));
@@ -164,7 +166,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         if (failure.isPresent()) {
             throw new StagingException(failure.get());
         }
-        CertificateSet set = new CertificateSet(loaded);
+        CertificateSet set = new CertificateSet(loaded, uses);
         active.stage(set);
         timer.wake();
         return new Staged() {
@@ -183,17 +185,45 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     }
 
     /** One that the change does not touch never rejects it. If it is unusable now, the live one stays, as it would without the change. */
-    private LoadedCertificate load(Certificate certificate, Occasion occasion) throws UnusableCertificateException {
+    private LoadedCertificate load(Certificate certificate, CertificateUses uses, Occasion occasion)
+            throws UnusableCertificateException {
         LoadedCertificate held = active.live().get(certificate.name());
         if (held == null || !held.declared().equals(certificate)) {
-            return sources.load(certificate, occasion);
+            LoadedCertificate other = sources.load(certificate, occasion);
+            if (held != null && occasion == Occasion.CHANGE) {
+                requireFit(held, other, uses, clock.instant());
+            }
+            return other;
         }
         try {
             LoadedCertificate next = sources.load(certificate, occasion);
+            requireFit(held, next, uses, clock.instant());
             return held.isPreferredTo(next, clock.instant()) ? held : next;
         } catch (UnusableCertificateException e) {
             return held;
         }
+    }
+
+    private static void requireFit(LoadedCertificate held, LoadedCertificate next, CertificateUses uses, Instant now)
+            throws UnusableCertificateException {
+        if (next.material().isPresent()) {
+            held.requireFit(next.material().get().chain(), uses, now);
+        }
+    }
+
+    /** Rejects an upload that does not fit what the live certificate of that name is used for. */
+    void requireFit(String name, CertificateTexts upload) throws UnusableCertificateException {
+        CertificateSet live = active.live();
+        LoadedCertificate held = live.get(name);
+        if (held != null) {
+            Instant now = clock.instant();
+            held.requireFit(upload.assemble(name, now).chain(), live.uses(), now);
+        }
+    }
+
+    /** Those of the live configuration. */
+    CertificateUses uses() {
+        return active.live().uses();
     }
 
     /** Certificates of the cluster's live configuration, even if this node cannot apply it. */
@@ -317,6 +347,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                 }
                 LoadedCertificate next =
                         sources.kept(held.declared(), kept.stored(origin, name).orElseThrow(), true);
+                requireFit(held, next, activeCertificates.live().uses(), now);
                 if (!held.isPreferredTo(next, now)) {
                     activeCertificates.replace(held, next);
                     LOG.info("certificate {}: {}", name, renewed ? "renewed" : "has become valid");

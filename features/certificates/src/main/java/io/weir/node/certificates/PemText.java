@@ -45,6 +45,23 @@ public record PemText(List<X509Certificate> certificates, @Nullable PrivateKey k
 
     /** @param what the label for error messages, e.g. {@code file:certs/example.pem} */
     public static PemText read(String text, String what) throws UnusableCertificateException {
+        PemText parsed = parse(text, what);
+        if (parsed.certificates.size() > MAX_CERTIFICATES) {
+            throw new UnusableCertificateException(what + " has more than " + MAX_CERTIFICATES + " certificates");
+        }
+        return parsed;
+    }
+
+    /** For a report on a text that a library uses, and whose mistakes that library reports. Empty if it is not valid. */
+    public static List<X509Certificate> certificatesIn(byte[] text) {
+        try {
+            return parse(NamedFiles.decodeAny(text), "").certificates;
+        } catch (UnusableCertificateException e) {
+            return List.of();
+        }
+    }
+
+    private static PemText parse(String text, String what) throws UnusableCertificateException {
         List<X509Certificate> certificates = new ArrayList<>();
         PrivateKey key = null;
         try (PEMParser parser = new Parser(NamedFiles.pem(text))) {
@@ -62,9 +79,6 @@ public record PemText(List<X509Certificate> certificates, @Nullable PrivateKey k
         } catch (IOException | CertificateException | RuntimeException e) {
             // The parser's own message may quote the text, which may be a key.
             throw new UnusableCertificateException(what + " is not valid PEM");
-        }
-        if (certificates.size() > MAX_CERTIFICATES) {
-            throw new UnusableCertificateException(what + " has more than " + MAX_CERTIFICATES + " certificates");
         }
         return new PemText(certificates, key);
     }

@@ -6,6 +6,8 @@ import io.weir.node.admin.FakeNode;
 public final class CertificateFakes implements FakeNode.Feature {
     @Override
     public void addTo(FakeNode node) {
-        node.provide(CertificateService.class, node.provide(FakeCertificates.class, new FakeCertificates()));
+        FakeCertificates certificates = node.provide(FakeCertificates.class, new FakeCertificates());
+        node.provide(CertificateService.class, certificates);
+        node.provide(CertificateReports.class, certificates);
     }
 }

@@ -19,6 +19,7 @@ import io.weir.node.testkit.Secret;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.TestClock;
+import io.weir.node.x509.UsedCertificates;
 import io.weir.policy.api.testkit.Await;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -53,7 +54,14 @@ final class CertificateManagerTest {
                     new TestClock(clock),
                     new PeriodicWork());
             system.getWhenTerminated().whenComplete((done, error) -> certificates.close());
-            return new Node(certificates, new CertificateManager(certificates, kept, new NoOrders(), Runnable::run));
+            return new Node(
+                    certificates,
+                    new CertificateManager(
+                            certificates,
+                            kept,
+                            new NoOrders(),
+                            new UsedCertificates(clock, Runnable::run),
+                            Runnable::run));
         }
 
         Outcome upload(String name, TestCertificate made) {
@@ -173,6 +181,34 @@ final class CertificateManagerTest {
             assertThat(Objects.requireNonNull(node.certificates.current("up")).leaf())
                     .isEqualTo(good.leaf());
             assertThat(node.certificates.daysLeft().get("up")).isBetween(89.0, 90.0);
+        }
+    }
+
+    @Test
+    void aCertificateIsCheckedForWhatTheConfigurationUsesItFor() throws Exception {
+        GatewayConfig document = ConfigReader.read(
+                        """
+                        weir: 1
+                        certificates: [{ name: a, uploaded: true }]
+                        upstreams: [{ name: bank, endpoints: ["127.0.0.1:1"], tls: { certificate: a } }]
+                        """,
+                        "test.yaml")
+                .orThrow();
+        String unfit = "is not for TLS clients: its extended key usage lacks clientAuth";
+        try (InProcessCluster cluster = InProcessCluster.of(1, folder.resolve("cluster"))) {
+            Node node = Node.start(cluster.system(0), folder, Secret.of(1));
+            node.upload("a", CA.leaf("a.test").issue());
+            node.certificates.stage(document, Occasion.CHANGE).activate();
+            assertThat(node.service.warnings(document)).containsExactly("certificate a: " + unfit);
+            assertThat(node.service.find("a").orElseThrow().problem()).isEqualTo(unfit);
+            assertThat(node.service.find("a").orElseThrow().usedBy()).containsExactly("upstream bank");
+
+            TestCertificate fitting = CA.leaf("a.test").client().issue();
+            node.upload("a", fitting);
+            node.awaitCurrent("a", fitting);
+            assertThat(node.service.find("a").orElseThrow().problem()).isEmpty();
+            assertThat(node.upload("a", CA.leaf("a.test").issue()))
+                    .isEqualTo(new Outcome.Refused("the new certificate " + unfit));
         }
     }
 }

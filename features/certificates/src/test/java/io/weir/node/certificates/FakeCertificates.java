@@ -5,15 +5,17 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.node.certificates.decide.OrderState.OrderPhase;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
+import io.weir.protocol.admin.StatusReport.Finding;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Order;
 
 /** Certificates, played by values. */
-public final class FakeCertificates implements CertificateService {
+public final class FakeCertificates implements CertificateService, CertificateReports {
     public static final TestCertificate SHOP =
             TestCa.root("Test Root").leaf("shop.test").hosts("*.shop.test").issue();
 
@@ -32,7 +34,9 @@ public final class FakeCertificates implements CertificateService {
                         true,
                         true,
                         "look at it",
-                        Optional.empty()),
+                        Optional.empty(),
+                        List.of(),
+                        true),
                 new Status(
                         "pay",
                         "acme",
@@ -46,7 +50,9 @@ public final class FakeCertificates implements CertificateService {
                                 2,
                                 Optional.of(Instant.EPOCH),
                                 Instant.EPOCH.plusSeconds(60),
-                                "the server cannot be asked"))),
+                                "the server cannot be asked")),
+                        List.of(),
+                        true),
                 new Status(
                         "odd",
                         "uploaded",
@@ -55,7 +61,26 @@ public final class FakeCertificates implements CertificateService {
                         false,
                         false,
                         "cannot be opened",
-                        Optional.empty()));
+                        Optional.empty(),
+                        List.of(),
+                        true));
+    }
+
+    @Override
+    public CompletionStage<List<Status>> listAll() {
+        return CompletableFuture.completedFuture(list());
+    }
+
+    @Override
+    public CompletionStage<List<Finding>> findings() {
+        return CompletableFuture.completedFuture(list().stream()
+                .flatMap(one -> CertificateFindings.ofCertificate(one, Instant.now()).stream())
+                .toList());
+    }
+
+    @Override
+    public CompletionStage<Map<String, Double>> daysLeft() {
+        return CompletableFuture.completedFuture(Map.of());
     }
 
     @Override

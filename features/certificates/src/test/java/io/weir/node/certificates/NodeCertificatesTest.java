@@ -417,4 +417,66 @@ final class NodeCertificatesTest {
         certificates.stage(files("a", "a"), Occasion.ROLLBACK).activate();
         assertEquals(expired.leaf().getSerialNumber(), serial("a"));
     }
+
+    private static GatewayConfig used(String source, boolean byListener) {
+        return ConfigReader.read(
+                        """
+                        weir: 1
+                        certificates: [{ name: a, %s }]
+                        upstreams: [{ name: bank, endpoints: ["127.0.0.1:1"], tls: { certificate: a } }]
+                        listeners: [{ name: public, address: "127.0.0.1:0"%s }]
+                        """
+                                .formatted(source, byListener ? ", tls: { certificates: [a] }" : ""),
+                        "test.yaml")
+                .orThrow();
+    }
+
+    private void awaitProblem(String part) {
+        Await.until(() -> "a problem with " + part, () -> certificates.live().stream()
+                .anyMatch(held -> held.problem().contains(part)));
+    }
+
+    @Test
+    void aClientCertificateIsNotReplacedByOneOnlyForServers() {
+        TestCertificate first = CA.leaf("a.test").client().issue().write(folder, "a");
+        GatewayConfig document = used("chain: 'file:a.pem', key: 'file:a.key'", false);
+        activate(document);
+
+        issue().write(folder, "a");
+        awaitProblem("the new certificate is not for TLS clients");
+        activate(document);
+        issue().write(folder, "b");
+        assertThrows(StagingException.class, () -> activate(used("chain: 'file:b.pem', key: 'file:b.key'", false)));
+        assertEquals(first.leaf().getSerialNumber(), serial("a"));
+
+        awaitSerial("a", CA.leaf("a.test").both().issue().write(folder, "a"));
+    }
+
+    @Test
+    void aCertificateThatNeverFitIsStillRenewed() {
+        issue().write(folder, "a");
+        activate(used("chain: 'file:a.pem', key: 'file:a.key'", false));
+
+        awaitSerial("a", issue().write(folder, "a"));
+    }
+
+    @Test
+    void aRenewalThatFitsOnlyTheListenerIsUsedOnTheLastDay() throws Exception {
+        Instant now = Instant.now();
+        TestCertificate first = CA.leaf("a.test")
+                .both()
+                .valid(now.minusSeconds(60), now.plus(Duration.ofDays(5)))
+                .issue();
+        upload("a", first);
+        activate(used("uploaded: true", true));
+
+        TestCertificate second = issue();
+        upload("a", second);
+        awaitProblem("lacks clientAuth");
+        assertEquals(first.leaf().getSerialNumber(), serial("a"));
+
+        ahead = Duration.ofHours(100);
+        upload("wakes-the-watcher", issue());
+        awaitSerial("a", second);
+    }
 }

@@ -159,8 +159,7 @@ class ClusterTlsTest {
                 new NodeSettings.ClusterTls(good.key(), good.key(), good.trust()), "certificate has no certificate");
         Path noise = Files.writeString(
                 directory.resolve("noise"), "-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----\n");
-        assertThatThrownBy(() -> ClusterTls.config(
-                        new NodeSettings.ClusterTls(good.certificate(), noise, good.trust()), Duration.ZERO))
+        assertThatThrownBy(() -> ClusterTls.of(new NodeSettings.ClusterTls(good.certificate(), noise, good.trust())))
                 .hasMessageContaining("weir.cluster.tls.key")
                 .message()
                 .doesNotContain("c2VjcmV0");
@@ -177,11 +176,11 @@ class ClusterTlsTest {
     }
 
     private static ClusterCredential credential(Leaf leaf) throws Exception {
-        return ClusterCredential.of(Texts.read(leaf.chain(), leaf.key(), leaf.authority()));
+        return ClusterCredential.of(Texts.read(leaf.chain(), leaf.key(), leaf.authority()), problem -> {});
     }
 
     private static void assertRefused(NodeSettings.ClusterTls settings, String reason) {
-        assertThatThrownBy(() -> ClusterTls.config(settings, Duration.ZERO))
+        assertThatThrownBy(() -> ClusterTls.of(settings))
                 .isInstanceOf(UncheckedIOException.class)
                 .hasMessageContaining(reason);
     }
@@ -246,7 +245,7 @@ class ClusterTlsTest {
 
     private static SSLContext context(Leaf leaf, Path trust) throws Exception {
         Texts texts = Texts.read(leaf.chain(), leaf.key(), trust.resolve("cluster-ca.pem"));
-        return ClusterCredential.of(texts).context();
+        return ClusterCredential.of(texts, problem -> {}).context();
     }
 
     private static SSLContext anonymous(Path trust) throws Exception {

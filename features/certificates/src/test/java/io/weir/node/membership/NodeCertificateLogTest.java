@@ -31,24 +31,31 @@ import org.slf4j.LoggerFactory;
 class NodeCertificateLogTest {
     @Test
     void aNodeWarnsOnceThatItsOwnCertificateIsAboutToExpire(@TempDir Path folder) throws Exception {
-        CertFolder.Leaf leaf =
-                new CertFolder(folder, Instant.now().minus(Duration.ofDays(85))).node("gateway-1", List.of());
+        TestCa authority = TestCa.root("cluster");
+        authority
+                .leaf("weir-node")
+                .both()
+                .valid(Instant.now().minus(Duration.ofDays(85)), Instant.now().plus(Duration.ofHours(100)))
+                .issue()
+                .write(folder, "node");
+        Path chain = folder.resolve("node.pem");
+        Path trust = Files.writeString(folder.resolve("trust.pem"), authority.pem());
         List<ILoggingEvent> lines = listen(ClusterTls.class);
-        ClusterTls tls = ClusterTls.of(new NodeSettings.ClusterTls(leaf.chain(), leaf.key(), leaf.authority()));
+        ClusterTls tls = ClusterTls.of(new NodeSettings.ClusterTls(chain, folder.resolve("node.key"), trust));
         tls.refresh(Instant.now());
         tls.refresh(Instant.now());
         assertThat(lines)
                 .filteredOn(line -> line.getLevel() == Level.WARN)
                 .singleElement()
                 .satisfies(line -> assertThat(line.getFormattedMessage())
-                        .startsWith("certificate weir.cluster.tls.certificate (" + leaf.chain() + ") expires at ")
+                        .startsWith("certificate weir.cluster.tls.certificate (" + chain + ") expires at ")
                         .endsWith(", in 4 days"));
     }
 
     @Test
     void aNodeWarnsThatItsAuthorityExpiresBeforeItsCertificate(@TempDir Path folder) throws Exception {
         TestCa authority = TestCa.root("cluster", Duration.ofHours(100));
-        TestCertificate own = authority.leaf("weir-node").issue();
+        TestCertificate own = authority.leaf("weir-node").both().issue();
         Path trust = Files.writeString(folder.resolve("trust.pem"), authority.pem());
         List<ILoggingEvent> lines = listen(ClusterTls.class);
         ClusterTls.of(new NodeSettings.ClusterTls(
@@ -56,10 +63,13 @@ class NodeCertificateLogTest {
                         Files.writeString(folder.resolve("node.key"), own.keyPem()),
                         trust))
                 .refresh(Instant.now());
-        assertThat(lines).singleElement().satisfies(line -> assertThat(line.getFormattedMessage())
-                .startsWith(
-                        "certificate of this node's authority in weir.cluster.tls.trust (" + trust + ") expires at ")
-                .endsWith(", in 4 days"));
+        assertThat(lines)
+                .filteredOn(line -> line.getLevel() == Level.WARN)
+                .singleElement()
+                .satisfies(line -> assertThat(line.getFormattedMessage())
+                        .startsWith("certificate of this node's authority in weir.cluster.tls.trust (" + trust
+                                + ") expires at ")
+                        .endsWith(", in 4 days"));
     }
 
     @Test
@@ -75,8 +85,8 @@ class NodeCertificateLogTest {
         }
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(authorities);
-        X509ExtendedTrustManager judge =
-                (X509ExtendedTrustManager) NamesakesTrust.of(factory.getTrustManagers(), Set.of("weir-node"))[0];
+        X509ExtendedTrustManager judge = (X509ExtendedTrustManager)
+                NamesakesTrust.of(factory.getTrustManagers(), Set.of("weir-node"), problem -> {})[0];
         List<ILoggingEvent> lines = listen(NamesakesTrust.class);
         assertThatThrownBy(() -> judge.checkClientTrusted(stranger.chain().toArray(new X509Certificate[0]), "EC"))
                 .isInstanceOf(CertificateException.class);
@@ -87,7 +97,8 @@ class NodeCertificateLogTest {
 
     private static ClusterCredential credential(Path folder, String name) throws Exception {
         CertFolder.Leaf leaf = new CertFolder(folder, Instant.now()).node(name, List.of());
-        return ClusterCredential.of(ClusterCredential.Texts.read(leaf.chain(), leaf.key(), leaf.authority()));
+        return ClusterCredential.of(
+                ClusterCredential.Texts.read(leaf.chain(), leaf.key(), leaf.authority()), problem -> {});
     }
 
     private static List<ILoggingEvent> listen(Class<?> source) {

@@ -34,7 +34,7 @@ public final class AlertSignals {
     private static final int SHORT_WINDOW_DIVISOR = 12;
 
     /** Each reading calls all nodes. */
-    private static final Duration STORAGE_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(10);
 
     private static final int MAX_NAMED = 3;
     private static final int TIMEOUT_SECONDS = 10;
@@ -50,19 +50,21 @@ public final class AlertSignals {
     private final SpendReports spending;
     private final BiFunction<String, Duration, CompletionStage<Denials>> limited;
     private final Supplier<List<EndpointHealth>> endpoints;
-    private final Supplier<Map<String, Double>> daysLeft;
+    private final Supplier<CompletionStage<Map<String, Double>>> daysLeft;
     private final Supplier<CompletionStage<List<StatusReport.Finding>>> storage;
     private final NodeClock clock;
     private final Map<Period, Cached> cache = new HashMap<>();
     private List<StatusReport.Finding> storageProblems = List.of();
     private Instant storageRead = Instant.MIN;
+    private Map<String, Double> certificateDays = Map.of();
+    private Instant certificatesRead = Instant.MIN;
 
     public AlertSignals(
             ClusterUsage usage,
             SpendReports spending,
             BiFunction<String, Duration, CompletionStage<Denials>> limited,
             Supplier<List<EndpointHealth>> endpoints,
-            Supplier<Map<String, Double>> daysLeft,
+            Supplier<CompletionStage<Map<String, Double>>> daysLeft,
             Supplier<CompletionStage<List<StatusReport.Finding>>> storage,
             NodeClock clock) {
         this.usage = usage;
@@ -110,9 +112,13 @@ public final class AlertSignals {
         };
     }
 
+    private static boolean isDue(Instant lastRead, Instant now) {
+        return now.isAfter(lastRead.plus(SURVEY_INTERVAL)) || now.isBefore(lastRead);
+    }
+
     private Reading storage(Condition when) {
         Instant now = clock.instant();
-        if (now.isAfter(storageRead.plus(STORAGE_INTERVAL)) || now.isBefore(storageRead)) {
+        if (isDue(storageRead, now)) {
             storageProblems = await(storage.get());
             storageRead = now;
         }
@@ -203,7 +209,12 @@ public final class AlertSignals {
     }
 
     private Reading expiry(Condition when) {
-        return daysLeft.get().entrySet().stream()
+        Instant now = clock.instant();
+        if (isDue(certificatesRead, now)) {
+            certificateDays = await(daysLeft.get());
+            certificatesRead = now;
+        }
+        return certificateDays.entrySet().stream()
                 .filter(entry -> covers(when, entry.getKey()))
                 .min(Map.Entry.comparingByValue())
                 .map(first -> new Reading(

@@ -3,7 +3,7 @@ package io.weir.node.alerts;
 import io.weir.config.model.Alert;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.admin.ConfigService;
-import io.weir.node.certificates.NodeCertificates;
+import io.weir.node.certificates.CertificateReports;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.ConditionalEntries;
 import io.weir.node.errors.ClusterErrors;
@@ -54,7 +54,7 @@ public final class AlertsModule implements NodeModule {
                 node.get(SpendReports.class),
                 errors::limited,
                 node.get(HealthService.class)::endpoints,
-                node.get(NodeCertificates.class)::daysLeft,
+                node.get(CertificateReports.class)::daysLeft,
                 node.get(StorageProblems.class)::read,
                 node.clock());
         ClusterAlerts alerts = node.provide(

@@ -109,7 +109,7 @@ final class OtlpExporters {
         }
     }
 
-    private static byte[] pem(String name, Path file) throws IOException {
+    static byte[] pem(String name, Path file) throws IOException {
         return NamedFiles.pem(NamedFiles.text("weir.otlp.tls." + name, file)).getBytes(StandardCharsets.UTF_8);
     }
 

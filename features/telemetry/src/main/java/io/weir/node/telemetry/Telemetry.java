@@ -18,6 +18,7 @@ import io.weir.node.support.PeriodicWork;
 import io.weir.node.telemetry.Instruments.Family;
 import io.weir.node.telemetry.Instruments.MetricSource;
 import io.weir.node.versions.TrafficService.VersionCallers;
+import io.weir.node.x509.UsedCertificates;
 import io.weir.policy.api.Caches;
 import java.io.IOException;
 import java.util.List;
@@ -48,6 +49,7 @@ public final class Telemetry implements TrafficRecorder.Factory, ExchangeObserve
     private final RequestRing recent;
     private final CollectorPauses pauses = CollectorPauses.ofProcess();
     private final OtlpSettings otlp;
+    private final OtlpCertificates certificates;
     private final @Nullable OtlpExport export;
     private final List<Runnable> closing = new CopyOnWriteArrayList<>();
 
@@ -58,6 +60,7 @@ public final class Telemetry implements TrafficRecorder.Factory, ExchangeObserve
         versions = new VersionCallerTracker(clock);
         recent = new RequestRing(wall);
         this.otlp = otlp;
+        certificates = new OtlpCertificates(otlp);
         this.export = export;
         this.accessLog = accessLog;
         registerOwn();
@@ -119,6 +122,10 @@ public final class Telemetry implements TrafficRecorder.Factory, ExchangeObserve
     /** Does the same work for each request as this one, but exports nothing, and discards the lines of its access log. */
     public Telemetry startPrivate() {
         return new Telemetry(accessLog.discarding(), OtlpSettings.OFF, null, clock, new WallClock(clock));
+    }
+
+    UsedCertificates.Source certificates() {
+        return certificates;
     }
 
     public RecentRequests recentRequests() {

@@ -9,6 +9,7 @@ import io.weir.node.state.NodeCalls;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.usage.NameCheck;
 import io.weir.node.versions.TrafficService;
+import io.weir.node.x509.UsedCertificates;
 
 /** Connects the {@link Telemetry} of the process to the cluster. */
 public final class TelemetryModule implements NodeModule {
@@ -16,6 +17,7 @@ public final class TelemetryModule implements NodeModule {
     public void start(NodeContext node) {
         Telemetry telemetry = node.get(Telemetry.class);
         node.snapshots().onRemoval(telemetry::retain);
+        node.get(UsedCertificates.class).add(telemetry.certificates());
         node.provide(RecentRequests.class, telemetry.recentRequests());
         node.provide(TrafficService.VersionCallers.class, telemetry.versions());
     }

@@ -114,7 +114,7 @@ class AlertRulesTest {
                         (policy, window) -> CompletableFuture.completedFuture(
                                 new ClusterErrors.Denials(8, List.of("a", "b", "c", "d"))),
                         () -> endpoints,
-                        () -> Map.of("shop", 10.0, "api", 80.0),
+                        () -> CompletableFuture.completedFuture(Map.of("shop", 10.0, "api", 80.0)),
                         () -> CompletableFuture.completedFuture(List.of(new StatusReport.Finding(
                                 "warning", "node", "gw-2", "found damage: sessions is damaged", "", ""))),
                         new TestClock(NOW::get))

@@ -3,7 +3,12 @@ package io.weir.node.x509.decide;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
 
 /** How close a chain is to expiry, in increasing severity. */
 public enum ExpiryLevel {
@@ -36,6 +41,23 @@ public enum ExpiryLevel {
             end = until.isBefore(end) && !CertificateRules.isRoot(chain, one) ? until : end;
         }
         return end;
+    }
+
+    /**
+     * The authority whose expiry matters next. One that has expired is ignored, unless all have. So is one whose subject and key also
+     * have a later certificate.
+     */
+    public static Optional<X509Certificate> nextToExpire(List<X509Certificate> authorities, Instant now) {
+        Comparator<X509Certificate> byEnd =
+                Comparator.comparing(one -> one.getNotAfter().toInstant());
+        Map<List<Object>, X509Certificate> latest = new HashMap<>();
+        for (X509Certificate one : authorities) {
+            latest.merge(List.of(one.getSubjectX500Principal(), one.getPublicKey()), one, BinaryOperator.maxBy(byEnd));
+        }
+        return latest.values().stream()
+                .filter(one -> !now.isAfter(one.getNotAfter().toInstant()))
+                .min(byEnd)
+                .or(() -> authorities.stream().max(byEnd));
     }
 
     /** Fractional days until {@code end}; negative once expired. */

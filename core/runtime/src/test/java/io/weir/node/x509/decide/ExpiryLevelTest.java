@@ -51,4 +51,17 @@ final class ExpiryLevelTest {
         assertThat(ExpiryLevel.end(List.of(leaf, root.certificate())))
                 .isEqualTo(leaf.getNotAfter().toInstant());
     }
+
+    @Test
+    void ofSeveralAuthoritiesTheNextToExpireMatters() {
+        X509Certificate soon = TestCa.root("soon", Duration.ofDays(5)).certificate();
+        X509Certificate late = TestCa.root("late", Duration.ofDays(50)).certificate();
+        Instant now = Instant.now();
+
+        assertThat(ExpiryLevel.nextToExpire(List.of(late, soon), now)).contains(soon);
+        assertThat(ExpiryLevel.nextToExpire(List.of(late, soon), now.plus(Duration.ofDays(6))))
+                .contains(late);
+        assertThat(ExpiryLevel.nextToExpire(List.of(late, soon), now.plus(Duration.ofDays(60))))
+                .contains(late);
+    }
 }

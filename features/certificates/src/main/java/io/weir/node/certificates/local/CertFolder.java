@@ -30,7 +30,7 @@ import org.bouncycastle.util.io.pem.PemWriter;
 
 /**
  * A directory of CAs and their leaf certificates. Valid files are reused, so repeated calls change nothing: a CA
- * indefinitely, a leaf until a third of its lifetime remains.
+ * indefinitely, a leaf until a third of its lifetime remains, and that of a node if it lasts as long as its CA.
  *
  * <p>Nodes have a separate CA, so that a client certificate cannot be used to join the cluster.
  */
@@ -96,7 +96,7 @@ public final class CertFolder {
                 held.map(credential -> wanted.withNamesOf(credential.leaf())).orElse(wanted);
         boolean keep = held.isPresent()
                 && wanted.isCoveredBy(held.get().leaf())
-                && isFresh(held.get().leaf());
+                && isFresh(held.get().leaf(), wanted.use(), authority);
         CertifiedKey credential = keep ? held.get() : authority.issue(subject, now);
         if (!keep) {
             files.write(credential);
@@ -111,8 +111,11 @@ public final class CertFolder {
                 credential.leaf().getNotAfter().toInstant());
     }
 
-    private boolean isFresh(X509Certificate leaf) {
+    private boolean isFresh(X509Certificate leaf, LeafSubject.Use use, LocalAuthority authority) {
         Instant end = leaf.getNotAfter().toInstant();
+        if (use == LeafSubject.Use.NODE) {
+            return !end.isBefore(authority.end());
+        }
         Duration third = Duration.between(leaf.getNotBefore().toInstant(), end).dividedBy(3);
         return now.isBefore(end.minus(third));
     }

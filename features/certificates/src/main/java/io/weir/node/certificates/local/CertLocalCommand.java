@@ -52,7 +52,8 @@ final class CertLocalCommand implements Callable<Integer> {
     @Option(
             names = "--node",
             paramLabel = "NAME",
-            description = "Creates a node certificate for cluster traffic, signed by a separate CA.")
+            description =
+                    "Creates a node certificate for cluster traffic, signed by a separate CA. It lasts as long as that CA: ten years.")
     private List<String> nodes = new ArrayList<>();
 
     @Override

@@ -57,7 +57,9 @@ record LocalAuthority(CertifiedKey own) {
         KeyPair keys = keyPair();
         X500Name issuer =
                 X500Name.getInstance(own.leaf().getSubjectX500Principal().getEncoded());
-        X509v3CertificateBuilder form = form(issuer, x500(subject.name()), keys, now, LEAF_LIFE);
+        // Nothing renews the certificate of a node, and its expiry would end the cluster.
+        Duration life = subject.use() == LeafSubject.Use.NODE ? Duration.between(now, end()) : LEAF_LIFE;
+        X509v3CertificateBuilder form = form(issuer, x500(subject.name()), keys, now, life);
         form.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
         form.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
         form.addExtension(
@@ -71,6 +73,10 @@ record LocalAuthority(CertifiedKey own) {
                 new JcaX509ExtensionUtils()
                         .createAuthorityKeyIdentifier(own.leaf().getPublicKey()));
         return new CertifiedKey(List.of(signed(form, own.key())), keys.getPrivate());
+    }
+
+    Instant end() {
+        return own.leaf().getNotAfter().toInstant();
     }
 
     boolean issued(X509Certificate certificate) {

@@ -20,6 +20,7 @@ import io.weir.node.support.PeriodicWork;
 import io.weir.node.testkit.Pebble;
 import io.weir.node.testkit.Secret;
 import io.weir.node.testkit.TestClock;
+import io.weir.node.x509.UsedCertificates;
 import io.weir.policy.api.testkit.Await;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -67,7 +68,8 @@ record Member(
         return new Member(
                 certificates,
                 orders,
-                new CertificateManager(certificates, kept, orders, Runnable::run),
+                new CertificateManager(
+                        certificates, kept, orders, new UsedCertificates(clock, Runnable::run), Runnable::run),
                 secrets,
                 live,
                 listeners);

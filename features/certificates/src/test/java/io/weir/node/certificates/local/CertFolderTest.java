@@ -110,6 +110,33 @@ class CertFolderTest {
     }
 
     @Test
+    void theCertificateOfANodeLastsAsLongAsItsAuthority() throws Exception {
+        Leaf first = at(NOW).node("n1", List.of());
+        Instant end = read(first.authority()).getNotAfter().toInstant();
+        Instant later = NOW.plus(Duration.ofDays(3000));
+
+        assertThat(first.until()).isEqualTo(end);
+        assertThat(at(later).node("n2", List.of()).until()).isEqualTo(end);
+        assertThat(at(later).node("n1", List.of()).outcome()).isEqualTo(Outcome.KEPT);
+    }
+
+    @Test
+    void aNodeCertificateOfNinetyDaysIsRenewedAtOnceByTheSameAuthority() throws Exception {
+        Leaf old = at(NOW).server(List.of("n1", "gateway.test", CertFolder.EVERY_NODE));
+        Path certs = old.chain().resolveSibling("");
+        for (String suffix : List.of(".pem", ".key")) {
+            Files.copy(certs.resolve("ca" + suffix), certs.resolve("cluster-ca" + suffix));
+            Files.copy(certs.resolve("localhost" + suffix), certs.resolve("node-n1" + suffix));
+        }
+
+        Leaf renewed = at(NOW).node("n1", List.of());
+
+        assertThat(renewed.outcome()).isEqualTo(Outcome.RENEWED);
+        assertThat(renewed.names()).contains("gateway.test");
+        verify(read(renewed.chain()), old.authority(), NOW.plus(Duration.ofDays(3000)));
+    }
+
+    @Test
     void anotherHostMakesAnotherLeafWithAllNames() throws Exception {
         at(NOW).server(List.of("a.test"));
         Leaf both = at(NOW).server(List.of("*.b.test"));

@@ -31,10 +31,10 @@ function View({ query, status, user }) {
   const tone = (row) => status?.problems.find(({ kind, name }) => kind === 'certificate' && name === row.name)?.severity ?? (row.live && 'good');
   const left = ({ daysLeft }) => (daysLeft == null ? 'Not issued' : daysLeft < 0 ? 'Expired' : `${format.plural(daysLeft, 'day')} left`);
   const columns = [
-    { title: 'Certificate', cell: (row) => html`<b>${row.name}</b><small>${row.names?.join(', ')}</small><small class="bad">${row.problem ?? row.order?.problem}</small>` },
+    { title: 'Certificate', cell: (row) => html`<b>${row.name}</b><small>${row.names?.join(', ') ?? row.subject}</small><small class="bad">${row.problem ?? row.order?.problem}</small>` },
     { title: 'Expires', sort: 'expiry', value: (row) => row.notAfter ?? '', cell: (row) => html`<${Badge} tone=${tone(row)}>${left(row)}<//><small>${row.notAfter && format.time(row.notAfter)}</small>` },
     { title: 'Source', wide: true, cell: (row) => html`${row.source}${row.order && ` (${row.order.state})`}<small>${row.issuer}</small>` },
-    { title: 'Listeners', wide: true, cell: (row) => row.listeners?.join(', ') ?? (row.live ? format.NONE : 'Not in use') },
+    { title: 'Used by', wide: true, cell: (row) => row.usedBy?.join(', ') ?? (row.live ? format.NONE : 'Not in use') },
     may(user, 'admin') && { title: 'Actions', number: true, cell: (row) => ({
       acme: html`<button disabled=${action.busy} onClick=${() => order(row)}>Renew</button>`,
       uploaded: html`<button onClick=${() => setUpload(row)}>Replace…</button>`,

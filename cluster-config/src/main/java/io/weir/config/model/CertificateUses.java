@@ -1,0 +1,107 @@
+package io.weir.config.model;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What a configuration presents and trusts in TLS. The values name the users, such as {@code upstream orders}.
+ *
+ * @param asServer by the name of the certificate
+ * @param asClient by the name of the certificate
+ * @param trusted by the reference in a field {@code trust}
+ */
+public record CertificateUses(
+        Map<String, List<String>> asServer, Map<String, List<String>> asClient, Map<SecretRef, List<String>> trusted) {
+
+    public static CertificateUses of(GatewayConfig document) {
+        CertificateUses uses = new CertificateUses(new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>());
+        document.listeners().forEach(uses::add);
+        document.upstreams().forEach(uses::add);
+        document.certificates().forEach(uses::add);
+        for (Policy policy : document.policies()) {
+            if (policy instanceof Policy.Authenticate authenticate) {
+                for (Credential credential : authenticate.requirement().credentials()) {
+                    uses.trust(trustOf(credential), "policy " + policy.name());
+                }
+            }
+        }
+        for (Alert alert : document.alerts()) {
+            alert.to().forEach(receiver -> uses.trust(receiver.trust(), "alert " + alert.name()));
+        }
+        document.webhooks().forEach(webhook -> uses.trust(webhook.trust(), "webhook " + webhook.name()));
+        for (BackupSchedule backup : document.backups()) {
+            if (backup.target() instanceof BackupSchedule.S3 bucket) {
+                uses.trust(bucket.trust(), "backup " + backup.name());
+            }
+        }
+        return uses;
+    }
+
+    private void add(Listener listener) {
+        String user = "listener " + listener.name();
+        listener.tls().ifPresent(tls -> {
+            tls.certificates().forEach(name -> put(asServer, name, user));
+            trust(tls.client().map(client -> client.trust()), user);
+        });
+        for (Listener.Site site : listener.sites()) {
+            site.certificates().forEach(name -> put(asServer, name, user));
+            trust(site.client().map(client -> client.trust()), user);
+        }
+    }
+
+    private void add(Upstream upstream) {
+        String user = "upstream " + upstream.name();
+        Stream.of(upstream, upstream.forProbes())
+                .flatMap(one -> one.tls().stream())
+                .forEach(tls -> {
+                    tls.certificate().ifPresent(name -> put(asClient, name, user));
+                    trust(tls.trust(), user);
+                });
+        if (upstream.credentials().orElse(null) instanceof BackendCredentials.OAuth2 oauth2) {
+            trust(oauth2.trust(), user);
+        }
+    }
+
+    private void add(Certificate certificate) {
+        if (certificate.source() instanceof Certificate.Source.Acme acme) {
+            String user = "certificate " + certificate.name();
+            trust(acme.trust(), user);
+            if (acme.dns().map(Certificate.DnsUpdates::provider).orElse(null)
+                    instanceof Certificate.DnsUpdates.Webhook webhook) {
+                trust(webhook.trust(), user);
+            }
+        }
+    }
+
+    private static Optional<SecretRef> trustOf(Credential credential) {
+        if (credential instanceof Credential.Introspection introspection) {
+            return introspection.trust();
+        }
+        if (credential instanceof Credential.ForwardAuth forward) {
+            return forward.trust();
+        }
+        if (credential instanceof Credential.Oidc oidc) {
+            return oidc.keys().trust();
+        }
+        Credential.TokenKeys keys = credential instanceof Credential.Jwt jwt ? jwt.keys() : null;
+        if (keys instanceof Credential.TokenKeys.Discovered discovered) {
+            return discovered.trust();
+        }
+        return keys instanceof Credential.TokenKeys.Published published ? published.trust() : Optional.empty();
+    }
+
+    private void trust(Optional<SecretRef> ref, String user) {
+        ref.ifPresent(file -> put(trusted, file, user));
+    }
+
+    private static <K> void put(Map<K, List<String>> users, K key, String user) {
+        List<String> known = users.computeIfAbsent(key, first -> new ArrayList<>());
+        if (known.isEmpty() || !known.get(known.size() - 1).equals(user)) {
+            known.add(user);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.weir.node.certificates;
+
+import io.weir.node.state.NodeCalls;
+import io.weir.node.x509.decide.ExpiryLevel;
+import io.weir.protocol.admin.StatusReport.Finding;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+
+/** Asks all nodes about their certificates, because files differ between them. Nodes of release 0.6.0 do not reply. */
+final class ClusterCertificateReports implements CertificateReports {
+    private static final NodeCalls.Topic<Question, Reply> TOPIC =
+            new NodeCalls.Topic<>("certificates", Question.class, Reply.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    private final NodeCalls calls;
+    private final CertificateService own;
+
+    /** @param withDays a node may have thousands of certificates, so their days are sent only on request */
+    record Question(boolean withDays) {}
+
+    record Reply(List<Finding> findings, Map<String, Double> daysLeft) {}
+
+    ClusterCertificateReports(NodeCalls calls, CertificateService own) {
+        this.calls = calls;
+        this.own = own;
+        calls.serve(TOPIC, this::reply);
+    }
+
+    private CompletionStage<Reply> reply(Question question) {
+        return own.listAll().thenApply(all -> {
+            Instant now = calls.clock().instant();
+            Map<String, Double> days = new HashMap<>();
+            for (CertificateService.Status one : all) {
+                if (question.withDays()
+                        && one.live()
+                        && !one.chain().isEmpty()
+                        && !CertificateFindings.isRotated(one, now)) {
+                    days.put(one.name(), ExpiryLevel.daysLeft(ExpiryLevel.end(one.chain()), now));
+                }
+            }
+            return new Reply(
+                    all.stream()
+                            .flatMap(one -> CertificateFindings.ofCertificate(one, now).stream())
+                            .toList(),
+                    days);
+        });
+    }
+
+    /** This node's own reply has no deadline, and is never missing. */
+    private CompletionStage<Map<String, Reply>> ask(Question question) {
+        List<String> others = calls.members().stream()
+                .filter(node -> !node.equals(calls.self()))
+                .toList();
+        return calls.gather(others, node -> calls.call(node, TOPIC, question, TIMEOUT))
+                .thenCombine(reply(question), (replies, here) -> {
+                    Map<String, Reply> byNode = new TreeMap<>(replies.byNode());
+                    byNode.put(calls.self(), here);
+                    return byNode;
+                });
+    }
+
+    @Override
+    public CompletionStage<List<Finding>> findings() {
+        return ask(new Question(false)).thenApply(replies -> {
+            Map<String, List<Finding>> byNode = new TreeMap<>();
+            replies.forEach((node, reply) -> byNode.put(node, reply.findings()));
+            return CertificateFindings.ofCluster(byNode);
+        });
+    }
+
+    @Override
+    public CompletionStage<Map<String, Double>> daysLeft() {
+        return ask(new Question(true)).thenApply(replies -> {
+            Map<String, Double> fewest = new HashMap<>();
+            replies.values()
+                    .forEach(reply -> reply.daysLeft().forEach((name, days) -> fewest.merge(name, days, Math::min)));
+            return fewest;
+        });
+    }
+}
