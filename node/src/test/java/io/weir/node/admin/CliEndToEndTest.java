@@ -253,7 +253,7 @@ class CliEndToEndTest {
     void appliesSeveralPartsAndEditsOne() throws IOException {
         write("a.yaml", "weir: 1\nroutes: [{ name: a, match: { path: /a }, to: b }]\n");
         write("b.yaml", "weir: 1\nupstreams: [{ name: b, endpoints: ['" + one.address() + "'] }]\n");
-        assertThat(run(2, "apply a.yaml --part a").err).contains("a:2:");
+        assertThat(run(2, "apply a.yaml --part a").err).contains("a.yaml:2:");
         weir("apply a.yaml b.yaml");
         assertThat(weir("diff a.yaml")).isEmpty();
         assertThat(weir("what-if a.yaml")).startsWith("0 of");
