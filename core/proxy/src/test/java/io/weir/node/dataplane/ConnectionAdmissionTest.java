@@ -243,6 +243,16 @@ final class ConnectionAdmissionTest {
     }
 
     @Test
+    void aListIsReportedBeforeItExpires() throws IOException {
+        write("crl.pem", CLIENTS.crl(Instant.now(), Duration.ofHours(20)));
+        clockOfFiles.advance(Duration.ofHours(17));
+        assertThat(gateway.plane().tlsProblems()).isEmpty();
+
+        clockOfFiles.advance(Duration.ofHours(2));
+        assertThat(gateway.plane().tlsProblems()).singleElement().asString().contains("CN=clients expires at");
+    }
+
+    @Test
     void anExpiredListOnlyHidesTheCertificateIfInvalidOnesAreIgnored() throws IOException {
         write("crl.pem", CLIENTS.crl(Instant.now(), Duration.ofHours(1)));
         change(secured(clientAuth("optional-unverified, forward: true")));

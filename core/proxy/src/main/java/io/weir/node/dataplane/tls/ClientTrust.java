@@ -21,6 +21,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.EdECKey;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -210,7 +211,7 @@ final class ClientTrust extends RejectAllTrustManager {
         }
     }
 
-    /** For {@code weir status}: the authorities whose clients are rejected because of a date. */
+    /** For {@code weir status}: the authorities whose clients are rejected because of a date, or soon will be. */
     List<String> problems() {
         Instant now = clock.instant();
         List<String> problems = new ArrayList<>(authorities.problems());
@@ -219,6 +220,9 @@ final class ClientTrust extends RejectAllTrustManager {
             if (end <= now.toEpochMilli()) {
                 problems.add("the revocation list of " + issuer + " expired at " + Instant.ofEpochMilli(end)
                         + ", so its clients are rejected");
+            } else if (RevokedCertificates.endsSoon(lists, now)) {
+                problems.add("the revocation list of " + issuer + " expires at " + Instant.ofEpochMilli(end)
+                        + ", and its clients are rejected from then on");
             }
         });
         return problems.stream().sorted().toList();
@@ -375,6 +379,17 @@ final class ClientTrust extends RejectAllTrustManager {
 
         private List<X509CRL> listsFor(X509Certificate certificate) {
             return byIssuer.getOrDefault(certificate.getIssuerX500Principal(), List.of());
+        }
+
+        /** Lists often last only days, and are renewed late. So this is the last tenth of a list's time, and at most 14 days. */
+        static boolean endsSoon(List<X509CRL> lists, Instant now) {
+            long end = endOf(lists);
+            long start = lists.stream()
+                    .mapToLong(list -> list.getThisUpdate().toInstant().toEpochMilli())
+                    .max()
+                    .orElse(0);
+            return end - now.toEpochMilli()
+                    < Math.min((end - start) / 10, Duration.ofDays(14).toMillis());
         }
 
         /** That of the newest list; 0 if there is none. */
