@@ -65,7 +65,7 @@ public final class ConfigChecker {
         wrong.addAll(found.mistakes());
         (wrong.isEmpty() ? lines(result, parts.names(), parts::fileOf) : wrong).forEach(out::println);
         if (result.document().isPresent()) {
-            parts.pasted().forEach(one -> out.println("warning: " + one));
+            parts.doubts().forEach(one -> out.println("warning: " + one));
         }
         found.warnings().forEach(warning -> out.println("warning: " + warning));
         return result.mistakes().isEmpty() && wrong.isEmpty() ? 0 : 1;

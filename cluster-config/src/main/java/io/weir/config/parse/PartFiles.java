@@ -147,10 +147,12 @@ public final class PartFiles {
                 .toList());
     }
 
-    /** See {@link Mistakes#pasted}. */
-    List<Mistake> pasted() {
+    /** What the valid texts have that is probably not meant: see {@link Mistakes#pasted} and {@link YamlTree#foreignTags}. */
+    List<Mistake> doubts() {
         return texts.entrySet().stream()
-                .flatMap(part -> Mistakes.pasted(fileOf(part.getKey()), part.getValue(), line -> true).stream())
+                .flatMap(part -> Stream.concat(
+                        Mistakes.pasted(fileOf(part.getKey()), part.getValue(), line -> true).stream(),
+                        YamlTree.foreignTags(fileOf(part.getKey()), part.getValue()).stream()))
                 .toList();
     }
 }

@@ -16,6 +16,7 @@ import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.events.AliasEvent;
+import org.yaml.snakeyaml.events.CollectionStartEvent;
 import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.events.ScalarEvent;
@@ -90,6 +91,34 @@ final class YamlTree {
         } catch (YAMLException e) {
             throw new SyntaxException(Position.START, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** The tags of other tools in a valid text, such as {@code !secret} or {@code !include}. They are ignored, so the value is plain text. */
+    static List<ParseResult.Mistake> foreignTags(String file, String text) {
+        List<ParseResult.Mistake> found = new ArrayList<>();
+        if (text.indexOf('!') < 0 || ConfigText.isJson(text)) {
+            return found;
+        }
+        LoaderOptions options = new LoaderOptions();
+        options.setCodePointLimit(ConfigReader.MAX_CHARACTERS);
+        Parser events = new ParserImpl(new StreamReader(text), options);
+        for (Event event = events.getEvent(); !event.is(Event.ID.StreamEnd); event = events.getEvent()) {
+            String tag = event instanceof ScalarEvent scalar
+                    ? scalar.getTag()
+                    : event instanceof CollectionStartEvent start ? start.getTag() : null;
+            if (tag != null && tag.length() > 1 && !tag.startsWith(Tag.PREFIX)) {
+                Position at = at(event.getStartMark());
+                found.add(
+                        new ParseResult.Mistake(
+                                file,
+                                at.line(),
+                                at.column(),
+                                "",
+                                "has a YAML tag, which is ignored",
+                                "a value without a tag; quotes around a text that begins with !; env:NAME or file:PATH for a secret"));
+            }
+        }
+        return found;
     }
 
     private SyntaxNode document() throws SyntaxException {

@@ -33,6 +33,34 @@ class ConfigCheckerTest {
     }
 
     @Test
+    void aTagOfAnotherToolIsNamedWithoutItsText() throws Exception {
+        Path file = Files.writeString(
+                folder.resolve("weir.yaml"),
+                """
+                weir: 1
+                routes:
+                  - { name: a, match: { path: /a }, respond: { body: !hunter2 token } }
+                  - { name: b, match: { path: /b }, respond: { body: !!str 12 } }
+                  - { name: c, match: { path: /c }, respond: { body: "!quoted" } }
+                """);
+
+        assertThat(run(file)).isZero();
+        assertThat(text().lines().filter(line -> line.contains("YAML tag")))
+                .singleElement()
+                .asString()
+                .startsWith("warning: " + file + ":3:54")
+                .doesNotContain("hunter2");
+    }
+
+    @Test
+    void anEmptyFileIsAMistake() throws Exception {
+        Path file = Files.writeString(folder.resolve("weir.yaml"), "\n");
+
+        assertThat(run(file)).isNotZero();
+        assertThat(text()).startsWith(file + ": is empty");
+    }
+
+    @Test
     void whatIsHardlyMeantIsALineOfWarning() throws Exception {
         Path file = Files.writeString(
                 folder.resolve("weir.yaml"),
