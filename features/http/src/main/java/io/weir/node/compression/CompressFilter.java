@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,9 +44,6 @@ public final class CompressFilter implements Filter {
     private final List<ContentCoding> codings;
     private final MediaTypeSet types;
 
-    /** By route, once a response had a tag: whether none has been weak. See {@link #restoreUnmarked}. */
-    private final Map<String, Boolean> onlyStrongTags = new ConcurrentHashMap<>();
-
     public CompressFilter(CodingPolicy.Compress policy) {
         this.policy = policy;
         this.codings = Codings.available(policy.name(), policy.codings());
@@ -59,31 +55,9 @@ public final class CompressFilter implements Filter {
         String accepted = exchange.head().joined(ACCEPT_ENCODING, ",");
         Optional<ContentCoding> coding = accepted == null ? Optional.empty() : AcceptEncoding.choose(accepted, codings);
         boolean isHead = exchange.head().method() == Method.HEAD;
-        restoreUnmarked(exchange);
         String held = Preconditions.restoreWeakened(exchange.request());
         exchange.response().translate(() -> new CompressedResponse(this, coding, isHead, held, exchange));
         return Outcome.CONTINUE;
-    }
-
-    /**
-     * Releases up to 0.6.0 weakened a tag without a mark, and clients keep it until the resource changes. Such a tag looks like one that
-     * the backend has made weak, so it is restored only on a route that has had nothing but strong tags.
-     */
-    private void restoreUnmarked(FilterContext exchange) {
-        if (exchange.head().indexOf(Preconditions.IF_MATCH, 0) >= 0
-                && onlyStrongTags.getOrDefault(exchange.route().name(), false)) {
-            Preconditions.map(
-                    exchange.request(), Preconditions.IF_MATCH, tag -> EntityTags.opaque(EntityTags.restore(tag)));
-        }
-    }
-
-    /** Writes at most twice for a route. */
-    private void noteTag(String route, String tag) {
-        Boolean known = onlyStrongTags.get(route);
-        boolean strong = !EntityTags.isWeak(tag);
-        if (known == null || known && !strong) {
-            onlyStrongTags.merge(route, strong, Boolean::logicalAnd);
-        }
     }
 
     /** Those that this node can use, in the order of preference. */
@@ -181,12 +155,12 @@ public final class CompressFilter implements Filter {
             int status = head.status();
             long length = head.headers().contentLength();
             String tag = lines.value("etag");
-            if (tag != null) {
-                filter.noteTag(exchange.route().name(), tag);
-            }
             if (status == 304) {
                 if (!lines.confirmHeldTag(held) && coding.isPresent()) {
                     lines.weakTag(); // a date has identified the copy, which may be compressed
+                } else if (tag != null && EntityTags.isStrong(tag) && ("W/" + tag).equals(lines.value("etag"))) {
+                    // Up to 0.6.0, tags were weakened without a mark. The client needs one that works in If-Match.
+                    lines.set("ETag", EntityTags.weaken(tag));
                 }
                 to.passThrough(status, lines.vary(ACCEPT_ENCODING).bytes());
             } else if (status == 204

@@ -206,8 +206,9 @@ final class AdaptedResponse implements ResponseTranslation {
         BoundedJsonParser.Result read = text == null ? null : BoundedJsonParser.read(text, AdaptedVersion.LIMITS, true);
         JsonNode tree = read == null ? null : read.tree();
         Problem refused = read == null ? BoundedJsonParser.NOT_IN_CHARSET : read.refused();
-        // An error that only claims to be JSON passes like any other that is none, with its status and headers.
-        if (refused != null && (status < 400 || !refused.type().equals("malformed-json"))) {
+        // An error or a redirect that only claims to be JSON passes like any other that is none, with its status and
+        // headers.
+        if (refused != null && (status < 300 || !refused.type().equals("malformed-json"))) {
             return to -> bad(reason(refused), to);
         }
         AdaptedMessage message = AdaptedMessage.response(operations, status, fields::value, tree);

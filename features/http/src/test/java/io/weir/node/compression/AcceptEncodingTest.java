@@ -42,7 +42,8 @@ final class AcceptEncodingTest {
                 "gzip;q=2, br;q=0.1                | br   | a weight above 1 is unreadable, and so the lowest",
                 "gzip;q=x                          | gzip | an unreadable weight is no refusal",
                 "gzip;q=0.0001                     | gzip | four digits",
-                "gzip;q=0,5                        | -    | a comma ends the element",
+                "gzip;q=0,5                        | gzip | a decimal comma",
+                "gzip;q=0,7z                       | -    | a comma before another coding",
                 "gzip;level=9                      | gzip | a parameter that is no weight",
             })
     void theClientsWeightsDecide(String field, String chosen, String why) {

@@ -184,9 +184,9 @@ final class CompressionTest {
         response.set("HTTP/1.1 304 Not Modified\r\nETag: \"a\"\r\n\r\n");
         try (WireClient client = gateway.client()) {
             for (int i = 0; i < 2; i++) {
-                WireMessage got = client.get("/", "Accept-Encoding: br\r\nIf-None-Match: W/\"a\"\r\n");
+                WireMessage got = client.get("/", "Accept-Encoding: br\r\nIf-None-Match: W/\"a~weir\"\r\n");
                 assertThat(got.status()).isEqualTo(304);
-                assertThat(got.field("ETag")).contains("W/\"a\"");
+                assertThat(got.field("ETag")).contains("W/\"a~weir\"");
                 assertThat(got.field("Vary")).contains("Accept-Encoding");
                 assertThat(got.field("Content-Encoding")).isEmpty();
             }
@@ -215,7 +215,17 @@ final class CompressionTest {
         }
     }
 
-    /** The last row has the tag that 0.6.0 made of a strong one. */
+    @Test
+    void a304ReplacesATagThatWasWeakenedWithoutAMark() {
+        try (WireClient client = gateway.client()) {
+            String held = "Accept-Encoding: br\r\nIf-None-Match: W/\"a\"\r\n";
+            response.set("HTTP/1.1 304 Not Modified\r\nETag: \"a\"\r\n\r\n");
+            assertThat(client.get("/", held).field("ETag")).contains("W/\"a~weir\"");
+            response.set("HTTP/1.1 304 Not Modified\r\nETag: W/\"a\"\r\n\r\n");
+            assertThat(client.get("/", held).field("ETag")).contains("W/\"a\"");
+        }
+    }
+
     @ParameterizedTest(name = "after {0}, {1} arrives as {2}")
     @CsvSource(
             delimiter = '|',
@@ -227,7 +237,8 @@ final class CompressionTest {
         W/"a" | W/"a"             | W/"a"
         a     | a                 | a
         "a"   | *                 | *
-        "a"   | W/"a"             | "a"
+        "a"   | W/"a"             | W/"a"
+        "a"   | "a~weir"          | "a"
         """)
     void theBackendGetsBackItsOwnTag(String own, String sent, String arrives) {
         response.set("HTTP/1.1 200 OK\r\nETag: " + own + "\r\nContent-Length: 0\r\n\r\n");

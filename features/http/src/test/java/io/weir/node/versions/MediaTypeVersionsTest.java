@@ -34,6 +34,7 @@ final class MediaTypeVersionsTest {
                 adapt:
                   from: v3.beta
                   request: [ { move: { from: "query:page", to: /page } } ]
+                  response: [ { drop: /internal } ]
                   errors: [ { rename: { from: /fault, to: /error } } ]
         """;
     private static final String V2 = "Accept: application/vnd.shop.v2.1+json\r\n";
@@ -41,7 +42,9 @@ final class MediaTypeVersionsTest {
     private final TestBackend backend =
             TestBackend.answering(request -> request.target().endsWith("/expired")
                     ? "HTTP/1.1 401 Unauthorized\r\nContent-Type: application/json\r\nWWW-Authenticate: Bearer\r\nContent-Length: 7\r\n\r\nexpired"
-                    : TestBackend.ok("x"));
+                    : request.target().endsWith("/moved")
+                            ? "HTTP/1.1 302 Found\r\nContent-Type: application/json\r\nLocation: /x\r\nContent-Length: 5\r\n\r\nFound"
+                            : TestBackend.ok("x"));
     private final TestGateway gateway = TestGateway.single(DOCUMENT.formatted(backend.address()));
     private final WireClient client = gateway.client();
 
@@ -73,6 +76,15 @@ final class MediaTypeVersionsTest {
         assertThat(error.status()).isEqualTo(401);
         assertThat(error.field("WWW-Authenticate")).contains("Bearer");
         assertThat(error.body()).isEqualTo("expired");
+    }
+
+    @Test
+    void aRedirectThatOnlyClaimsToBeJsonPasses() {
+        WireMessage moved = client.get("/shop/moved", V2);
+
+        assertThat(moved.status()).isEqualTo(302);
+        assertThat(moved.field("Location"))
+                .hasValueSatisfying(url -> assertThat(url).endsWith("/x"));
     }
 
     @Test

@@ -62,9 +62,9 @@ public final class EntityTags {
         return isStrong(tag) ? WEAK + append(tag, WEAKENED) : tag;
     }
 
-    /** Undoes {@link #weaken}. */
+    /** Undoes {@link #weaken}, also for a client that has dropped {@code W/}. */
     public static String restore(String tag) {
-        return isWeak(tag) && hasSuffix(tag, WEAKENED) ? opaque(cut(tag, WEAKENED.length())) : tag;
+        return (isWeak(tag) || isStrong(tag)) && hasSuffix(tag, WEAKENED) ? opaque(cut(tag, WEAKENED.length())) : tag;
     }
 
     /**

@@ -56,10 +56,11 @@ public record MediaType(String essence, String charset) {
                 return null;
             }
             if (stripped.substring(0, equals).equalsIgnoreCase("charset")) {
-                if (!charset.isEmpty()) {
+                String named = unquoted(stripped.substring(equals + 1)).toLowerCase(Locale.ROOT);
+                if (!charset.isEmpty() && !charset.equals(named)) {
                     return null;
                 }
-                charset = unquoted(stripped.substring(equals + 1)).toLowerCase(Locale.ROOT);
+                charset = named;
             }
         }
         return charset;

@@ -9,7 +9,7 @@ import java.util.List;
  * Reads {@code Accept}, {@code Accept-Encoding} and their relatives: lists whose members may have a weight (RFC 9110 §12.4.2). Weights
  * are in thousandths, so {@code q=0.5} is 500.
  *
- * <p>Only a weight of zero is a refusal. Clients also write {@code q=.2} and more than three decimals, and a weight that cannot be read
+ * <p>Only a weight of zero is a refusal. Clients also write {@code q=.2}, {@code q=0,2} and more than three decimals, and a weight that cannot be read
  * at all counts as the lowest one above zero.
  */
 public final class WeightedList {
@@ -18,6 +18,7 @@ public final class WeightedList {
 
     private static final int LOWEST = 1;
     private static final byte[] Q = {'q'};
+    private static final byte[] Q_EQUALS = {'q', '='};
 
     private WeightedList() {}
 
@@ -41,7 +42,20 @@ public final class WeightedList {
 
     /** The comma after the member that begins at {@code start}, or {@code end}. Does not allocate. */
     public static int memberEnd(byte[] buffer, int start, int end) {
-        return separator(buffer, ',', start, end);
+        int comma = separator(buffer, ',', start, end);
+        return isDecimalComma(buffer, start, comma, end) ? separator(buffer, ',', comma + 1, end) : comma;
+    }
+
+    /** Clients that format the weight by their locale write {@code q=0,5}. */
+    private static boolean isDecimalComma(byte[] buffer, int start, int comma, int end) {
+        if (comma - start < 3 || !Octets.equalsIgnoreCase(buffer, comma - 3, comma - 1, Q_EQUALS)) {
+            return false;
+        }
+        int at = comma + 1;
+        while (at < end && buffer[at] >= '0' && buffer[at] <= '9') {
+            at++;
+        }
+        return at > comma + 1 && (at == end || buffer[at] == ',' || buffer[at] == ';' || buffer[at] == ' ');
     }
 
     /** The weight of the member in this range. Does not allocate. */
@@ -88,7 +102,7 @@ public final class WeightedList {
     }
 
     private static int thousandths(byte[] buffer, int start, int end) {
-        int point = Octets.indexOf(buffer, '.', start, end);
+        int point = Math.min(Octets.indexOf(buffer, '.', start, end), Octets.indexOf(buffer, ',', start, end));
         if (point - start > 1 || end - start == (point < end ? 1 : 0)) {
             return LOWEST;
         }
