@@ -81,6 +81,12 @@ final class BudgetFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext context) {
+        return Operations.dependsOnBody(context)
+                ? context.ifBody(() -> decide(context), () -> decide(context))
+                : decide(context);
+    }
+
+    private Outcome decide(FilterContext context) {
         CoreContext exchange = CoreContext.of(context);
         McpCall call = exchange.attached(McpCall.class);
         if (call != null) {

@@ -49,6 +49,12 @@ final class ModelListFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
+        return Operations.dependsOnBody(exchange)
+                ? exchange.ifBody(() -> decide(exchange), () -> decide(exchange))
+                : decide(exchange);
+    }
+
+    private Outcome decide(FilterContext exchange) {
         // Gemini's own list has another format.
         if (!exchange.request().method().equals("GET")
                 || !Operations.isHarmless(exchange)

@@ -72,6 +72,12 @@ final class ModelsFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext context) {
+        return Operations.dependsOnBody(context)
+                ? context.ifBody(() -> decide(context), () -> decide(context))
+                : decide(context);
+    }
+
+    private Outcome decide(FilterContext context) {
         CoreContext exchange = CoreContext.of(context);
         Attempts begun = exchange.attached(Attempts.class);
         if (begun != null) {

@@ -57,10 +57,19 @@ public record Operations(List<String> patterns) {
 
     /** Whether it asks for the list of models, or has the method OPTIONS. */
     static boolean isHarmless(FilterContext exchange) {
+        return exchange.body().length() == 0 && isHarmlessWithoutBody(exchange);
+    }
+
+    /** Whether it is harmless if its body of unknown length turns out to be empty; see {@link FilterContext#ifBody}. */
+    public static boolean dependsOnBody(FilterContext exchange) {
+        return exchange.body().length() < 0 && isHarmlessWithoutBody(exchange);
+    }
+
+    private static boolean isHarmlessWithoutBody(FilterContext exchange) {
         String method = exchange.request().method();
         boolean lists = (method.equals("GET") || method.equals("HEAD"))
                 && ModelApi.withoutTrailingSlash(exchange.request().path()).endsWith("/models");
-        return (lists || method.equals("OPTIONS")) && exchange.body().length() == 0 && !exchange.isWebSocket();
+        return (lists || method.equals("OPTIONS")) && !exchange.isWebSocket();
     }
 
     private static boolean matches(String pattern, String method, String path) {

@@ -100,6 +100,9 @@ class ModelAccessTest {
             assertThat(String.join(" ", json(list.body()).path("data").findValuesAsText("id")))
                     .isEqualTo(models);
             assertThat(list.field("Cache-Control")).contains("private, no-store");
+            client.send("GET /v1/models HTTP/1.1\r\nHost: a\r\nX-Key: " + key
+                    + "\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n");
+            assertThat(client.answer().body()).as("empty chunks are no body").isEqualTo(list.body());
             assertThat(models.split(" "))
                     .allSatisfy(model ->
                             assertThat(ask(gateway, key, model).status()).isEqualTo(200));
