@@ -34,6 +34,16 @@ public interface Policy {
         return false;
     }
 
+    /** For a kind that changes bodies: the media types from which clients choose with {@code Accept}. Each has its own entity tags. */
+    default List<String> responseTypes() {
+        return List.of();
+    }
+
+    /** For a kind that changes bodies: the templates with variables that go into successful responses, and so into their entity tags. */
+    default List<Template> responseTemplates() {
+        return List.of();
+    }
+
     /** The OpenAPI description of its routes, if it has one. */
     default Optional<ApiDescription> apiDescription() {
         return Optional.empty();

@@ -117,9 +117,11 @@ public record RouteRules(
 
     /** Empty where there are no rules. */
     public String digest() {
-        if (text.isEmpty()) {
-            return "";
-        }
+        return text.isEmpty() ? "" : digestOf(text);
+    }
+
+    /** A digest of any text, in the form of {@link #digest}. */
+    public static String digestOf(String text) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(Sha256.of(text), DIGEST_BYTES));
     }
 }

@@ -1,8 +1,10 @@
 package io.weir.node.routing;
 
+import io.weir.config.model.BodyFormat;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.ResponseTranslation;
+import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.UpstreamRequest;
 import io.weir.policy.api.support.Preconditions;
 import io.weir.protocol.http.HeaderName;
@@ -12,13 +14,16 @@ import io.weir.protocol.http.ResponseHeaderLines;
 import io.weir.protocol.http.value.EntityTags;
 import io.weir.protocol.http.value.HttpDate;
 import io.weir.protocol.http.value.MarkedTags;
+import io.weir.protocol.http.value.MediaType;
 import java.time.InstantSource;
+import java.util.Locale;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds a digest of the response transformations to entity tags ({@link MarkedTags}), so that a client's copy made under
- * other rules does not validate. Backends see their original tags, and no precondition of a write is ever removed.
+ * Adds a digest of the response transformations to entity tags ({@link MarkedTags}), so that a client's copy made under other rules or
+ * in another format does not validate. Backends see their original tags, and no precondition of a write is ever removed. The dates and
+ * ranges that the backend cannot be given are evaluated here, for bodies that pass unchanged.
  */
 public final class EntityTagFilter implements Filter {
     private static final HeaderName IF_MODIFIED_SINCE = HeaderName.of("if-modified-since");
@@ -26,17 +31,18 @@ public final class EntityTagFilter implements Filter {
     private static final HeaderName RANGE = HeaderName.of("range");
     private static final HeaderName IF_UNMODIFIED_SINCE = HeaderName.of("if-unmodified-since");
 
-    private final String digest;
+    private final RepresentationDigests digests;
+    /** False if the rules change only requests. The filter then only reads the tags that such routes have had up to 0.6.0. */
     private final boolean marks;
+    /** The digest with which a write must name a tag; null for any, since the state of a resource does not depend on the rules. */
+    private final @Nullable String stateDigest;
+
     private final InstantSource clock;
 
-    /**
-     * @param digest of the rules, {@link MarkedTags#DIGEST_LENGTH} characters
-     * @param marks false if the rules change only requests. The filter then only reads the tags that such routes have had up to 0.6.0
-     */
-    public EntityTagFilter(String digest, boolean marks, InstantSource clock) {
-        this.digest = digest;
-        this.marks = marks;
+    public EntityTagFilter(RouteRules rules, InstantSource clock) {
+        this.digests = new RepresentationDigests(rules);
+        this.marks = rules.changeResponses();
+        this.stateDigest = marks ? null : rules.digest();
         this.clock = clock;
     }
 
@@ -48,21 +54,26 @@ public final class EntityTagFilter implements Filter {
         UpstreamRequest request = exchange.request();
         Method method = exchange.head().method();
         String held = request.header(Preconditions.IF_NONE_MATCH);
-        if (marks && (method == Method.GET || method == Method.HEAD)) {
-            rewriteValidators(request, held);
-            rewriteIfRange(request);
-        } else if (held != null) {
+        boolean reads = marks && (method == Method.GET || method == Method.HEAD);
+        if (marks) {
+            String digest = digests.of(exchange);
+            String since = reads && held == null ? request.header(IF_MODIFIED_SINCE) : null;
+            if (reads) {
+                rewriteValidators(request, held, digest);
+            }
+            String ifRange = reads ? rewriteIfRange(request, digest) : null;
+            String range = method == Method.GET ? request.header(RANGE) : null;
+            exchange.response().translate(() -> new Marking(digest, held, since, range, ifRange));
+        }
+        if (!reads && held != null) {
             Preconditions.map(request, Preconditions.IF_NONE_MATCH, this::ofState);
         }
         rewriteIfMatch(request);
-        if (marks) {
-            exchange.response().translate(() -> new Marking(held));
-        }
         return Outcome.CONTINUE;
     }
 
     /** Keeps cache validators only for copies made under these rules. A date alone does not identify the rules. */
-    private void rewriteValidators(UpstreamRequest request, @Nullable String held) {
+    private static void rewriteValidators(UpstreamRequest request, @Nullable String held, String digest) {
         if (held == null) {
             request.removeHeader(IF_MODIFIED_SINCE);
             return;
@@ -91,11 +102,15 @@ public final class EntityTagFilter implements Filter {
         }
     }
 
-    /** A range cannot extend a copy that was made under other rules, or whose tag is weak (RFC 9110 §13.1.5). */
-    private void rewriteIfRange(UpstreamRequest request) {
+    /**
+     * A range cannot extend a copy that was made under other rules, or whose tag is weak (RFC 9110 §13.1.5).
+     *
+     * @return the client's header
+     */
+    private static @Nullable String rewriteIfRange(UpstreamRequest request, String digest) {
         String tag = request.header(IF_RANGE);
         if (tag == null) {
-            return;
+            return null;
         }
         String own = EntityTags.isWeak(tag) ? null : MarkedTags.unmark(tag, digest);
         if (own == null) {
@@ -104,6 +119,7 @@ public final class EntityTagFilter implements Filter {
         } else {
             request.setHeader(IF_RANGE, own);
         }
+        return tag;
     }
 
     private void rewriteIfMatch(UpstreamRequest request) {
@@ -111,7 +127,7 @@ public final class EntityTagFilter implements Filter {
         if (tags == null) {
             return;
         }
-        long date = EntityTags.split(tags).size() == 1 ? MarkedTags.date(tags, marks ? null : digest) : HttpDate.NONE;
+        long date = EntityTags.split(tags).size() == 1 ? MarkedTags.date(tags, stateDigest) : HttpDate.NONE;
         if (date == HttpDate.NONE) {
             Preconditions.map(request, Preconditions.IF_MATCH, this::ofState);
         } else {
@@ -120,17 +136,32 @@ public final class EntityTagFilter implements Filter {
         }
     }
 
-    /** The state of a resource does not depend on the rules, so any digest is removed. An unknown tag is the backend's to judge. */
+    /** An unknown tag is the backend's to judge. */
     private String ofState(String tag) {
-        String own = MarkedTags.unmark(tag, marks ? null : digest);
+        String own = MarkedTags.unmark(tag, stateDigest);
         return own == null ? EntityTags.restore(tag) : own;
     }
 
     private final class Marking implements ResponseTranslation {
+        private final String digest;
         private final @Nullable String held;
+        private final @Nullable String since;
+        private final @Nullable String range;
+        private final @Nullable String ifRange;
+        private @Nullable RangeCut cut;
 
-        Marking(@Nullable String held) {
+        /** The other parameters are the client's {@code If-None-Match}, {@code If-Modified-Since}, {@code Range} and {@code If-Range}. */
+        Marking(
+                String digest,
+                @Nullable String held,
+                @Nullable String since,
+                @Nullable String range,
+                @Nullable String ifRange) {
+            this.digest = digest;
             this.held = held;
+            this.since = since;
+            this.range = range;
+            this.ifRange = ifRange;
         }
 
         @Override
@@ -146,15 +177,71 @@ public final class EntityTagFilter implements Filter {
                     ? EntityTags.held(held, tag, own -> MarkedTags.unmark(own, digest))
                     : null;
             if (marked == null) {
-                String changed = lines.value("last-modified");
-                long date = changed == null ? HttpDate.NONE : HttpDate.parse(changed, clock.millis() / 1000);
-                marked = MarkedTags.mark(tag, date, digest);
+                boolean needsDate = (tag == null || tag.isEmpty()) && !isNegotiated(lines);
+                marked = MarkedTags.mark(tag, needsDate ? date(lines.value("last-modified")) : HttpDate.NONE, digest);
             }
-            to.passThrough(status, (marked == null ? lines : lines.set("ETag", marked)).bytes());
+            if (marked != null) {
+                lines.set("ETag", marked);
+            }
+            long length = head.headers().contentLength();
+            if (status == 200 && isUnmodifiedFile(lines)) {
+                to.head(
+                        304,
+                        lines.drop("content-length", "content-type", "content-encoding")
+                                .bytes());
+                to.end();
+            } else if (status == 200
+                    && range != null
+                    && length > 0
+                    && "bytes".equalsIgnoreCase(lines.value("accept-ranges")) // a changed body has lost it
+                    && (ifRange == null || ifRange.equals(marked))) {
+                cut = RangeCut.begin(range, length, lines, to);
+            } else {
+                to.passThrough(status, lines.bytes());
+            }
+        }
+
+        /** The backend's representations of a resource share their date, so a tag made of it would validate the wrong one. */
+        private boolean isNegotiated(ResponseHeaderLines lines) {
+            String vary = lines.joined("vary");
+            if (vary == null) {
+                return false;
+            }
+            for (String name : vary.toLowerCase(Locale.ROOT).split(",", -1)) {
+                boolean keepsContent =
+                        switch (name.strip()) {
+                            case "", "accept-encoding", "origin" -> true;
+                            case "accept" -> digests.choosesFormat();
+                            default -> false;
+                        };
+                if (!keepsContent) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /** No rules read a body without a known format, so its date is enough. */
+        private boolean isUnmodifiedFile(ResponseHeaderLines lines) {
+            String type = since == null ? null : lines.value("content-type");
+            if (type == null || BodyFormat.of(MediaType.essence(type)).isPresent()) {
+                return false;
+            }
+            long copied = date(since);
+            long modified = date(lines.value("last-modified"));
+            return copied != HttpDate.NONE && modified != HttpDate.NONE && modified <= copied;
+        }
+
+        private long date(@Nullable String text) {
+            return text == null ? HttpDate.NONE : HttpDate.parse(text, clock.millis() / 1000);
         }
 
         @Override
-        public void onData(byte[] data, Response to) {}
+        public void onData(byte[] data, Response to) {
+            if (cut != null) {
+                cut.onData(data, to);
+            }
+        }
 
         @Override
         public void onEnd(byte[] trailers, Response to) {}

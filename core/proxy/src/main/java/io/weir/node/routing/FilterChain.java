@@ -114,8 +114,7 @@ final class FilterChain implements CoreModule.CoreGateway {
         boolean changesBodies = route.allPolicies().stream()
                 .anyMatch(policy -> PolicyKind.of(policy).has(PolicyKind.Rule.CHANGES_BODIES));
         return changesBodies || route.version().isPresent() && route.rules().changeResponses()
-                ? Optional.of(new EntityTagFilter(
-                        route.rules().digest(), route.rules().changeResponses(), clock()))
+                ? Optional.of(new EntityTagFilter(route.rules(), clock()))
                 : Optional.empty();
     }
 

@@ -118,12 +118,26 @@ final class BodyStepsReader {
                         transform.request().flatMap(Transform.Request::body).stream(),
                         transform.response().flatMap(Transform.Response::body).stream())
                 .flatMap(body -> body.steps().stream())
-                .flatMap(step -> texts(step.edit()))
-                .flatMap(json -> JsonValues.texts(json).stream())
-                .flatMap(text -> TemplateReader.read(text).stream())
+                .flatMap(BodyStepsReader::templates)
                 .flatMap(Template::variables)
                 .distinct()
                 .toList();
+    }
+
+    /** Those with variables, in the steps for successful responses. */
+    static List<Template> responseTemplates(Transform transform) {
+        return transform.response().flatMap(Transform.Response::body).stream()
+                .flatMap(body -> body.steps().stream())
+                .filter(step -> step.when().stream().anyMatch(statuses -> statuses.from() < 300))
+                .flatMap(BodyStepsReader::templates)
+                .filter(template -> template.variables().findAny().isPresent())
+                .toList();
+    }
+
+    private static Stream<Template> templates(BodySteps.Step step) {
+        return texts(step.edit())
+                .flatMap(json -> JsonValues.texts(json).stream())
+                .flatMap(text -> TemplateReader.read(text).stream());
     }
 
     private static Stream<String> texts(Edit edit) {

@@ -2,6 +2,7 @@ package io.weir.policy.transform;
 
 import io.weir.config.model.Policy;
 import io.weir.config.model.RewritePolicy.Statuses;
+import io.weir.config.model.Template;
 import io.weir.config.model.Template.Variable;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -154,6 +155,16 @@ public record Transform(
     @Override
     public boolean changesOnlyRequests() {
         return response.isEmpty() && soap.isEmpty();
+    }
+
+    @Override
+    public List<String> responseTypes() {
+        return response.map(Response::offer).orElse(List.of());
+    }
+
+    @Override
+    public List<Template> responseTemplates() {
+        return BodyStepsReader.responseTemplates(this);
     }
 
     @Override
