@@ -38,6 +38,11 @@ public final class JsonPointer {
         return tokens.length == 0;
     }
 
+    /** Whether it leads into this member of the root. */
+    public boolean startsWith(String member) {
+        return tokens.length > 0 && tokens[0].equals(member);
+    }
+
     /** The last token: a member name or an array index. */
     public String last() {
         return tokens[tokens.length - 1];

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Sends random requests and responses through random policies whose steps do not apply to them, and compares both sides. Each resource is
- * read, validated and written. All steps are about a member, a parameter or a status that the messages lack.
+ * read, validated and written. All steps are about a member, a parameter or a status that the messages lack, except in a last write.
  */
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
@@ -75,7 +75,17 @@ final class UnchangedPassesTest {
                     "<svg><rect/><circle/><rect/><internal/>" + "<text>Tea <tspan>time</tspan></text>".repeat(50)
                             + "</svg>"),
             new Body("image/png", "\u0089PNG\r\n\u001a\n\0\u00ff"),
+            new Body("application/json", "null"),
+            new Body("application/json", "[ \"a\", true ]"),
             new Body("application/json", ""));
+
+    /** Each has the member that the steps remove between « and », in a layout that an edit keeps. */
+    private static final List<Body> EDITED = List.of(
+            new Body("application/json", "{\"a\":[1.0,\"\"],«\"internal\":1,»\"b\":{}}"),
+            new Body("application/x-ndjson", "{«\"internal\":1,»\"b\":null}\n7\n"),
+            new Body("application/yaml", "mode: 0644\n«internal: 1\n»on: yes\n<<:\n  'a':\n"),
+            new Body("application/x-www-form-urlencoded", "t=a&d[0]=%2c&«internal=1&»t=b&d[1]=y&e"),
+            new Body("text/csv", "«internal,»\"a\",b\n«1,»+41 79 1,\n«2,»\"\",=2\n"));
 
     private static final List<Body> ERRORS = List.of(
             new Body("application/json", "Token expired"),
@@ -181,7 +191,7 @@ final class UnchangedPassesTest {
                 currentTag = ownTag;
                 boolean fails = random.nextInt(4) == 0;
                 String tag = fails
-                        ? read(pick(random, List.of(401, 429, 503)), pick(random, ERRORS))
+                        ? read(pick(random, List.of(302, 401, 429, 503)), pick(random, ERRORS))
                         : read(200, pick(random, BODIES));
                 if (!fails) {
                     validate(tag);
@@ -189,6 +199,9 @@ final class UnchangedPassesTest {
                 write("If-Match", tag, ownTag);
                 write(pick(random, List.of("If-Match", "If-None-Match")), ownTag, ownTag);
                 write("If-Unmodified-Since", DATE, DATE);
+                if (policies.contains("request: { " + STEP)) {
+                    edit(pick(random, EDITED));
+                }
             } catch (AssertionError e) {
                 throw new AssertionError(
                         target + " through " + policies + " with " + fields
@@ -244,6 +257,15 @@ final class UnchangedPassesTest {
             assertThat(arrived().values(condition)).containsExactly(expected);
             assertThat(arrived().body()).isEqualTo(body.bytes);
             assertThat(arrived().field("Content-Type").orElse("")).isEqualTo(type.isEmpty() ? "" : body.type);
+        }
+
+        /** A step that changes one member leaves all others as they were. */
+        private void edit(Body body) {
+            client.send("PUT " + target + " HTTP/1.1\r\nHost: a\r\nContent-Type: " + body.type + "\r\n"
+                    + framed(body.bytes.replaceAll("[«»]", "")));
+
+            assertThat(client.answer().status()).as(body.type).isEqualTo(204);
+            assertThat(arrived().body()).isEqualTo(body.bytes.replaceAll("(?s)«.*?»", ""));
         }
 
         /** The backend's last request, which must have the client's target. */

@@ -64,6 +64,9 @@ public final class BodyEdits {
         @Nullable
         JsonNode edit(JsonNode tree, int status, boolean onLoop) throws BodyFault;
 
+        /** The same edit for an XML document whose root element is the tree's only member; see {@link EditSteps.TreeEdit#inRoot}. */
+        BodyEdit inRoot();
+
         /** Whether a step applies to a response with this status. */
         boolean appliesTo(int status);
 

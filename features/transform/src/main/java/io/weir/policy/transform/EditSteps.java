@@ -117,10 +117,15 @@ final class EditSteps {
                 bound.add(new Bound(step.when, edit));
             }
         }
-        return bound.isEmpty() ? null : new BoundSteps(bound, max, maxDepth);
+        return bound.isEmpty() ? null : new BoundSteps(bound, max, maxDepth, false);
     }
 
-    private record BoundSteps(List<Bound> steps, long max, int deepest) implements BodyEdit {
+    private record BoundSteps(List<Bound> steps, long max, int deepest, boolean hasRoot) implements BodyEdit {
+        @Override
+        public BodyEdit inRoot() {
+            return new BoundSteps(steps, max, deepest, true);
+        }
+
         @Override
         public @Nullable JsonNode edit(JsonNode tree, int status, boolean onLoop) throws BodyFault {
             return editFrom(0, tree, status, onLoop);
@@ -157,7 +162,9 @@ final class EditSteps {
             for (Bound step : steps.subList(first, steps.size())) {
                 if (step.holds(status)) {
                     JsonNode before = edited == null ? tree : edited;
-                    JsonNode after = onLoop ? step.edit.editOnLoop(before) : step.edit.edit(before);
+                    String root = hasRoot ? root(before) : null;
+                    TreeEdit edit = root == null ? step.edit : step.edit.inRoot(root);
+                    JsonNode after = onLoop ? edit.editOnLoop(before) : edit.edit(before);
                     if (after != null) {
                         TreeSize.check(after, max, deepest);
                         edited = after;
@@ -165,6 +172,17 @@ final class EditSteps {
                 }
             }
             return edited;
+        }
+
+        /** Null unless the tree is one element that has members or is empty. */
+        private static @Nullable String root(JsonNode tree) {
+            String name =
+                    tree.isObject() && tree.size() == 1 ? tree.fieldNames().next() : null;
+            return name != null
+                            && (tree.get(name).isObject()
+                                    || "".equals(tree.get(name).textValue()))
+                    ? name
+                    : null;
         }
 
         @Override
@@ -219,7 +237,7 @@ final class EditSteps {
 
     /**
      * JSON Merge Patch (RFC 7396): null removes, objects are merged, all else replaces. Where the RFC would discard an
-     * array to merge an object, the object is merged into each element.
+     * array to merge an object, the object is merged into each element. An object that only removes members creates nothing.
      */
     record MergePatch(JsonNode patch) implements TreeEdit {
         @Override
@@ -228,7 +246,33 @@ final class EditSteps {
                 return patch.deepCopy();
             }
             JsonNode target = tree.isNull() ? JsonNodeFactory.instance.objectNode() : tree;
-            return merge(target, changes, new TreeSize(MAX_MERGED, Integer.MAX_VALUE)) || tree.isNull() ? target : null;
+            return merge(target, changes, new TreeSize(MAX_MERGED, Integer.MAX_VALUE)) ? target : null;
+        }
+
+        @Override
+        public TreeEdit inRoot(String root) {
+            JsonNode own = patch.path(root);
+            if (!(patch instanceof ObjectNode changes)
+                    || changes.isEmpty()
+                    || !own.isMissingNode() && !own.isObject()) {
+                return this;
+            }
+            ObjectNode content = changes.objectNode().setAll(changes);
+            content.remove(root);
+            if (own instanceof ObjectNode named) {
+                content.setAll(named);
+            }
+            return new MergePatch(changes.objectNode().set(root, content));
+        }
+
+        /** An empty object within the changes is a value to add. */
+        private static boolean onlyRemoves(JsonNode changes) {
+            for (JsonNode change : changes) {
+                if (!change.isNull() && !(change.isObject() && !change.isEmpty() && onlyRemoves(change))) {
+                    return false;
+                }
+            }
+            return true;
         }
 
         /** Returns whether the target has changed. */
@@ -243,7 +287,7 @@ final class EditSteps {
                     added.take(changes, 0);
                     changed |= merge(element, changes, added);
                 }
-            } else if (!target.isNull()) {
+            } else if (!target.isNull() && !onlyRemoves(changes)) {
                 throw EditFaults.of("merge requires an object or an array of objects, but found a "
                         + target.getNodeType().name().toLowerCase(Locale.ROOT));
             }
@@ -257,6 +301,9 @@ final class EditSteps {
             } else if (change instanceof ObjectNode changes) {
                 JsonNode before = object.path(name);
                 boolean isNew = !before.isContainerNode();
+                if (isNew && !changes.isEmpty() && onlyRemoves(changes)) {
+                    return false;
+                }
                 return merge(isNew ? object.putObject(name) : before, changes, added) || isNew;
             }
             return !change.equals(object.replace(name, change.deepCopy()));
@@ -298,6 +345,14 @@ final class EditSteps {
          */
         @Nullable
         JsonNode edit(JsonNode tree) throws BodyFault;
+
+        /**
+         * The step for an XML document with this root element. What does not name the root is meant for its content, which is the same
+         * data as the whole body in JSON.
+         */
+        default TreeEdit inRoot(String root) {
+            return this;
+        }
 
         /** The same within a budget that suits a loop. */
         default @Nullable JsonNode editOnLoop(JsonNode tree) throws BodyFault {

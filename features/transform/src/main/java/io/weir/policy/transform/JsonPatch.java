@@ -51,6 +51,25 @@ final class JsonPatch implements TreeEdit {
         return null;
     }
 
+    @Override
+    public TreeEdit inRoot(String root) {
+        for (Operation operation : operations) {
+            if (reaches(operation.path, root) || operation.from != null && reaches(operation.from, root)) {
+                return this;
+            }
+        }
+        return tree -> {
+            ObjectNode document = (ObjectNode) tree;
+            JsonNode content = document.get(root);
+            JsonNode patched = edit(content.isObject() ? content : document.objectNode());
+            return patched == null ? null : document.set(root, patched);
+        };
+    }
+
+    private static boolean reaches(JsonPointer pointer, String root) {
+        return pointer.isRoot() || pointer.startsWith(root);
+    }
+
     private JsonNode apply(JsonNode tree) throws BodyFault {
         JsonNode root = tree;
         long left = max;

@@ -33,7 +33,7 @@ final class ResponseConversion implements ResponseTranslation {
     private @Nullable ByteArrayOutputStream body;
     private @Nullable StreamedBody<Response> stream;
 
-    /** It is an error to which no step applies. If it cannot be converted, its status and headers matter more than its format. */
+    /** It is an error or a redirect to which no step applies. If it cannot be converted, its status and headers matter more than its format. */
     private boolean optional;
 
     /** @param head whether the request is HEAD */
@@ -51,7 +51,7 @@ final class ResponseConversion implements ResponseTranslation {
         response = lines;
         int status = lines.status();
         Conversion found = status == 206 ? null : plan.conversion(lines);
-        optional = found != null && status >= 400 && !BodyEdit.anyAppliesTo(found.edits(), status);
+        optional = found != null && status >= 300 && !BodyEdit.anyAppliesTo(found.edits(), status);
         boolean unreadable = lines.coded() || lines.length() > maxBytes;
         if (found == null || status == 204 && !found.acceptsEmptyBody() || optional && unreadable && !head) {
             boolean converted = status == 304 && plan.converts();

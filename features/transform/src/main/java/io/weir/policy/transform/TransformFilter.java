@@ -139,8 +139,9 @@ public final class TransformFilter implements Filter {
             return exchange.ifBody(() -> exchange.deny(TransformProblems.ENCODED), () -> Outcome.CONTINUE);
         }
         String contentType = own == wanted || taken == null ? MediaType.inUtf8(said) : Formats.contentType(taken.to());
+        List<BodyEdit> fitted = taken == null ? formats.fit(changes, own) : changes;
         Conversion conversion =
-                new TreeConversion(formats.of(own), type.charset(), changes, formats.of(wanted), contentType);
+                new TreeConversion(formats.of(own), type.charset(), fitted, formats.of(wanted), contentType);
         return bodies.convert(exchange, conversion, FilterContext::deny);
     }
 
@@ -231,10 +232,11 @@ public final class TransformFilter implements Filter {
             boolean problem =
                     type.essence().equals(PROBLEM_JSON) || type.essence().equals(PROBLEM_XML);
             if (problem) {
-                return problem(type, own, wanted);
+                return problem(head, type, own, wanted);
             }
             String contentType = own == wanted ? MediaType.inUtf8(head.type()) : Formats.contentType(chosen);
-            return conversion(formats.of(own), type, formats.of(wanted), contentType);
+            List<BodyEdit> fitted = isOf(from, own) ? edits : formats.fit(edits, own);
+            return new TreeConversion(formats.of(own), type.charset(), fitted, formats.of(wanted), contentType);
         }
 
         /** A picture or a page is no data, even if it is written in XML or JSON. */
@@ -242,14 +244,19 @@ public final class TransformFilter implements Filter {
             return BodyFormat.isFile(type) || type.equals("application/xhtml+xml");
         }
 
-        /** Problems have JSON and XML forms (RFC 9457, appendix B); for other formats they stay unchanged. */
-        private @Nullable Conversion problem(MediaType type, BodyFormat own, BodyFormat wanted) {
+        /** Problems have JSON and XML forms (RFC 9457, appendix B); a client that wants another format gets the backend's. */
+        private @Nullable Conversion problem(ConversionHead head, MediaType type, BodyFormat own, BodyFormat wanted) {
             Codec xml = new ProblemXmlCodec(formats.depth());
             if (own == BodyFormat.JSON && wanted == BodyFormat.XML) {
                 return conversion(formats.of(own), type, xml, PROBLEM_XML);
             }
-            boolean toJson = own == BodyFormat.XML && wanted == BodyFormat.JSON;
-            return toJson ? conversion(xml, type, formats.of(wanted), PROBLEM_JSON) : null;
+            if (own == BodyFormat.XML && wanted == BodyFormat.JSON) {
+                return conversion(xml, type, formats.of(wanted), PROBLEM_JSON);
+            }
+            Codec same = own == BodyFormat.XML ? xml : formats.of(own);
+            return BodyEdit.anyAppliesTo(edits, head.status())
+                    ? conversion(same, type, same, MediaType.inUtf8(head.type()))
+                    : null;
         }
 
         private Conversion conversion(Codec reads, MediaType type, Codec writes, String contentType) {
@@ -296,6 +303,13 @@ public final class TransformFilter implements Filter {
                 case FORM -> new FormCodec(form, depth);
                 case CSV -> new CsvCodec(csv);
             };
+        }
+
+        /** The edits for a body in a format that the policy does not name as the backend's, and that a client may have chosen. */
+        List<BodyEdit> fit(List<BodyEdit> edits, BodyFormat format) {
+            return format == BodyFormat.XML && xml.root().isEmpty()
+                    ? edits.stream().map(BodyEdit::inRoot).toList()
+                    : edits;
         }
 
         /** Adds a charset if the type does not imply one. */

@@ -32,7 +32,11 @@ record TreeConversion(Codec from, String charset, List<BodyEdit> edits, Codec to
             }
         }
         JsonNode begun = isJson && !edits.isEmpty() ? edits.get(0).editText(body, status, onLoop) : null;
-        JsonNode tree = begun == null ? from.read(body, charset) : begun;
+        boolean keepsFormat = !edits.isEmpty() && from.getClass() == to.getClass();
+        Codec.Editable source = begun == null && keepsFormat
+                ? from.readEditable(body, charset)
+                : new Codec.Editable(begun == null ? from.read(body, charset) : begun, to::write);
+        JsonNode tree = source.tree();
         boolean changed = begun != null;
         for (int i = begun == null ? 0 : 1; i < edits.size(); i++) {
             JsonNode edited = edits.get(i).edit(tree, status, onLoop);
@@ -42,8 +46,9 @@ record TreeConversion(Codec from, String charset, List<BodyEdit> edits, Codec to
             }
         }
         // A tree lacks the layout, the comments, and in XML the order of elements.
-        boolean same = !changed && !edits.isEmpty() && from.getClass() == to.getClass();
-        return same ? Converted.UNCHANGED : new Converted(status, contentType, to.write(tree));
+        return keepsFormat && !changed
+                ? Converted.UNCHANGED
+                : new Converted(status, contentType, source.writer().write(tree));
     }
 
     @Override

@@ -39,7 +39,14 @@ final class MergePatchTest {
         {"e":null}        | {"a":1}             | {"e":null,"a":1}
         [{"c":1},null,{}] | {"a":"b","c":null}  | [{"a":"b"},null,{"a":"b"}]
             {"a":[{"b":1,"c":2}]} | {"a":{"b":null}} | {"a":[{"c":2}]}
-        {}                | {"a":{"bb":{"ccc":null}}} | {"a":{"bb":{}}}
+        {}                | {"a":{"bb":{"ccc":null}}} | {}
+        {"a":"b"}         | {"a":{"c":null}}    | {"a":"b"}
+        {"a":["b",{"c":1}]} | {"a":{"c":null}}  | {"a":["b",{}]}
+        {}                | {"a":{}}            | {"a":{}}
+        null              | {"a":null}          | null
+        null              | {"a":1}             | {"a":1}
+        ["a","b"]         | {"a":null}          | ["a","b"]
+        true              | {"a":null}          | true
         """)
     void isMerged(String body, String patch, String expected) throws BodyFault {
         assertThat(Trees.edited(new MergePatch(Trees.of(patch)), body)).isEqualTo(Trees.of(expected));
@@ -70,11 +77,19 @@ final class MergePatchTest {
         changes.forEach((name, value) -> {
             if (value == null) {
                 result.remove(String.valueOf(name));
-            } else {
+            } else if (result.get(String.valueOf(name)) instanceof Map || !onlyRemoves(value)) {
                 result.put(String.valueOf(name), model(result.get(String.valueOf(name)), value));
             }
         });
         return result;
+    }
+
+    /** Such a patch creates no object, unlike in the RFC. */
+    private static boolean onlyRemoves(@Nullable Object patch) {
+        return patch == null
+                || patch instanceof Map<?, ?> changes
+                        && !changes.isEmpty()
+                        && changes.values().stream().allMatch(MergePatchTest::onlyRemoves);
     }
 
     private static @Nullable Object plain(JsonNode node) {

@@ -69,7 +69,9 @@ final class SpreadsheetsAndListsTest {
     void mergesIntoElementsAndRejectsScalars() {
         String merge = "request: { body: [{ merge: { a: null } }] }";
         assertThat(echo(merge, JSON, "[{\"a\":1,\"b\":2},{\"b\":3}]")).isEqualTo("[{\"b\":2},{\"b\":3}]");
-        assertThat(echo(merge, JSON, "[{},7]")).contains("uneditable-body", "found a number");
-        assertThat(echo(merge, JSON, "\"x\"")).contains("uneditable-body", "found a string");
+        assertThat(echo(merge, JSON, "[{\"a\":1},7]")).isEqualTo("[{},7]");
+        String adding = "request: { body: [{ merge: { a: 1 } }] }";
+        assertThat(echo(adding, JSON, "[{},7]")).contains("uneditable-body", "found a number");
+        assertThat(echo(adding, JSON, "\"x\"")).contains("uneditable-body", "found a string");
     }
 }

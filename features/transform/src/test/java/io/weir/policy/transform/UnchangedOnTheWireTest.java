@@ -27,7 +27,21 @@ final class UnchangedOnTheWireTest {
           - { name: steps, match: { path: /steps }, policies: [steps], to: backend }
           - { name: formats, match: { path: /formats }, policies: [formats], to: backend }
           - { name: requests, match: { path: /requests }, policies: [requests], to: backend }
+          - { name: adds, match: { path: /adds }, policies: [adds], to: backend }
+          - { name: patches, match: { path: /patches }, policies: [patches], to: backend }
+          - { name: projects, match: { path: /projects }, policies: [projects], to: backend }
         policies:
+          - name: adds
+            transform:
+              request: { body: [ { merge: { source: "=gw", o: { old: null } } } ] }
+              response:
+                body:
+                  - merge: { who: "{request.header.X-Who}" }
+                  - { when: { status: 404 }, merge: { internal: null } }
+          - name: patches
+            transform:
+              request: { body: [ { patch: [ { op: remove, path: /l/0 } ], on-failure: skip }, { patch: [ { op: remove, path: /internal } ], on-failure: skip } ] }
+          - { name: projects, transform: { request: { body: [ { project: "{ 'mode': mode, 'phone': tel }" } ] } } }
           - name: steps
             transform:
               request: { body: [ { merge: { internal: null } } ] }
@@ -39,6 +53,7 @@ final class UnchangedOnTheWireTest {
               response: { formats: [application/xml, application/json] }
           - { name: requests, transform: { request: { body: [ { merge: { internal: null } } ] } } }
         """;
+    private static final String DATE = "Thu, 01 Jan 2015 00:00:00 GMT";
     private static final String JSON = "Content-Type: application/json\r\n";
 
     private volatile String response = TestBackend.ok("");
@@ -106,12 +121,11 @@ final class UnchangedOnTheWireTest {
     @Test
     void stepsForRequestsLeaveValidatorsAlone() {
         respond(200, JSON + "ETag: \"1\"\r\n", "{}");
-        String date = "Thu, 01 Jan 2015 00:00:00 GMT";
 
-        assertThat(client.get("/requests", "If-Modified-Since: " + date + "\r\n")
+        assertThat(client.get("/requests", "If-Modified-Since: " + DATE + "\r\n")
                         .values("ETag"))
                 .containsExactly("\"1\"");
-        assertThat(last().values("If-Modified-Since")).containsExactly(date);
+        assertThat(last().values("If-Modified-Since")).containsExactly(DATE);
     }
 
     @ParameterizedTest
@@ -138,7 +152,132 @@ final class UnchangedOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/steps, 401, 1", "/steps, 429, 1", "/formats, 401, 1", "/formats, 503, 1000"})
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+        /steps    | x-www-form-urlencoded | tag=a&internal=1&b=%2c+&tag=b&c | tag=a&b=%2c+&tag=b&c
+        /steps    | x-www-form-urlencoded | d[0]=x&d[1]=y&e[]=1&internal[a]=1 | d[0]=x&d[1]=y&e[]=1
+        /adds     | x-www-form-urlencoded | source=x&o[old]=1&o[a]=1&o[a]=2 | source=%3Dgw&o[a]=1&o[a]=2
+        /adds     | x-www-form-urlencoded | source=x&t=a&source=y | t=a&source=%3Dgw
+        /patches  | x-www-form-urlencoded | l=a&x=1&l=b&l=c       | l=b&x=1&l=c
+        /patches  | x-www-form-urlencoded | l[0][a]=1&l[1][a]=2   | l[0][a]=2
+        /projects | x-www-form-urlencoded | mode=a&x=1&mode=b     | mode=a&mode=b
+        /adds     | csv  | name,tel\\nBo,+41 79 1                  | name,tel,source\\nBo,+41 79 1,'=gw\\n
+        /adds     | csv  | a\\r\\n=gw                              | a,source\\r\\n=gw,'=gw\\r\\n
+        /steps    | csv  | sep=;\\n-a;"b";internal\\n;"";1\\n"";;2 | sep=;\\n-a;"b"\\n;""\\n"";\\n
+        /steps    | csv  | a,internal\\n,1                         | a\\n""\\n
+        /projects | csv  | mode,tel\\n,+41 79 1                    | mode,phone\\n,+41 79 1\\n
+        /steps    | yaml | {mode: 0644, on: yes, "no": 'no', <<: {a: ~}, internal: 1} | mode: 0644\\non: yes\\n"no": 'no'\\n<<:\\n  a: ~\\n
+        /patches  | yaml | l: [010, 10, 010, yes, "yes", True]    | l:\\n  - 10\\n  - 010\\n  - yes\\n  - "yes"\\n  - True\\n
+        /projects | yaml | {mode: 0644, tel: 1:30}                | mode: 0644\\nphone: 1:30\\n
+        /steps    | json | [{"a":"\\uD83D","internal":1}]          | [{"a":"\\uD83D"}]
+        /steps    | json | null                                   | null
+        /steps    | json | [ "a", true ]                          | [ "a", true ]
+        /steps    | xml  | <o><a>1</a><internal>S</internal></o>  | <o><a>1</a></o>
+        /patches  | xml  | <o><a>1</a><internal>S</internal></o>  | <o><a>1</a></o>
+        /adds     | xml  | <o><a>1</a><old>S</old></o>            | <o><a>1</a><source>=gw</source></o>
+        /adds     | xml  | <p/>                                   | <p><source>=gw</source></p>
+        """)
+    void aStepChangesOnlyWhatItNames(String path, String subtype, String sent, String expected) {
+        String type = "Content-Type: " + (subtype.equals("csv") ? "text/" : "application/") + subtype + "\r\n";
+        respond(200, type, lines(sent));
+
+        WireMessage download = send("PUT " + path, type, lines(sent));
+
+        for (WireMessage message : path.equals("/steps") ? List.of(last(), download) : List.of(last())) {
+            assertThat(message.body().replaceFirst("<\\?xml.*?>\\s*", "")).isEqualTo(lines(expected));
+        }
+    }
+
+    private static String lines(String row) {
+        return row.replace("\\n", "\n").replace("\\r", "\r");
+    }
+
+    @Test
+    void stepsApplyToProblems() {
+        respond(404, "Content-Type: application/problem+json\r\n", "{\"title\":\"a\",\"internal\":1}");
+
+        assertThat(client.get("/adds").body()).isEqualTo("{\"title\":\"a\"}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/formats, Accept: application/xml, Accept: application/json, ETag: \"1\"",
+        "/formats, Accept: application/json, Accept: */*, 'Last-Modified: Thu, 01 Jan 2015 00:00:00 GMT'",
+        "/adds, X-Who: a, X-Who: b, ETag: \"1\""
+    })
+    void aTagValidatesOnlyItsOwnRepresentation(String path, String one, String other, String validator) {
+        respond(200, JSON + validator + "\r\n", "{\"a\":1}");
+        String tag = client.get(path, one + "\r\n").field("ETag").orElseThrow();
+
+        client.get(path, one + "\r\nIf-None-Match: " + tag + "\r\n");
+        assertThat(last().fields()).anyMatch(line -> line.startsWith("if-"));
+        client.get(path, other + "\r\nIf-None-Match: " + tag + "\r\n");
+        assertThat(last().fields()).noneMatch(line -> line.regionMatches(true, 0, "if-", 0, 3));
+        send("PUT " + path, other + "\r\nIf-Match: " + tag + "\r\n", "");
+        assertThat(last().fields()).containsAnyOf("if-match: \"1\"", "if-unmodified-since: " + DATE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Accept, false", "'Origin, Cookie', false", "'Origin, Accept-Encoding', true"})
+    void aDateGivesNoTagToWhatTheBackendNegotiates(String vary, boolean hasTag) {
+        respond(200, JSON + "Vary: " + vary + "\r\nLast-Modified: " + DATE + "\r\n", "{}");
+
+        assertThat(client.get("/steps").field("ETag").isPresent()).isEqualTo(hasTag);
+    }
+
+    @Test
+    void onlyABodyThatPassesUnchangedHasRanges() {
+        String fields = "Accept-Ranges: bytes\r\nETag: \"1\"\r\n";
+        respond(200, "Content-Type: application/zip\r\n" + fields, "a".repeat(3_000_000) + "bcd" + "e".repeat(500_000));
+
+        WireMessage part = client.get("/steps", "Range: bytes=3000000-3000002\r\n");
+        assertThat(part.status()).isEqualTo(206);
+        assertThat(part.values("Content-Range")).containsExactly("bytes 3000000-3000002/3500003");
+        assertThat(part.body()).isEqualTo("bcd");
+        String resume = "Range: bytes=-2\r\nIf-Range: " + part.field("ETag").orElseThrow() + "\r\n";
+        assertThat(client.get("/steps", resume).body()).isEqualTo("ee");
+        assertThat(client.get("/steps", "Range: bytes=3500003-\r\n").status()).isEqualTo(416);
+
+        respond(200, "Content-Type: application/zip\r\n" + fields.replace('1', '2'), "newer");
+        assertThat(client.get("/steps", resume).body()).isEqualTo("newer");
+
+        respond(200, JSON + fields, "{\"internal\":1}");
+        assertThat(client.get("/steps", resume).body()).isEqualTo("{}");
+        assertThat(backend.requests())
+                .allMatch(request -> request.field("Range").isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"application/zip, 2015, 304", "application/zip, 2009, 200", "application/json, 2015, 200"})
+    void aDateValidatesOnlyWhatNoStepReads(String type, String year, int status) {
+        respond(200, "Content-Type: " + type + "\r\nLast-Modified: " + DATE + "\r\n", "{}");
+
+        assertThat(client.get("/steps", "If-Modified-Since: " + DATE.replace("2015", year) + "\r\n")
+                        .status())
+                .isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"application/json;q=0,5", "application/xml;q=0,0, */*;q=0,1"})
+    void aWeightMayHaveADecimalComma(String accept) {
+        respond(200, JSON, "{}");
+
+        assertThat(client.get("/formats", "Accept: " + accept + "\r\n").body()).isEqualTo("{}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8, 200", "latin1, 415"})
+    void aCharsetMayBeRepeated(String second, int status) {
+        String type = "Content-Type: application/json; charset=utf-8; charset=" + second + "\r\n";
+
+        assertThat(send("PUT /steps", type, "{}").status()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/formats, 302, 1", "/steps, 401, 1", "/steps, 429, 1", "/formats, 401, 1", "/formats, 503, 1000"})
     void anErrorToWhichNoStepAppliesPasses(String path, int status, int repeats) {
         String text = "no ".repeat(repeats);
         String head = "HTTP/1.1 " + status + " X\r\n" + JSON + "Retry-After: 7\r\n";

@@ -17,4 +17,17 @@ public interface Codec {
 
     /** @throws BodyFault if the format cannot represent the tree */
     byte[] write(JsonNode tree) throws BodyFault;
+
+    /** Like {@link #read}, for a body that stays in this format. What the edits leave alone is written as it came. */
+    default Editable readEditable(byte[] body, String charset) throws BodyFault {
+        return new Editable(read(body, charset), this::write);
+    }
+
+    /** @param writer for the edited tree; single use */
+    record Editable(JsonNode tree, Writer writer) {}
+
+    /** See {@link Codec#write}. */
+    interface Writer {
+        byte[] write(JsonNode tree) throws BodyFault;
+    }
 }

@@ -12,6 +12,7 @@ import io.weir.policy.transform.format.TextBytes.XmlCharsets;
 import io.weir.protocol.http.value.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +24,8 @@ public final class CsvCodec implements Codec {
     /** Excel writes it on Western systems, and uploads do not declare it. */
     private static final String EXCEL_CHARSET = "windows-1252";
 
+    private static final String CRLF = "\r\n";
+
     private final Transform.Csv form;
 
     public CsvCodec(Transform.Csv form) {
@@ -31,7 +34,21 @@ public final class CsvCodec implements Codec {
 
     @Override
     public JsonNode read(byte[] body, String charset) throws BodyFault {
-        CsvItems items = new CsvItems(form);
+        return read(new CsvItems(form, null), body, charset);
+    }
+
+    @Override
+    public Editable readEditable(byte[] body, String charset) throws BodyFault {
+        Spellings spellings = new Spellings();
+        CsvItems items = new CsvItems(form, spellings);
+        JsonNode all = read(items, body, charset);
+        String mark = XmlCharsets.hasByteOrderMark(body) ? "\ufeff" : "";
+        String declaration = items.declared ? CsvItems.SEPARATOR + items.delimiter + items.lineEnd : "";
+        Transform.Csv own = new Transform.Csv(items.delimiter, form.types(), form.keepsFormulas());
+        return new Editable(all, new CsvWriter(own, mark + declaration, items.lineEnd, spellings)::write);
+    }
+
+    private static JsonNode read(CsvItems items, byte[] body, String charset) throws BodyFault {
         JsonNode all = JsonNodeFactory.instance.arrayNode().addAll(items.objects(decode(body, charset)));
         items.end();
         return all;
@@ -43,12 +60,16 @@ public final class CsvCodec implements Codec {
 
     /** For a body that is read record by record. */
     public ItemReader items() {
-        return new CsvItems(form);
+        return new CsvItems(form, null);
     }
 
     @Override
     public byte[] write(JsonNode tree) throws BodyFault {
-        return new CsvWriter(form).write(tree);
+        return new CsvWriter(form, "", CRLF, new Spellings()).write(tree);
+    }
+
+    private static String quote(String text) {
+        return '"' + text.replace("\"", "\"\"") + '"';
     }
 
     /** Writes a list of objects as CSV (RFC 4180), with columns in order of first appearance. Single use. */
@@ -65,7 +86,14 @@ public final class CsvCodec implements Codec {
         private final char delimiter;
         private final StringBuilder out = new StringBuilder(512);
 
-        CsvWriter(Transform.Csv form) {
+        private final String lineEnd;
+        private final Spellings spellings;
+
+        /** @param preamble goes before the header row */
+        CsvWriter(Transform.Csv form, String preamble, String lineEnd, Spellings spellings) {
+            out.append(preamble);
+            this.lineEnd = lineEnd;
+            this.spellings = spellings;
             this.delimiter = form.delimiter();
             this.keepsFormulas = form.keepsFormulas();
         }
@@ -83,18 +111,26 @@ public final class CsvCodec implements Codec {
             String between = "";
             for (String name : names) {
                 out.append(between);
-                text(name);
+                String spelling = spellings.of(name);
+                if (spelling == null) {
+                    text(name);
+                } else {
+                    out.append(spelling);
+                }
                 between = String.valueOf(delimiter);
             }
-            out.append("\r\n");
+            out.append(lineEnd);
             for (ObjectNode record : records) {
                 between = "";
+                int start = out.length();
                 for (String name : names) {
                     out.append(between);
                     value(record.get(name), name);
                     between = String.valueOf(delimiter);
                 }
-                out.append("\r\n");
+                boolean isBlank = out.length() == start
+                        && record.hasNonNull(names.iterator().next());
+                out.append(isBlank ? "\"\"" : "").append(lineEnd); // readers skip a blank line
             }
             return out.toString().getBytes(StandardCharsets.UTF_8);
         }
@@ -119,7 +155,10 @@ public final class CsvCodec implements Codec {
                 String shown = name.length() <= 40 ? name : name.substring(0, 40) + "...";
                 throw BodyFault.unconvertible("\"" + shown + "\" is a list or an object, which CSV cannot represent");
             }
-            if (value.isTextual()) {
+            String spelling = spellings.of(name, value);
+            if (spelling != null) {
+                out.append(spelling);
+            } else if (value.isTextual()) {
                 text(value.textValue());
             } else {
                 out.append(value.isNumber() ? PlainNumber.text(value) : value.asText());
@@ -133,11 +172,7 @@ public final class CsvCodec implements Codec {
                 char c = text.charAt(i);
                 plain = c != delimiter && c != '"' && c != '\r' && c != '\n';
             }
-            if (plain) {
-                out.append(text);
-            } else {
-                out.append('"').append(text.replace("\"", "\"\"")).append('"');
-            }
+            out.append(plain ? text : quote(text));
         }
     }
 
@@ -168,7 +203,13 @@ public final class CsvCodec implements Codec {
         /** Only the first piece can have a byte order mark or declare the delimiter. */
         private boolean begun;
 
-        CsvItems(Transform.Csv form) {
+        private boolean declared;
+        private String lineEnd = CRLF;
+        /** Null unless the body stays CSV. */
+        private final @Nullable Spellings spellings;
+
+        CsvItems(Transform.Csv form, @Nullable Spellings spellings) {
+            this.spellings = spellings;
             this.form = form;
             this.delimiter = form.delimiter();
         }
@@ -193,7 +234,8 @@ public final class CsvCodec implements Codec {
             List<String> values = new ArrayList<>();
             while (records.next(values)) {
                 if (names.isEmpty()) {
-                    name(values);
+                    name(values, records);
+                    lineEnd = records.endedWithLineFeedAlone() ? "\n" : CRLF;
                     continue;
                 }
                 if (values.size() != names.size() && !isPadded(values)) {
@@ -208,7 +250,7 @@ public final class CsvCodec implements Codec {
                     throw BodyFault.malformed(
                             "The column names have more than " + maxNamed + " characters over all records");
                 }
-                objects.add(object(values));
+                objects.add(object(values, records));
             }
             line = records.line();
             return objects;
@@ -217,7 +259,7 @@ public final class CsvCodec implements Codec {
         /** Handles the {@code sep=;} first line that spreadsheets use. */
         private String withoutDelimiter(String text) {
             int end = SEPARATOR.length() + 1;
-            boolean declared = text.startsWith(SEPARATOR)
+            declared = text.startsWith(SEPARATOR)
                     && text.length() >= end
                     && "\r\n\"".indexOf(text.charAt(end - 1)) < 0
                     && (text.length() == end || text.charAt(end) == '\r' || text.charAt(end) == '\n');
@@ -233,7 +275,7 @@ public final class CsvCodec implements Codec {
                     && values.subList(names.size(), columns).stream().allMatch(String::isEmpty);
         }
 
-        private void name(List<String> fields) throws BodyFault {
+        private void name(List<String> fields, CsvRecords records) throws BodyFault {
             columns = fields.size();
             while (fields.size() > 1 && fields.get(fields.size() - 1).isEmpty()) {
                 fields.remove(fields.size() - 1);
@@ -241,17 +283,20 @@ public final class CsvCodec implements Codec {
             if (fields.stream().distinct().count() != fields.size() || fields.contains("")) {
                 throw BodyFault.malformed("The header row has a duplicate or empty name");
             }
+            for (int i = 0; spellings != null && i < fields.size(); i++) {
+                fields.set(i, spellings.add(fields.get(i), records.spelling(i, fields.get(i))));
+            }
             names = List.copyOf(fields);
             namesLength = names.stream().mapToLong(String::length).sum();
         }
 
-        private ObjectNode object(List<String> values) {
+        private ObjectNode object(List<String> values, CsvRecords records) {
             ObjectNode object = JsonNodeFactory.instance.objectNode();
             for (int i = 0; i < names.size(); i++) {
                 String text = values.get(i);
-                object.set(
-                        names.get(i),
-                        form.types() == Types.INFERRED ? TypeInference.value(text) : TextNode.valueOf(text));
+                String name = names.get(i);
+                JsonNode value = form.types() == Types.INFERRED ? TypeInference.value(text) : TextNode.valueOf(text);
+                object.set(name, spellings == null ? value : spellings.add(name, value, records.spelling(i, text)));
             }
             return object;
         }
@@ -268,6 +313,7 @@ public final class CsvCodec implements Codec {
             private final String text;
             private final char delimiter;
             private final int maxFields;
+            private final BitSet inQuotes = new BitSet();
             private int at;
             private int line;
             private int begun;
@@ -298,7 +344,9 @@ public final class CsvCodec implements Codec {
                 }
                 boolean more = true;
                 while (more) {
-                    fields.add(at < text.length() && text.charAt(at) == '"' ? quoted() : plain());
+                    boolean isQuoted = at < text.length() && text.charAt(at) == '"';
+                    inQuotes.set(fields.size(), isQuoted);
+                    fields.add(isQuoted ? quoted() : plain());
                     if (fields.size() > maxFields) {
                         throw BodyFault.malformed("A record has more than " + maxFields + " fields");
                     }
@@ -310,6 +358,15 @@ public final class CsvCodec implements Codec {
                     }
                 }
                 return true;
+            }
+
+            /** How a field of the last record was written. */
+            String spelling(int index, String field) {
+                return inQuotes.get(index) ? quote(field) : field;
+            }
+
+            boolean endedWithLineFeedAlone() {
+                return text.startsWith("\n", at - 1) && !text.startsWith(CRLF, at - 2);
             }
 
             private static boolean isEnd(char c) {

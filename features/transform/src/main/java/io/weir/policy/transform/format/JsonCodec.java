@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.weir.config.json.BoundedJsonParser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,14 +30,28 @@ public final class JsonCodec implements Codec {
         return read(TextBytes.toUtf8(body, charset), depth);
     }
 
+    @Override
+    public Editable readEditable(byte[] body, String charset) throws BodyFault {
+        return new Editable(read(TextBytes.toUtf8(body, charset), depth, true), this::write);
+    }
+
     static JsonNode read(byte[] body, int depth) throws BodyFault {
+        return read(body, depth, false);
+    }
+
+    /** @param staysJson allows lone surrogates in strings, which only the escapes of JSON can write */
+    static JsonNode read(byte[] body, int depth, boolean staysJson) throws BodyFault {
         if (!BoundedJsonParser.isPlainUtf8(body)) {
             throw BodyFault.malformed("The body is not UTF-8");
         }
         TreeBuilder tree = new TreeBuilder(depth);
         try (JsonParser parser = BoundedJsonParser.FACTORY.createParser(body)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                take(tree, parser, token);
+                if (staysJson && token == JsonToken.VALUE_STRING) {
+                    tree.put(TextNode.valueOf(parser.getText()));
+                } else {
+                    take(tree, parser, token);
+                }
             }
         } catch (JsonProcessingException e) {
             throw malformed(e.getLocation());

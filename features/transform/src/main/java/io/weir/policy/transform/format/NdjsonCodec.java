@@ -17,13 +17,22 @@ public final class NdjsonCodec implements Codec {
 
     @Override
     public JsonNode read(byte[] sent, String charset) throws BodyFault {
+        return read(sent, charset, false);
+    }
+
+    @Override
+    public Editable readEditable(byte[] sent, String charset) throws BodyFault {
+        return new Editable(read(sent, charset, true), this::write);
+    }
+
+    private JsonNode read(byte[] sent, String charset, boolean staysJson) throws BodyFault {
         byte[] body = TextBytes.toUtf8(sent, charset);
         ArrayNode items = JsonNodeFactory.instance.arrayNode();
         int start = 0;
         for (int i = 0; i <= body.length; i++) {
             if (i == body.length || body[i] == '\n') {
                 if (!isBlank(body, start, i)) {
-                    items.add(JsonCodec.read(Arrays.copyOfRange(body, start, i), depth - 1));
+                    items.add(JsonCodec.read(Arrays.copyOfRange(body, start, i), depth - 1, staysJson));
                 }
                 start = i + 1;
             }

@@ -69,6 +69,10 @@ final class TextBytes {
             return TextBytes.decode(body, 0, declared(body));
         }
 
+        static boolean hasByteOrderMark(byte[] body) {
+            return begins(body, 0xef, 0xbb, 0xbf) || begins(body, 0xfe, 0xff) || begins(body, 0xff, 0xfe);
+        }
+
         /** Reads the declaration of a document that starts in ASCII, whatever encoding it declares. */
         private static Charset declared(byte[] body) throws BodyFault {
             String begin =

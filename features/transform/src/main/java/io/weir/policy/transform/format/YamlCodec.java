@@ -3,7 +3,9 @@ package io.weir.policy.transform.format;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.StringReader;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +14,9 @@ import java.util.Deque;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.events.Event;
@@ -36,12 +41,20 @@ public final class YamlCodec implements Codec {
 
     @Override
     public JsonNode read(byte[] body, String charset) throws BodyFault {
-        return new YamlReader(depth).read(TextBytes.text(body, charset));
+        return new YamlReader(depth, null).read(TextBytes.text(body, charset));
     }
 
     @Override
     public byte[] write(JsonNode tree) {
-        return new YamlWriter().write(tree);
+        return new YamlWriter(new Spellings()).write(tree);
+    }
+
+    /** Readers of YAML 1.1 take {@code 0644} for an octal number and {@code yes} for a boolean, so the spelling has a meaning. */
+    @Override
+    public Editable readEditable(byte[] body, String charset) throws BodyFault {
+        Spellings spellings = new Spellings();
+        JsonNode tree = new YamlReader(depth, spellings).read(TextBytes.text(body, charset));
+        return new Editable(tree, new YamlWriter(spellings)::write);
     }
 
     /** Parses one YAML document from events, so that invalid input is rejected before it is built. Single use. */
@@ -49,13 +62,24 @@ public final class YamlCodec implements Codec {
         /** The scanner copies its lookahead every 1,024 characters, so long lines take quadratic time. */
         private static final int MAX_LINE_LENGTH = 256 * 1024;
 
+        /** Plain texts that would be syntax at another place. */
+        private static final Pattern INDICATOR = Pattern.compile("^(?:---|\\.\\.\\.)(?:\\s|$)|^[-?](?:\\s|$)|:$");
+
         private final TreeBuilder tree;
         /** For each open collection, whether a key comes next. */
         private final Deque<Boolean> names = new ArrayDeque<>();
 
         private int documents;
 
-        YamlReader(int depth) {
+        /** Null unless the body stays YAML. */
+        private final @Nullable Spellings spellings;
+        /** The name of the nearest member, and the same for each open collection. */
+        private String member = "";
+
+        private final Deque<String> members = new ArrayDeque<>();
+
+        YamlReader(int depth, @Nullable Spellings spellings) {
+            this.spellings = spellings;
             tree = new TreeBuilder(depth);
         }
 
@@ -101,6 +125,7 @@ public final class YamlCodec implements Codec {
                 open(sequence.getTag(), false);
             } else if (event.is(Event.ID.MappingEnd) || event.is(Event.ID.SequenceEnd)) {
                 tree.close();
+                member = members.pop();
                 names.pop();
                 valueEnded();
             } else if (event.is(Event.ID.DocumentStart) && ++documents > 1) {
@@ -108,7 +133,7 @@ public final class YamlCodec implements Codec {
             }
         }
 
-        private static void checkTag(@org.jspecify.annotations.Nullable String tag) throws BodyFault {
+        private static void checkTag(@Nullable String tag) throws BodyFault {
             if (tag != null) {
                 throw BodyFault.malformed("The body has a tag, which is not allowed");
             }
@@ -118,7 +143,7 @@ public final class YamlCodec implements Codec {
             return Boolean.TRUE.equals(names.peek());
         }
 
-        private void open(@org.jspecify.annotations.Nullable String tag, boolean mapping) throws BodyFault {
+        private void open(@Nullable String tag, boolean mapping) throws BodyFault {
             checkTag(tag);
             if (isName()) {
                 throw BodyFault.malformed("A name is a mapping or a sequence");
@@ -129,6 +154,7 @@ public final class YamlCodec implements Codec {
                 tree.array();
             }
             names.push(mapping);
+            members.push(member);
         }
 
         private void valueEnded() {
@@ -141,17 +167,27 @@ public final class YamlCodec implements Codec {
         private void scalar(ScalarEvent scalar) throws BodyFault {
             checkTag(scalar.getTag());
             if (isName()) {
-                tree.name(scalar.getValue());
+                member = scalar.getValue();
+                tree.name(spellings == null || member.isEmpty() ? member : spellings.add(member, spelling(scalar)));
                 names.pop();
                 names.push(false);
                 return;
             }
-            if (scalar.isPlain()) {
-                YamlScalar.put(tree, scalar.getValue());
-            } else {
-                tree.text(scalar.getValue());
-            }
+            JsonNode value = scalar.isPlain() ? YamlScalar.of(scalar.getValue()) : YamlScalar.text(scalar.getValue());
+            tree.put(spellings == null ? value : spellings.add(member, value, spelling(scalar)));
             valueEnded();
+        }
+
+        /** On one line, and valid at any place of a block. */
+        private static String spelling(ScalarEvent scalar) {
+            String text = scalar.getValue();
+            boolean isOneLine = text.chars().noneMatch(c -> c == '\n' || c == 0x85 || c == 0x2028 || c == 0x2029);
+            if (isOneLine && scalar.isPlain() && !INDICATOR.matcher(text).find()) {
+                return text;
+            }
+            return isOneLine && scalar.getScalarStyle() == ScalarStyle.SINGLE_QUOTED
+                    ? "'" + text.replace("'", "''") + "'"
+                    : YamlWriter.quote(text);
         }
     }
 
@@ -162,28 +198,28 @@ public final class YamlCodec implements Codec {
 
         private YamlScalar() {}
 
-        static void put(TreeBuilder tree, String text) throws BodyFault {
-            switch (text) {
-                case "", "~", "null", "Null", "NULL" -> tree.nullValue();
-                case "true", "True", "TRUE" -> tree.put(BooleanNode.TRUE);
-                case "false", "False", "FALSE" -> tree.put(BooleanNode.FALSE);
-                default -> other(tree, text);
-            }
+        static JsonNode of(String text) throws BodyFault {
+            return switch (text) {
+                case "", "~", "null", "Null", "NULL" -> NullNode.instance;
+                case "true", "True", "TRUE" -> BooleanNode.TRUE;
+                case "false", "False", "FALSE" -> BooleanNode.FALSE;
+                default -> other(text);
+            };
         }
 
-        private static void other(TreeBuilder tree, String text) throws BodyFault {
+        static JsonNode text(String text) throws BodyFault {
+            return TextNode.valueOf(TreeBuilder.wellFormed(text));
+        }
+
+        private static JsonNode other(String text) throws BodyFault {
             if (isInfinite(text)) {
                 throw BodyFault.malformed("A number is infinite or NaN");
-            }
-            if (isBased(text, "0o", 8)) {
-                tree.number(based(text, 8));
+            } else if (isBased(text, "0o", 8)) {
+                return TreeBuilder.numberOf(based(text, 8));
             } else if (isBased(text, "0x", 16)) {
-                tree.number(based(text, 16));
-            } else if (isDecimal(text)) {
-                tree.number(decimal(text));
-            } else {
-                tree.text(text);
+                return TreeBuilder.numberOf(based(text, 16));
             }
+            return isDecimal(text) ? TreeBuilder.numberOf(decimal(text)) : text(text);
         }
 
         private static boolean isInfinite(String text) {
@@ -279,9 +315,15 @@ public final class YamlCodec implements Codec {
 
         private final StringBuilder out = new StringBuilder(512);
 
+        private final Spellings spellings;
+
+        YamlWriter(Spellings spellings) {
+            this.spellings = spellings;
+        }
+
         byte[] write(JsonNode tree) {
             if (isBlock(tree)) {
-                block(tree, 0);
+                block("", tree, 0);
             } else {
                 scalar(tree);
                 out.append('\n');
@@ -293,18 +335,18 @@ public final class YamlCodec implements Codec {
             return node.isContainerNode() && !node.isEmpty();
         }
 
-        private void block(JsonNode node, int indent) {
+        private void block(String name, JsonNode node, int indent) {
             if (node instanceof ObjectNode object) {
                 for (Map.Entry<String, JsonNode> member : object.properties()) {
                     indent(indent);
                     name(member.getKey(), indent);
-                    value(member.getValue(), indent);
+                    value(member.getKey(), member.getValue(), indent);
                 }
             } else if (node instanceof ArrayNode array) {
                 for (JsonNode item : array) {
                     indent(indent);
                     out.append('-');
-                    value(item, indent);
+                    value(name, item, indent);
                 }
             }
         }
@@ -315,7 +357,8 @@ public final class YamlCodec implements Codec {
 
         private void name(String name, int indent) {
             int start = out.length();
-            text(name);
+            String spelling = spellings.of(name);
+            out.append(spelling == null ? text(name) : spelling);
             if (name.length() > MAX_NAME_LENGTH || out.length() - start > MAX_KEY_LENGTH) {
                 out.insert(start, "? ").append('\n');
                 indent(indent);
@@ -323,10 +366,13 @@ public final class YamlCodec implements Codec {
             out.append(':');
         }
 
-        private void value(JsonNode value, int indent) {
+        private void value(String name, JsonNode value, int indent) {
+            String spelling = spellings.of(name, value);
             if (isBlock(value)) {
                 out.append('\n');
-                block(value, indent + 1);
+                block(name, value, indent + 1);
+            } else if (spelling != null) {
+                out.append(spelling.isEmpty() ? "" : " ").append(spelling).append('\n');
             } else {
                 out.append(' ');
                 scalar(value);
@@ -338,7 +384,7 @@ public final class YamlCodec implements Codec {
             if (value.isContainerNode()) {
                 out.append(value.isArray() ? "[]" : "{}");
             } else if (value.isTextual()) {
-                text(value.textValue());
+                out.append(text(value.textValue()));
             } else if (value.isNumber()) {
                 number(PlainNumber.text(value));
             } else {
@@ -353,16 +399,16 @@ public final class YamlCodec implements Codec {
             out.append(bare ? text.substring(0, exponent) + ".0" + text.substring(exponent) : text);
         }
 
-        private void text(String text) {
-            if (isPlain(text)) {
-                out.append(text);
-                return;
-            }
-            out.append('"');
+        private static String text(String text) {
+            return isPlain(text) ? text : quote(text);
+        }
+
+        static String quote(String text) {
+            StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
             for (int i = 0; i < text.length(); i++) {
-                character(text.charAt(i));
+                character(quoted, text.charAt(i));
             }
-            out.append('"');
+            return quoted.append('"').toString();
         }
 
         /** Starts with a letter, has only safe characters and is not a keyword. */
@@ -384,7 +430,7 @@ public final class YamlCodec implements Codec {
             return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z';
         }
 
-        private void character(char c) {
+        private static void character(StringBuilder out, char c) {
             switch (c) {
                 case '"', '\\' -> out.append('\\').append(c);
                 case '\n' -> out.append("\\n");
