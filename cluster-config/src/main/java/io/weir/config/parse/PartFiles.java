@@ -24,16 +24,6 @@ public final class PartFiles {
 
     private PartFiles() {}
 
-    /** A shell empties the target of {@code >} before the command starts, and leaves it so if the command fails. */
-    public static final class EmptyFileException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        EmptyFileException(Path file, String part) {
-            super(file + ": is empty (expected a configuration"
-                    + (part.equals(Parts.MAIN) ? "" : "; to delete the part " + part + ", delete the file") + ")");
-        }
-    }
-
     /**
      * @param fill changes the text of a file first
      * @throws IOException with the line to print
@@ -57,8 +47,10 @@ public final class PartFiles {
             } catch (IOException e) {
                 throw new IOException(NamedFiles.unreadable(file, e), e);
             }
+            // A shell empties the target of > before the command starts, and leaves it so if the command fails.
             if (text.isBlank()) {
-                throw new EmptyFileException(file, name);
+                throw new IOException(file + ": is empty (expected a configuration"
+                        + (name.equals(Parts.MAIN) ? "" : "; to delete the part " + name + ", delete the file") + ")");
             }
             parts.texts.put(name, fill.apply(text, file));
         }
@@ -101,7 +93,8 @@ public final class PartFiles {
         return inFiles(mistakes).mistakes().stream().map(Mistake::toString).toList();
     }
 
-    private static String partName(Path file) {
+    /** The part that a file of a folder stands for. */
+    public static String partName(Path file) {
         String name = String.valueOf(file.getFileName()).replaceFirst("\\.[^.]*$", "");
         return name.equals("weir") ? Parts.MAIN : name;
     }

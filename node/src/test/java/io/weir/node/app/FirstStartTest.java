@@ -23,15 +23,19 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The ways in which a newcomer starts and reloads one node. */
@@ -146,6 +150,37 @@ class FirstStartTest {
             assertThat(cli("reload --take-over --yes")).contains("Revision 3 is live.");
             assertThat(body("/")).isEqualTo("sample");
             assertThat(cli("reload")).contains("No changes.");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFileCorrectsAStoredRevisionThatTheNodeCannotUse(boolean byRestart) throws IOException {
+        String text = main("first")
+                + "policies: [{ name: users, authenticate: { any-of: [{ basic: { users: \"file:%s\" } }] } }]\n";
+        text = text.replace("respond:", "policies: [users], respond:");
+        Path users = Files.writeString(
+                folder.resolve("old-users"),
+                "ann:" + OpenBSDBCrypt.generate("secret".toCharArray(), new byte[16], 4) + "\n");
+        Path file = Files.writeString(folder.resolve("weir.yaml"), text.formatted(users));
+        String[] options =
+                byRestart ? new String[] {file.toString()} : new String[] {"--set", "weir.node.document=" + file};
+        try (EmbeddedNode node = start(options)) {
+            Await.until(
+                    node::output,
+                    () -> cli("reload").contains("No changes.") && body("/").contains("401"));
+            assertThat(node.terminate()).isZero();
+        }
+        Files.delete(users);
+        Files.setLastModifiedTime(Files.writeString(file, main("second")), FileTime.fromMillis(0));
+        try (EmbeddedNode node = start(options)) {
+            if (!byRestart) {
+                Await.until(node::output, () -> node.output().contains("cannot be used"));
+                Await.until(() -> cli("reload --dry-run"), () -> cli("reload --dry-run")
+                        .contains("Dry run"));
+                assertThat(cli("reload --yes")).contains("Revision 2 is live.");
+            }
+            awaitBody("/", "second");
         }
     }
 

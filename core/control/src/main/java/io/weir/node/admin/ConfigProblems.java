@@ -126,6 +126,12 @@ public final class ConfigProblems {
         return ProblemReport.of(new Problem(409, "cannot-be-staged", "A node cannot use the configuration", reason));
     }
 
+    /** As {@link #requireLive}, but a node that cannot use the stored revision has that as the base of a correction. May block. */
+    public static ConfigService.Live requireBase(ConfigService config) {
+        ConfigService.Live newest = config.newest();
+        return newest.revision() > 0 && !config.failure().isEmpty() ? newest : requireLive(config);
+    }
+
     /** @throws AdminException while the node is starting and has not received the cluster's configuration */
     public static ConfigService.Live requireLive(ConfigService config) {
         ConfigService.Live live = config.live();

@@ -3,6 +3,7 @@ package io.weir.node.configuration;
 import io.weir.config.parse.Parts;
 import io.weir.node.support.DamagedException;
 import io.weir.node.support.FileCheck;
+import io.weir.node.support.FileStamp;
 import io.weir.node.support.Quarantine;
 import io.weir.node.support.SealedFile;
 import io.weir.protocol.hash.Sha256;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -34,6 +36,8 @@ final class AppliedParts {
 
     private volatile @Nullable Map<String, String> hashes;
 
+    private Instant since = Instant.EPOCH;
+
     AppliedParts(Path dataDir) {
         main = SealedFile.ofText(dataDir.resolve("applied-document"), text -> text.matches("\\p{XDigit}{64}"));
         others = SealedFile.ofText(dataDir.resolve("applied-parts"), text -> false);
@@ -44,6 +48,7 @@ final class AppliedParts {
         if (hashes != null) {
             return hashes;
         }
+        since = FileStamp.of(main.path()).modified().toInstant();
         Map<String, String> found = new TreeMap<>();
         try {
             main.read().ifPresent(hash -> found.put(Parts.MAIN, text(hash)));
@@ -88,6 +93,11 @@ final class AppliedParts {
         return known != null && !known.getOrDefault(part, DELETED).equals(DELETED);
     }
 
+    /** When the hashes last changed, or a later start of the node, by the clock of the file system. Call {@link #read} first. */
+    synchronized Instant since() {
+        return since;
+    }
+
     /** The hashes of the other parts stay. */
     synchronized void remember(Map<String, String> inForce) {
         try {
@@ -96,6 +106,7 @@ final class AppliedParts {
             if (!next.equals(hashes)) {
                 hashes = next;
                 store(next);
+                since = FileStamp.of(main.path()).modified().toInstant();
             }
         } catch (IOException e) {
             LOG.warn("{} cannot be read: {}", main.path(), e.toString());

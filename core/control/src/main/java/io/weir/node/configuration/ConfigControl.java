@@ -167,10 +167,11 @@ public final class ConfigControl implements ConfigService {
     /** Follows {@code weir.node.document}, if it is set. */
     public void watchStartFile(NodeSettings settings, StartFiles all) {
         if (settings.document().isPresent()) {
-            StartFile file = new StartFile(settings, initialHashes, appliedParts, this, NodeScope.clock(system));
-            all.setOwn(file);
+            StartFile file = new StartFile(settings, appliedParts, this, NodeScope.clock(system));
+            FileFollower following = new FileFollower(file, settings.documentMode(), initialHashes, this);
+            all.setOwn(following);
             system.getWhenTerminated().thenRun(file::close);
-            Periodic.startBlocking(system, "start-file", WatchedFiles.INTERVAL, file::poll);
+            Periodic.startBlocking(system, "start-file", WatchedFiles.INTERVAL, following::poll);
         }
     }
 

@@ -141,9 +141,9 @@ public final class ConfigResource implements AdminExtension {
 
     private CompletionStage<HttpResponse> list(AdminRequest call) {
         call.allowQuery();
-        Live live = ConfigProblems.requireLive(config);
         return CompletableFuture.supplyAsync(
                 () -> {
+                    Live live = ConfigProblems.requireBase(config);
                     Parts parts = live.configuration().parts();
                     return AdminResponses.json(
                             200,

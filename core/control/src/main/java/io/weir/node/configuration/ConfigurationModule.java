@@ -18,8 +18,7 @@ public final class ConfigurationModule implements NodeModule {
     @Override
     public void open(NodeContext node) {
         node.get(ConfigControl.class).watch(node.get(ClusterUsage.class), node.get(Rollbacks.class));
-        StartFiles files = node.get(StartFiles.class);
-        node.addWarning(() -> files.own().flatMap(StartFile::warning));
+        node.addWarning(node.get(StartFiles.class)::warning);
         node.get(ConfigControl.class).logWarnings(node.get(StoredConsumers.class)::has);
     }
 

@@ -13,18 +13,18 @@ import java.nio.file.Path;
 import java.nio.file.WatchEvent;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Notices changes of a configuration file or a folder of parts, and whether a file was written in place. One thread at a time. */
+/** Notices changes of a configuration file or a folder of parts, and whether a file may be unfinished. Thread-safe; blocks. */
 final class PartWatch {
     private static final Logger LOG = LoggerFactory.getLogger(PartWatch.class);
 
@@ -46,15 +46,18 @@ final class PartWatch {
 
     private long polls;
 
-    private record Change(long poll, boolean keptInode) {}
+    /** @param inPlace whether that is certain without the {@link #events}. A missing file counts too: it may be about to return */
+    private record Change(long poll, boolean inPlace) {}
 
-    /** @param tellsRenames whether {@link #mayBeUnfinished} is needed */
-    PartWatch(Path path, boolean tellsRenames) {
+    /** @param tellsRenames whether a new file that is written under its name counts as written in place */
+    PartWatch(Path path, boolean tellsRenames, Instant now) {
         this.path = path;
         events = tellsRenames ? newWatchService() : Optional.empty();
         register();
         seen = stamps();
         reported = seen;
+        seen.forEach((file, stamp) ->
+                stamp.recentWriteInPolls(now).ifPresent(ago -> recent.put(file, new Change(-ago, true))));
     }
 
     private Optional<WatchService> newWatchService() {
@@ -100,7 +103,7 @@ final class PartWatch {
     }
 
     /** Whether the files have changed. A change is reported once, when two calls in a row see the same. */
-    boolean poll() {
+    synchronized boolean poll() {
         polls++;
         Map<Path, FileStamp> now = stamps();
         readEvents();
@@ -112,6 +115,9 @@ final class PartWatch {
                     recent.put(file, new Change(polls, before != null && stamp.isSameFile(before)));
                 }
             });
+            seen.keySet().stream()
+                    .filter(file -> !now.containsKey(file))
+                    .forEach(file -> recent.put(file, new Change(polls, true)));
             seen = now;
             register();
             return false;
@@ -134,23 +140,32 @@ final class PartWatch {
     }
 
     /** Whether the files are as {@link #poll} has last reported them. Call it after reading them. */
-    boolean isSettled() {
+    synchronized boolean isSettled() {
         return stamps().equals(reported);
     }
 
-    /** Whether the file was written in place so recently that more may follow. */
-    boolean mayBeUnfinished(Path file) {
+    /** Whether {@link #poll} has seen the files as they are now. */
+    synchronized boolean isCurrent() {
+        return stamps().equals(seen);
+    }
+
+    /** A file of these parts that was written in place, or deleted, so recently that more may follow. */
+    synchronized Optional<Path> unfinished(Set<String> parts) {
         readEvents();
+        return recent.entrySet().stream()
+                .filter(file -> file.getKey().equals(path) || parts.contains(PartFiles.partName(file.getKey())))
+                .filter(file -> file.getValue().inPlace
+                        || written.contains(file.getKey().getFileName()))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    /** For a file that is {@link #unfinished}. */
+    synchronized long pollsUntilFinished(Path file) {
         Change change = recent.get(file);
-        return change != null && (change.keptInode || written.contains(file.getFileName()));
+        return change == null ? 0 : change.poll + WatchedFiles.QUIET_POLLS - polls;
     }
 
-    /** For a file that {@link #mayBeUnfinished}. */
-    long pollsUntilFinished(Path file) {
-        return Objects.requireNonNull(recent.get(file)).poll + WatchedFiles.QUIET_POLLS - polls;
-    }
-
-    /** Any thread. */
     void close() {
         try {
             if (events.isPresent()) {

@@ -10,6 +10,7 @@ import io.weir.node.admin.ConfigProblems;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Live;
 import io.weir.node.support.Failures;
+import io.weir.node.support.WatchedFiles;
 import io.weir.protocol.admin.ConfigReport;
 import java.io.IOException;
 import java.util.Map;
@@ -18,23 +19,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** {@code POST /v1/config/reload}. */
 final class ReloadResource {
+    private static final Logger LOG = LoggerFactory.getLogger(ReloadResource.class);
     private static final String NO_FILE = "no-configuration-file";
+    private static final int MAX_WAITS = 60;
 
     private final ConfigService config;
     private final ConfigChanges changes;
     private final StartFiles startFiles;
     private final Executor blocking;
+    private final Executor afterASecond;
 
     ReloadResource(ConfigService config, ConfigChanges changes, StartFiles startFiles, Executor blocking) {
         this.config = config;
         this.changes = changes;
         this.startFiles = startFiles;
         this.blocking = blocking;
+        afterASecond = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, blocking);
     }
 
     void register(AdminRoutes routes) {
@@ -57,9 +65,44 @@ final class ReloadResource {
                         "It was started without weir.node.document. Send a file with weir apply FILE."));
         ChangeOptions options =
                 ChangeOptions.of(call, "reload of " + file.name()).ofRevision();
-        Live live = ConfigProblems.requireLive(config);
-        return CompletableFuture.supplyAsync(() -> read(file, live), blocking)
-                .thenCompose(reading -> apply(call, options, file, reading, live));
+        return attempt(call, options, file, 0, blocking);
+    }
+
+    /** Nobody watches a reload of changed files, so it waits for a writer as {@code --watch} does. */
+    private CompletionStage<HttpResponse> attempt(
+            AdminRequest call, ChangeOptions options, StartFile file, int waits, Executor executor) {
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            Live live = ConfigProblems.requireBase(config);
+                            StartFile.Reading reading = read(file, live);
+                            if (!call.flag("if-changed")
+                                    || !reading.comparison().foreign().isEmpty() && !call.flag("take-over")
+                                    || !file.mayBeUnfinished(reading, live)) {
+                                return apply(call, options, file, reading, live);
+                            }
+                            noteWait(file, waits);
+                            return attempt(call, options, file, waits + 1, afterASecond);
+                        },
+                        executor)
+                .thenCompose(response -> response);
+    }
+
+    private static void noteWait(StartFile file, int waits) {
+        if (waits == MAX_WAITS) {
+            throw AdminException.of(
+                    409,
+                    NO_FILE,
+                    "The configuration file is still being written",
+                    file.name() + " has not been left alone for " + WatchedFiles.QUIET_POLLS
+                            + " s. Nothing was changed.");
+        }
+        // The first waits may only be for the watch to see that the file was renamed.
+        if (waits == 2) {
+            LOG.info(
+                    "{} was written in place, and the change deletes objects or opens access. The reload waits until the file has been unchanged for {} s",
+                    file.name(),
+                    WatchedFiles.QUIET_POLLS);
+        }
     }
 
     private static StartFile.Reading read(StartFile file, Live live) {

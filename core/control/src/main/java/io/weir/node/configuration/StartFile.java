@@ -1,103 +1,61 @@
 package io.weir.node.configuration;
 
-import io.weir.config.access.Access;
-import io.weir.config.access.AccessGains;
-import io.weir.config.change.ConfigDiff;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.DocumentMode;
-import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
-import io.weir.config.parse.Conflicts;
 import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.PartFiles;
 import io.weir.config.parse.Parts;
 import io.weir.node.admin.ConfigService;
-import io.weir.node.admin.ConfigService.Outcome;
-import io.weir.node.support.WatchedFiles;
+import io.weir.node.support.FileStamp;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
- * Follows {@code weir.node.document}, a file or a folder of parts: applies its changes, or reports them. A file that nobody has changed
- * never replaces a revision by itself. One thread at a time, unless noted.
+ * {@code weir.node.document}, a file or a folder of parts: what it has, and how that relates to the revisions. {@link FileFollower} and
+ * {@link ReloadResource} apply it. Thread-safe.
  */
 public final class StartFile {
-    private static final Logger LOG = LoggerFactory.getLogger(StartFile.class);
-    private static final String SETTING = "weir.node.document";
-    private static final int MIN_RETRY_POLLS = 2;
-    private static final int MAX_RETRY_POLLS = 60;
-    private static final int MAX_NAMED = 10;
-    private static final long NEVER = Long.MAX_VALUE;
+    static final String SETTING = "weir.node.document";
 
-    private final Path path;
+    final Path path;
     private final String node;
-    private final DocumentMode mode;
     private final ConfigService config;
     private final InstantSource clock;
-    private final AppliedParts applied;
-    private final PartWatch watch;
-
-    /** The hashes of the files when this node started. Empty until it has read them. */
-    private Map<String, String> atStart;
-
-    private long polls;
-    private long changedAtPoll;
-    private long nextAttemptPoll;
-
-    /** Whether another node was first with a revision in the last attempt. */
-    private boolean wasStale;
-
-    /** The live texts of the changed parts when the change was noticed. A repeated attempt replaces no later text. */
-    private Optional<Map<String, String>> base = Optional.empty();
-
-    /** The texts that are not in force. A revision from elsewhere may bring them, as after {@code weir apply} of the same file. */
-    private Map<String, String> awaited = Map.of();
-
-    private long checkedRevision;
-
-    /** What the log has about the present contents, so that a repeated attempt does not repeat it. */
-    private String logged = "";
-
-    private volatile String warning = "";
+    final AppliedParts applied;
+    private final LaterRevisions later;
+    final PartWatch watch;
 
     /** Set after a reload, whose revision may be replaced before the next poll sees it. */
     private final AtomicBoolean reloaded = new AtomicBoolean();
 
-    /** @param texts by part; that of a part whose file has been deleted is empty */
-    record Reading(PartFiles files, Map<String, String> texts, FileComparison comparison) {}
+    /**
+     * @param texts by part; that of a part whose file has been deleted is empty
+     * @param knowsHistory false if a revision that this node lacks may have had the edited texts
+     */
+    record Reading(PartFiles files, Map<String, String> texts, FileComparison comparison, boolean knowsHistory) {}
 
-    /** @param atStart the hashes of the {@linkplain #initial first configuration}, if there was one */
-    StartFile(
-            NodeSettings settings,
-            Map<String, String> atStart,
-            AppliedParts applied,
-            ConfigService config,
-            InstantSource clock) {
+    StartFile(NodeSettings settings, AppliedParts applied, ConfigService config, InstantSource clock) {
         path = settings.document().orElseThrow();
         node = settings.name();
-        mode = settings.documentMode();
-        this.atStart = atStart;
         this.applied = applied;
         this.config = config;
         this.clock = clock;
-        watch = new PartWatch(path, mode == DocumentMode.ALWAYS);
+        later = new LaterRevisions(config);
+        watch = new PartWatch(path, settings.documentMode() == DocumentMode.ALWAYS, clock.instant());
     }
 
     /**
@@ -154,18 +112,18 @@ public final class StartFile {
                 .collect(Collectors.toMap(Map.Entry::getKey, part -> Sha256.hex(part.getValue())));
     }
 
-    /** The file and its node, for messages. Any thread. */
+    /** The file and its node, for messages. */
     String name() {
         return path + " on " + node;
     }
 
-    /** Whether one of these parts has been in force from a file of this node. Any thread; never blocks. */
+    /** Whether one of these parts has been in force from a file of this node. Never blocks. */
     boolean hasAny(Set<String> parts) {
         return parts.stream().anyMatch(applied::hasFile);
     }
 
     /**
-     * Reads the files, and notes those whose texts are live. Any thread; blocks.
+     * Reads the files, and notes those whose texts are live. Blocks.
      *
      * @throws InvalidConfigException if a file is empty or cannot be read
      */
@@ -176,237 +134,79 @@ public final class StartFile {
         if (Files.isDirectory(path)) {
             known.keySet().forEach(part -> texts.putIfAbsent(part, ""));
         }
-        FileComparison comparison =
-                FileComparison.of(texts, known, live.configuration().parts(), live.revision());
+        Parts parts = live.configuration().parts();
+        FileComparison comparison = FileComparison.of(texts, known, parts, live.revision());
+        boolean knowsHistory = true;
+        if (!known.isEmpty() && !comparison.edited().isEmpty()) {
+            Map<String, String> carriedOut = new HashMap<>();
+            for (Map.Entry<String, String> part : hashes(comparison.edited()).entrySet()) {
+                LaterRevisions.Search search = later.search(
+                        part.getKey(),
+                        part.getValue(),
+                        lastChange(files.file(part.getKey()).orElse(path)));
+                knowsHistory &= search.allKnown();
+                if (search.found()) {
+                    carriedOut.put(part.getKey(), part.getValue());
+                }
+            }
+            if (!carriedOut.isEmpty()) {
+                applied.remember(carriedOut);
+                comparison = FileComparison.of(texts, applied.read(() -> carriedOut), parts, live.revision());
+            }
+        }
         applied.remember(comparison.inForce());
-        return new Reading(files, texts, comparison);
+        return new Reading(files, texts, comparison, knowsHistory);
     }
 
-    /** Any thread; blocks. */
+    /** A link may have been turned back to an old file, so the time of the file alone is too early. */
+    private Instant lastChange(Path file) {
+        Instant ofFile = FileStamp.of(file).statusChanged().toInstant();
+        return ofFile.isAfter(applied.since()) ? ofFile : applied.since();
+    }
+
+    /**
+     * The live configuration with the edited texts. Blocks.
+     *
+     * @throws InvalidConfigException with the names of the files
+     */
+    Configuration edited(Reading reading, ConfigService.Live live) {
+        return parse(
+                reading.files(),
+                live.configuration().parts(),
+                reading.comparison().edited(),
+                config::read);
+    }
+
+    /** Why the edit must wait if its file may be unfinished; empty if it is harmless. */
+    Optional<String> risk(Reading reading, ConfigService.Live live, Configuration wanted) {
+        return ChangeRisk.of(reading.comparison().edited(), live.configuration(), wanted.document(), clock.instant());
+    }
+
+    /** Whether the edited texts must not be applied yet. Blocks. */
+    boolean mayBeUnfinished(Reading reading, ConfigService.Live live) {
+        Set<String> edited = reading.comparison().edited().keySet();
+        if (edited.isEmpty() || watch.isCurrent() && watch.unfinished(edited).isEmpty()) {
+            return false;
+        }
+        try {
+            return risk(reading, live, edited(reading, live)).isPresent();
+        } catch (InvalidConfigException e) {
+            return false; // the attempt reports the mistakes
+        }
+    }
+
+    /** Blocks. */
     void wasReloaded(Reading reading) {
         applied.remember(reading.comparison().hashes());
         reloaded.set(true);
     }
 
-    /** Blocks while a change is applied. */
-    public void poll() {
-        polls++;
+    /** Whether the files have changed or have been reloaded since the last call. Call it once an interval. Blocks. */
+    boolean poll() {
         boolean wasReloaded = reloaded.getAndSet(false);
-        if (watch.poll() || wasReloaded) {
-            changedAtPoll = polls;
-            nextAttemptPoll = polls;
-            base = Optional.empty();
-            logged = "";
-        }
-        wasStale = false;
-        check();
-        if (wasStale) {
-            check(); // at once, while the other nodes wait for this one
-        }
+        return watch.poll() || wasReloaded;
     }
 
-    private void check() {
-        ConfigService.Live live = config.live();
-        boolean isDue = polls >= nextAttemptPoll;
-        if (!isDue && (awaited.isEmpty() || live.revision() == checkedRevision)
-                || !config.ready()
-                || Parts.pendingOf(live.configuration().text()).isPresent()) {
-            return; // the rollback of a pending change could undo the file
-        }
-        checkedRevision = live.revision();
-        if (!isDue && !hasAnyAwaitedText(live)) {
-            return;
-        }
-        nextAttemptPoll = NEVER;
-        try {
-            follow(live);
-        } catch (IOException | RuntimeException e) {
-            notApplied(e, live.revision());
-            retryLater();
-        }
-    }
-
-    private boolean hasAnyAwaitedText(ConfigService.Live live) {
-        Parts parts = live.configuration().parts();
-        return awaited.entrySet().stream().anyMatch(part -> part.getValue().equals(parts.text(part.getKey())));
-    }
-
-    /** The cause may lie elsewhere, such as in a file that is still being copied. An attempt occupies all nodes, so the pauses grow. */
-    private void retryLater() {
-        nextAttemptPoll = polls + Math.max(MIN_RETRY_POLLS, Math.min(MAX_RETRY_POLLS, (polls - changedAtPoll) / 4));
-    }
-
-    private void follow(ConfigService.Live live) throws IOException {
-        Parts parts = live.configuration().parts();
-        // The file may have been edited between the start and the first look at it.
-        if (live.revision() > 0
-                && !atStart.isEmpty()
-                && applied.read(() -> atStart).isEmpty()
-                && atStart.entrySet().stream()
-                        .allMatch(part -> part.getValue().equals(Sha256.hex(parts.text(part.getKey()))))) {
-            applied.remember(atStart);
-        }
-        Reading reading = read(live);
-        if (!watch.isSettled()) {
-            nextAttemptPoll = polls + 1;
-            return;
-        }
-        FileComparison comparison = reading.comparison();
-        Map<String, String> present = hashes(reading.files().texts());
-        atStart = atStart.isEmpty() ? present : atStart;
-        boolean isUntouched = present.equals(atStart);
-        awaited = comparison.edited();
-        if (awaited.isEmpty()) {
-            warning = "";
-            if (!comparison.differing().isEmpty()) {
-                log(
-                        Level.INFO,
-                        path + " has not changed since it was last in force, so the later revision " + live.revision()
-                                + " stays");
-            }
-            return;
-        }
-        // Saving a watched file is an instruction, whatever its past.
-        if (!comparison.foreign().isEmpty() && (isUntouched || mode != DocumentMode.ALWAYS)) {
-            warning = isUntouched
-                    ? ""
-                    : path + " has changed, but is not used: it has never been in force from this node";
-            log(
-                    Level.INFO,
-                    path + " is not used: it has never been in force from this node, and the cluster has revision "
-                            + live.revision());
-            return;
-        }
-        Map<String, String> replaced = awaited.keySet().stream().collect(Collectors.toMap(part -> part, parts::text));
-        base = Optional.of(base.orElse(replaced));
-        Configuration wanted = parse(reading.files(), parts, awaited, config::read);
-        boolean isAutomatic =
-                live.revision() == 0 || mode == DocumentMode.ALWAYS || mode == DocumentMode.RESTART && isUntouched;
-        if (isAutomatic && base.get().equals(replaced)) {
-            Conflicts.requireNoNew(live.document(), wanted, path.toString());
-            if (!waitsForWriter(reading, live, wanted)) {
-                apply(reading, live, wanted);
-            }
-        } else if (wanted.document().equals(live.document())) {
-            warning = "";
-        } else {
-            warning = path + " has changed, and is not in force. To apply it: weir reload";
-            log(Level.WARN, warning);
-        }
-    }
-
-    /** The beginning of a file is often valid, and lacks the last policies and routes. */
-    private boolean waitsForWriter(Reading reading, ConfigService.Live live, Configuration wanted) {
-        Optional<Path> unfinished = awaited.keySet().stream()
-                .flatMap(part -> reading.files().file(part).stream())
-                .filter(watch::mayBeUnfinished)
-                .findFirst();
-        Optional<String> risk = unfinished.flatMap(file -> risk(live, wanted));
-        if (risk.isPresent()) {
-            warning = "";
-            nextAttemptPoll = polls + watch.pollsUntilFinished(unfinished.get());
-            log(
-                    Level.INFO,
-                    unfinished.get() + " was written in place, and the change " + risk.get()
-                            + ". It is applied when the file has been unchanged for " + WatchedFiles.QUIET_POLLS
-                            + " s; a renamed file is applied at once");
-        }
-        return risk.isPresent();
-    }
-
-    private Optional<String> risk(ConfigService.Live live, Configuration wanted) {
-        if (!deleted(live.document(), wanted.document()).isEmpty()) {
-            return Optional.of("deletes objects");
-        }
-        if (!AccessGains.between(
-                        new Access(live.document(), true), new Access(wanted.document(), true), clock.instant())
-                .isEmpty()) {
-            return Optional.of("opens access");
-        }
-        Parts parts = live.configuration().parts();
-        return awaited.entrySet().stream()
-                        .anyMatch(part ->
-                                parts.text(part.getKey()).stripTrailing().length()
-                                                > part.getValue().length()
-                                        && parts.text(part.getKey()).startsWith(part.getValue()))
-                ? Optional.of("only cuts off its end")
-                : Optional.empty();
-    }
-
-    private static List<String> deleted(GatewayConfig before, GatewayConfig after) {
-        return Stream.concat(
-                        ConfigDiff.between(before, after).stream()
-                                .filter(change -> change.what() == ConfigDiff.ResourceChange.ChangeType.REMOVED)
-                                .map(change -> change.report().section() + "/" + change.name()),
-                        ConfigDiff.removedKeys(before, after).stream()
-                                .map(key -> "the API key " + key.key() + " of " + key.consumer()))
-                .toList();
-    }
-
-    private void apply(Reading reading, ConfigService.Live live, Configuration wanted) {
-        Outcome outcome = config.put(
-                        wanted,
-                        OptionalLong.of(live.revision()),
-                        false,
-                        new ConfigService.Origin(SETTING, name(), true))
-                .toCompletableFuture()
-                .join();
-        if (outcome instanceof Outcome.Accepted) {
-            applied.remember(reading.comparison().hashes());
-            awaited = Map.of();
-            warning = "";
-            List<String> deleted = deleted(live.document(), wanted.document());
-            if (!deleted.isEmpty()) {
-                LOG.warn(
-                        "{} is applied, which has deleted {}{}",
-                        path,
-                        String.join(", ", deleted.subList(0, Math.min(deleted.size(), MAX_NAMED))),
-                        deleted.size() > MAX_NAMED ? " and " + (deleted.size() - MAX_NAMED) + " more" : "");
-            }
-        } else if (outcome instanceof Outcome.Refused refused) {
-            notApplied("on " + refused.node() + ": " + refused.reason(), live.revision());
-            retryLater();
-        } else if (outcome instanceof Outcome.Cancelled) {
-            applied.remember(reading.comparison().hashes());
-            notApplied(Outcome.Cancelled.REASON + ". Change the file to apply it again", live.revision());
-        } else {
-            nextAttemptPoll = polls;
-            wasStale = outcome instanceof Outcome.Stale;
-            if (!wasStale) {
-                log(Level.WARN, path + ": the cluster has not confirmed the change; it is tried again");
-            }
-        }
-    }
-
-    /** For {@code weir status}, which viewers can read. So it quotes nothing of the file. Any thread. */
-    Optional<String> warning() {
-        return Optional.of(warning).filter(text -> !text.isEmpty());
-    }
-
-    private void notApplied(Exception failure, long revision) {
-        notApplied(String.valueOf(failure.getMessage()), revision);
-        if (failure.getCause() instanceof PartFiles.EmptyFileException empty) {
-            warning = empty.getMessage() + "; the configuration stays as it is";
-        }
-    }
-
-    private void notApplied(String reason, long revision) {
-        log(
-                Level.WARN,
-                path + " is not applied, and the "
-                        + (revision == 0 ? "cluster has no configuration" : "stored revision stays in force") + ": "
-                        + reason);
-        warning = path + " cannot be applied. For the reason: weir reload --dry-run";
-    }
-
-    private void log(Level level, String line) {
-        if (!line.equals(logged)) {
-            logged = line;
-            LOG.atLevel(level).log(line);
-        }
-    }
-
-    /** Any thread. */
     void close() {
         watch.close();
     }

@@ -15,7 +15,7 @@ public final class StartFiles {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final NodeCalls calls;
-    private volatile Optional<StartFile> own = Optional.empty();
+    private volatile Optional<FileFollower> own = Optional.empty();
 
     record Query(Set<String> parts) {}
 
@@ -26,18 +26,23 @@ public final class StartFiles {
         this.calls = calls;
         calls.serve(
                 TOPIC,
-                query -> CompletableFuture.completedFuture(new Reply(own.filter(file -> file.hasAny(query.parts()))
+                query -> CompletableFuture.completedFuture(new Reply(own().filter(file -> file.hasAny(query.parts()))
                         .map(StartFile::name)
                         .orElse(""))));
     }
 
-    void setOwn(StartFile file) {
-        own = Optional.of(file);
+    void setOwn(FileFollower follower) {
+        own = Optional.of(follower);
     }
 
     /** Empty if this node has no {@code weir.node.document}. */
     Optional<StartFile> own() {
-        return own;
+        return own.map(follower -> follower.file);
+    }
+
+    /** What {@code weir status} says about the file of this node. */
+    Optional<String> warning() {
+        return own.flatMap(FileFollower::warning);
     }
 
     /** The files that replace one of these parts when they are next applied, each with its node. Nodes that do not reply are left out. */

@@ -37,8 +37,10 @@ import java.util.OptionalLong;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The ports of a node of a cluster of two, played by values. */
 public final class FakeNode implements ClusterView, ConfigService {
@@ -94,6 +96,9 @@ public final class FakeNode implements ClusterView, ConfigService {
     public volatile CompletionStage<Outcome> outcome =
             CompletableFuture.completedFuture(new Outcome.Unavailable("unset"));
     public volatile OptionalLong lastIfMatch = OptionalLong.empty();
+
+    /** Further revisions of the history, with their texts. */
+    public final Map<Revision, String> earlier = new ConcurrentHashMap<>();
 
     /** Holds the callers of the admin API back. */
     public volatile StalenessGuard freshness = new StalenessGuard();
@@ -206,15 +211,24 @@ public final class FakeNode implements ClusterView, ConfigService {
 
     @Override
     public CompletionStage<List<Revision>> history() {
-        return CompletableFuture.completedFuture(List.of(
-                new Revision("12", 12, RevisionState.LIVE, 1_000, "ann", 11, ConfigMark.Note.NONE),
-                new Revision("11-0123abcd", 11, RevisionState.APART, 500, "bob", 10, ConfigMark.Note.NONE)));
+        return CompletableFuture.completedFuture(Stream.concat(
+                        earlier.keySet().stream(),
+                        Stream.of(
+                                new Revision("12", 12, RevisionState.LIVE, 1_000, "ann", 11, ConfigMark.Note.NONE),
+                                new Revision(
+                                        "11-0123abcd", 11, RevisionState.APART, 500, "bob", 10, ConfigMark.Note.NONE)))
+                .toList());
     }
 
     @Override
     public CompletionStage<Optional<String>> revision(String id) {
         return CompletableFuture.completedFuture(
-                id.equals("11-0123abcd") ? Optional.of(live.configuration().text()) : Optional.empty());
+                id.equals("11-0123abcd")
+                        ? Optional.of(live.configuration().text())
+                        : earlier.keySet().stream()
+                                .filter(one -> one.id().equals(id))
+                                .findFirst()
+                                .map(earlier::get));
     }
 
     @Override

@@ -11,22 +11,27 @@ import io.weir.config.parse.Configuration;
 import io.weir.config.parse.Parts;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Outcome;
+import io.weir.node.admin.ConfigService.Revision;
+import io.weir.node.admin.ConfigService.RevisionState;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.testkit.DamageTrials;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
-import java.time.InstantSource;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -57,6 +62,7 @@ class StartFileTest {
     private static final String UPSTREAM = "upstreams: [{ name: app, endpoints: [\"127.0.0.1:1\"] }]\n";
 
     private final FakeNode node = new FakeNode();
+
     private final List<StartFile> opened = new ArrayList<>();
 
     @TempDir
@@ -77,14 +83,20 @@ class StartFileTest {
                 "lone"));
     }
 
-    private StartFile follow(Path path, String mode, Map<String, String> atStart) throws SettingsException {
-        StartFile file =
-                new StartFile(settings(path, mode), atStart, new AppliedParts(dataDir), node, InstantSource.system());
-        opened.add(file);
-        return file;
+    private FileFollower follow(Path path, String mode, Map<String, String> atStart, Instant now)
+            throws SettingsException {
+        NodeSettings settings = settings(path, mode);
+        StartFile opens = new StartFile(settings, new AppliedParts(dataDir), node, () -> now);
+        opened.add(opens);
+        return new FileFollower(opens, settings.documentMode(), atStart, node);
     }
 
-    private StartFile follow(Path path, String mode) throws SettingsException {
+    /** The files count as written long ago. */
+    private FileFollower follow(Path path, String mode, Map<String, String> atStart) throws SettingsException {
+        return follow(path, mode, atStart, Instant.now().plus(Duration.ofDays(1)));
+    }
+
+    private FileFollower follow(Path path, String mode) throws SettingsException {
         return follow(path, mode, Map.of());
     }
 
@@ -102,15 +114,15 @@ class StartFileTest {
     }
 
     /** The folder has {@link #MAIN} and {@link #ADMIN}, which are in force. */
-    private StartFile watchFolder() throws Exception {
+    private FileFollower watchFolder() throws Exception {
         Files.createDirectory(conf(""));
         Files.writeString(conf("weir.yaml"), MAIN);
         Files.writeString(conf("admin.yaml"), ADMIN);
         setLive(Map.of("main", MAIN, "admin", ADMIN));
         node.outcome = CompletableFuture.completedFuture(new Outcome.Accepted(20, ""));
-        StartFile file = follow(conf(""), "always");
-        assertThat(pollsUntilProposal(file)).isEmpty();
-        return file;
+        FileFollower follower = follow(conf(""), "always");
+        assertThat(pollsUntilProposal(follower)).isEmpty();
+        return follower;
     }
 
     private Path conf(String name) {
@@ -118,10 +130,10 @@ class StartFileTest {
     }
 
     /** Empty if nothing is proposed in 100 polls. */
-    private OptionalInt pollsUntilProposal(StartFile file) {
+    private OptionalInt pollsUntilProposal(FileFollower follower) {
         node.lastIfMatch = OptionalLong.empty();
         for (int polls = 1; polls <= 100; polls++) {
-            file.poll();
+            follower.poll();
             if (node.lastIfMatch.isPresent()) {
                 return OptionalInt.of(polls);
             }
@@ -132,7 +144,7 @@ class StartFileTest {
     @ParameterizedTest
     @CsvSource({"unavailable, 1", "refused, 2", "cancelled, 0"})
     void aChangeIsTriedAgainUnlessARollbackHasCancelledIt(String outcome, int polls) throws Exception {
-        StartFile file = watchFolder();
+        FileFollower follower = watchFolder();
         node.outcome = CompletableFuture.completedFuture(
                 switch (outcome) {
                     case "unavailable" -> new Outcome.Unavailable("no majority");
@@ -140,50 +152,116 @@ class StartFileTest {
                     default -> new Outcome.Cancelled();
                 });
         Files.writeString(conf("weir.yaml"), MAIN.replace("first", "second"));
-        assertThat(pollsUntilProposal(file)).hasValue(2);
+        assertThat(pollsUntilProposal(follower)).hasValue(2);
 
-        assertThat(pollsUntilProposal(file).orElse(0)).isEqualTo(polls);
+        assertThat(pollsUntilProposal(follower).orElse(0)).isEqualTo(polls);
     }
 
     @Test
     void theAttemptsBecomeRareAndReplaceNoLaterText() throws Exception {
-        StartFile file = watchFolder();
+        FileFollower follower = watchFolder();
         node.outcome = CompletableFuture.completedFuture(new Outcome.Refused("node-2", "bad.txt does not exist"));
         Files.writeString(conf("weir.yaml"), MAIN.replace("first", "second"));
         IntStream.range(0, 30)
-                .forEach(attempt -> assertThat(pollsUntilProposal(file)).isPresent());
-        assertThat(pollsUntilProposal(file)).hasValue(60);
+                .forEach(attempt -> assertThat(pollsUntilProposal(follower)).isPresent());
+        assertThat(pollsUntilProposal(follower)).hasValue(60);
 
         setLive(Map.of("main", MAIN.replace("first", "third"), "admin", ADMIN));
-        assertThat(pollsUntilProposal(file)).isEmpty();
-        assertThat(file.warning().orElseThrow()).contains("has changed, and is not in force");
+        assertThat(pollsUntilProposal(follower)).isEmpty();
+        assertThat(follower.warning().orElseThrow()).contains("has changed, and is not in force");
     }
 
     @Test
     void aFileIsAppliedOnceThePartThatItNeedsIsThere() throws Exception {
-        StartFile file = watchFolder();
+        FileFollower follower = watchFolder();
         Files.writeString(conf("weir.yaml"), MAIN.replace("respond: { body: first }", "to: app"));
-        assertThat(pollsUntilProposal(file)).isEmpty();
+        assertThat(pollsUntilProposal(follower)).isEmpty();
 
         setLive(Map.of("main", MAIN, "admin", ADMIN, "team", "weir: 1\n" + UPSTREAM));
-        assertThat(pollsUntilProposal(file)).isPresent();
+        assertThat(pollsUntilProposal(follower)).isPresent();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "\n", "\ufeff"})
     void anEmptyFileIsAMistakeAndOnlyAMissingOneDeletesItsPart(String text) throws Exception {
-        StartFile file = watchFolder();
+        FileFollower follower = watchFolder();
         Files.writeString(conf("admin.yaml"), text);
-        assertThat(pollsUntilProposal(file)).isEmpty();
-        assertThat(file.warning().orElseThrow()).startsWith(conf("admin.yaml") + ": is empty");
-        assertThatThrownBy(() -> file.read(node.live)).hasMessageContaining("admin.yaml: is empty");
+        assertThat(pollsUntilProposal(follower)).isEmpty();
+        assertThat(follower.warning().orElseThrow()).startsWith(conf("admin.yaml") + ": is empty");
+        assertThatThrownBy(() -> follower.file.read(node.live)).hasMessageContaining("admin.yaml: is empty");
 
         Files.writeString(conf("admin.yaml"), ADMIN);
-        assertThat(pollsUntilProposal(file)).isEmpty();
-        assertThat(file.warning()).isEmpty();
+        assertThat(pollsUntilProposal(follower)).isEmpty();
+        assertThat(follower.warning()).isEmpty();
 
         Files.delete(conf("admin.yaml"));
-        assertThat(pollsUntilProposal(file)).hasValue(2);
+        assertThat(pollsUntilProposal(follower)).hasValue(11);
+    }
+
+    @Test
+    void aFileThatIsDeletedAndCopiedAgainIsNoChange() throws Exception {
+        FileFollower follower = watchFolder();
+        Files.delete(conf("admin.yaml"));
+        IntStream.range(0, 9).forEach(i -> follower.poll());
+        assertThat(node.lastIfMatch).isEmpty();
+
+        Files.writeString(conf("admin.yaml"), ADMIN);
+        assertThat(pollsUntilProposal(follower)).isEmpty();
+    }
+
+    @Test
+    void aNodeThatStartsWhileAFileIsWrittenWaitsToo() throws Exception {
+        watchFolder();
+        Path admin = Files.writeString(conf("admin.yaml"), changed("deletes"));
+        Instant written = Files.getLastModifiedTime(admin).toInstant();
+        FileFollower follower = follow(conf(""), "restart", Map.of(), written.plusSeconds(3));
+
+        assertThat(pollsUntilProposal(follower)).hasValue(7);
+    }
+
+    @Test
+    void anUnattendedReloadWaitsForTheWriterOfARiskyChange() throws Exception {
+        watchFolder();
+        FileFollower follower = follow(conf(""), "start");
+        Files.writeString(conf("admin.yaml"), changed("harmless"));
+        assertThat(follower.file.mayBeUnfinished(follower.file.read(node.live), node.live))
+                .isFalse();
+
+        Files.writeString(conf("admin.yaml"), changed("deletes"));
+        for (int polls = 0; polls < 11; polls++) {
+            assertThat(follower.file.mayBeUnfinished(follower.file.read(node.live), node.live))
+                    .isTrue();
+            follower.poll();
+        }
+        assertThat(follower.file.mayBeUnfinished(follower.file.read(node.live), node.live))
+                .isFalse();
+    }
+
+    /** As after {@code weir apply} of the file and a rollback, or after another node has applied its copy while this one was away. */
+    @ParameterizedTest
+    @CsvSource({"1, false", "-1, true"})
+    void anEditThatARevisionHasCarriedOutIsNotAppliedAgain(int hoursAfterEdit, boolean proposed) throws Exception {
+        watchFolder();
+        String edited = MAIN.replace("first", "second");
+        Files.writeString(conf("weir.yaml"), edited);
+        long at = Instant.now().plus(Duration.ofHours(hoursAfterEdit)).toEpochMilli();
+        node.earlier.put(
+                new Revision("13", 13, RevisionState.EARLIER, at, "ann", 12, ConfigMark.Note.NONE),
+                Parts.of(edited).with("admin", ADMIN).stored());
+        FileFollower follower = follow(conf(""), "restart");
+
+        assertThat(pollsUntilProposal(follower).isPresent()).isEqualTo(proposed);
+        assertThat(follower.warning()).isEmpty();
+    }
+
+    @Test
+    void aNodeThatWasAwayWaitsForTheRevisionsThatItHasMissed() throws Exception {
+        watchFolder();
+        Files.writeString(conf("weir.yaml"), MAIN.replace("first", "second"));
+        node.earlier.put(
+                new Revision("15", 15, RevisionState.EARLIER, Long.MAX_VALUE, "ann", 14, ConfigMark.Note.NONE), MAIN);
+
+        assertThat(pollsUntilProposal(follow(conf(""), "restart"))).hasValue(11);
     }
 
     private static String changed(String change) {
@@ -199,46 +277,47 @@ class StartFileTest {
     @ParameterizedTest
     @CsvSource({"deletes, 11", "opens, 11", "cuts, 11", "harmless, 2"})
     void aRiskyChangeInPlaceWaits(String change, int polls) throws Exception {
-        StartFile file = watchFolder();
+        FileFollower follower = watchFolder();
         Files.writeString(conf("admin.yaml"), changed(change));
-        assertThat(pollsUntilProposal(file)).hasValue(polls);
+        assertThat(pollsUntilProposal(follower)).hasValue(polls);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"deletes", "opens", "cuts"})
     void aRenamedFileDoesNotWait(String change) throws Exception {
-        StartFile file = watchFolder();
+        FileFollower follower = watchFolder();
         Files.move(
                 Files.writeString(conf(".admin.tmp"), changed(change)),
                 conf("admin.yaml"),
                 StandardCopyOption.ATOMIC_MOVE);
-        assertThat(pollsUntilProposal(file)).hasValue(2);
+        assertThat(pollsUntilProposal(follower)).hasValue(2);
     }
 
     @Test
     void aFileThatIsFinishedWithinTheWaitIsNoChange() throws Exception {
-        StartFile file = watchFolder();
+        FileFollower follower = watchFolder();
         for (String text : List.of(changed("deletes"), changed("cuts"))) {
             Files.writeString(conf("admin.yaml"), text);
-            IntStream.range(0, 9).forEach(i -> file.poll());
+            IntStream.range(0, 9).forEach(i -> follower.poll());
         }
         assertThat(node.lastIfMatch).isEmpty();
 
         Files.writeString(conf("admin.yaml"), ADMIN);
-        assertThat(pollsUntilProposal(file)).isEmpty();
+        assertThat(pollsUntilProposal(follower)).isEmpty();
     }
 
     @Test
     void aNewFileThatIsWrittenUnderItsNameMayBeUnfinished() throws Exception {
         Files.createDirectory(conf(""));
         Files.writeString(conf("weir.yaml"), MAIN);
-        PartWatch watch = new PartWatch(conf(""), true);
+        PartWatch watch = new PartWatch(conf(""), true, Instant.EPOCH);
         try {
             Files.move(Files.writeString(conf(".tmp"), ADMIN), conf("renamed.yaml"));
             Files.writeString(conf("created.yaml"), ADMIN);
             watch.poll();
-            Await.until(() -> "the kernel's events", () -> watch.mayBeUnfinished(conf("created.yaml")));
-            assertThat(watch.mayBeUnfinished(conf("renamed.yaml"))).isFalse();
+            Await.until(() -> "the kernel's events", () -> watch.unfinished(Set.of("created"))
+                    .isPresent());
+            assertThat(watch.unfinished(Set.of("renamed"))).isEmpty();
         } finally {
             watch.close();
         }
@@ -246,14 +325,14 @@ class StartFileTest {
 
     @Test
     void aCopyWithTheSameSizeAndTimeIsNoticed() throws Exception {
-        StartFile file = watchFolder();
+        FileFollower follower = watchFolder();
         Path main = conf("weir.yaml");
         FileTime modified = Files.getLastModifiedTime(main);
         Object statusChanged = Files.getAttribute(main, "unix:ctime");
         while (statusChanged.equals(Files.getAttribute(main, "unix:ctime"))) { // until the kernel's clock has ticked
             Files.setLastModifiedTime(Files.writeString(main, MAIN.replace("first", "other")), modified);
         }
-        assertThat(pollsUntilProposal(file)).isPresent();
+        assertThat(pollsUntilProposal(follower)).isPresent();
     }
 
     /** A file that has never been in force on a node may be an old copy. */
@@ -271,24 +350,25 @@ class StartFileTest {
         if (wasInForce) {
             new AppliedParts(dataDir).remember(Map.of("main", APPLIED));
         }
-        StartFile file = follow(path, mode);
-        file.poll();
+        FileFollower follower = follow(path, mode);
+        follower.poll();
 
         assertThat(node.lastIfMatch.isPresent()).isEqualTo(proposed);
-        assertThat(file.warning().isPresent()).isEqualTo(warns);
+        assertThat(follower.warning().isPresent()).isEqualTo(warns);
     }
 
     @ParameterizedTest
-    @CsvSource({"start, false", "restart, false", "always, true"})
-    void anEditOfAFileThatWasNeverInForceIsOnlyAppliedByAWatch(String mode, boolean proposed) throws Exception {
+    @ValueSource(strings = {"start", "restart", "always"})
+    void anEditOfAFileThatWasNeverInForceIsReportedWithoutAdvice(String mode) throws Exception {
         Path path = Files.writeString(dataDir.resolve("weir.yaml"), MAIN);
-        StartFile file = follow(path, mode);
-        assertThat(pollsUntilProposal(file)).isEmpty();
+        FileFollower follower = follow(path, mode);
+        assertThat(pollsUntilProposal(follower)).isEmpty();
 
         Files.writeString(path, MAIN.replace("first", "second"));
-        assertThat(pollsUntilProposal(file).isPresent()).isEqualTo(proposed);
-        assertThat(file.warning().orElse("")).doesNotContain("reload");
-        assertThat(file.warning().isEmpty()).isEqualTo(proposed);
+        assertThat(pollsUntilProposal(follower)).isEmpty();
+        assertThat(follower.warning().orElseThrow())
+                .contains("never been in force")
+                .doesNotContain("reload");
     }
 
     @ParameterizedTest
@@ -307,21 +387,21 @@ class StartFileTest {
     @ValueSource(strings = {"start", "restart"})
     void anEditIsReportedUntilItsTextIsLive(String mode) throws Exception {
         Path path = Files.writeString(dataDir.resolve("weir.yaml"), FakeNode.DOCUMENT);
-        StartFile file = follow(path, mode);
-        file.poll();
-        assertThat(file.warning()).isEmpty();
+        FileFollower follower = follow(path, mode);
+        follower.poll();
+        assertThat(follower.warning()).isEmpty();
 
         Files.writeString(path, "weir: 1\nsecret: hunter2\n");
-        IntStream.range(0, 2).forEach(i -> file.poll());
-        assertThat(file.warning()).contains(path + " cannot be applied. For the reason: weir reload --dry-run");
+        IntStream.range(0, 2).forEach(i -> follower.poll());
+        assertThat(follower.warning()).contains(path + " cannot be applied. For the reason: weir reload --dry-run");
 
         Files.writeString(path, "weir: 1\n");
-        IntStream.range(0, 2).forEach(i -> file.poll());
-        assertThat(file.warning()).contains(path + " has changed, and is not in force. To apply it: weir reload");
+        IntStream.range(0, 2).forEach(i -> follower.poll());
+        assertThat(follower.warning()).contains(path + " has changed, and is not in force. To apply it: weir reload");
 
         node.live = new ConfigService.Live(13, "", Configuration.of("weir: 1\n"));
-        file.poll();
-        assertThat(file.warning()).isEmpty();
+        follower.poll();
+        assertThat(follower.warning()).isEmpty();
         assertThat(node.lastIfMatch).isEmpty();
     }
 
@@ -329,10 +409,10 @@ class StartFileTest {
     void anEditBeforeTheFirstLookIsReported() throws Exception {
         Path path = Files.writeString(dataDir.resolve("weir.yaml"), "weir: 1\n");
         Map<String, String> atStart = StartFile.hashes(Map.of("main", FakeNode.DOCUMENT));
-        StartFile file = follow(path, "restart", atStart);
-        file.poll();
+        FileFollower follower = follow(path, "restart", atStart);
+        follower.poll();
 
-        assertThat(file.warning()).contains(path + " has changed, and is not in force. To apply it: weir reload");
+        assertThat(follower.warning()).contains(path + " has changed, and is not in force. To apply it: weir reload");
         assertThat(applied(Map.of())).isEqualTo(atStart);
     }
 

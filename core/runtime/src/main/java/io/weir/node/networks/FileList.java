@@ -2,6 +2,7 @@ package io.weir.node.networks;
 
 import io.weir.node.state.FileSource;
 import io.weir.node.state.decide.AddressSet;
+import io.weir.node.support.FileStamp;
 import io.weir.node.support.PrivateFiles;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.Optional;
 final class FileList implements AddressList {
     private final Status status;
     private final InstantSource clock;
+    private final Path path;
     private final FileSource file;
 
     /** The last good contents, for a restart. There is none of an empty list. */
@@ -29,12 +31,13 @@ final class FileList implements AddressList {
     FileList(String name, Path path, Path copy, InstantSource clock) {
         this.clock = clock;
         status = new Status(name);
+        this.path = path;
         this.copy = copy;
-        file = new FileSource(path, status, this::load);
+        file = new FileSource(path, status, (same, replaces) -> load(replaces));
     }
 
-    private Runnable load(Path path, boolean replaces) throws IOException {
-        Optional<Path> partial = copyOf(path);
+    private Runnable load(boolean replaces) throws IOException {
+        Optional<Path> partial = copyOf();
         boolean hadNetworks = replaces && (networks.size() > 0 || Files.exists(copy));
         AddressSet read = new AddressListParser(status.name(), true, !hadNetworks).read(partial.orElse(path));
         return () -> {
@@ -44,7 +47,7 @@ final class FileList implements AddressList {
     }
 
     /** Empty if that fails: a full disk must not keep a list from changing. */
-    private Optional<Path> copyOf(Path path) {
+    private Optional<Path> copyOf() {
         if (!Files.isRegularFile(path) || path.toFile().length() > AddressListParser.MAX_BYTES) {
             return Optional.empty();
         }
@@ -85,15 +88,39 @@ final class FileList implements AddressList {
             file.open();
             return;
         }
+        if (mayBeUnfinished() && useCopy()) {
+            file.openLater();
+            return;
+        }
         try {
             file.load(true);
         } catch (StagingException broken) {
-            try {
-                use(new AddressListParser(status.name(), true, true).read(copy));
-            } catch (IOException e) {
+            if (!useCopy()) {
                 throw broken;
             }
             status.failed(broken.getMessage());
+        }
+    }
+
+    /** Whether the file has just been written, and does not begin with all of the copy. */
+    private boolean mayBeUnfinished() {
+        try {
+            long mismatch =
+                    FileStamp.of(path).recentWriteInPolls(clock.instant()).isPresent()
+                            ? Files.mismatch(path, copy)
+                            : -1;
+            return mismatch >= 0 && mismatch < Files.size(copy);
+        } catch (IOException e) {
+            return false; // reading the file reports it
+        }
+    }
+
+    private boolean useCopy() {
+        try {
+            use(new AddressListParser(status.name(), true, true).read(copy));
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 

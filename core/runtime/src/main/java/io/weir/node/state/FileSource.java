@@ -42,6 +42,11 @@ public final class FileSource {
         load(false);
     }
 
+    /** In place of {@link #open}: the file is read when it has been left alone. */
+    public synchronized void openLater() {
+        watch.addUnfinished(path);
+    }
+
     public synchronized void poll() {
         if (!watch.poll().isEmpty() || (pollsToRetry > 0 && --pollsToRetry == 0 && watch.isSettled())) {
             replace();
@@ -50,7 +55,7 @@ public final class FileSource {
 
     /** Leaves a file that may be unfinished to {@link #poll}. */
     public synchronized void reload() {
-        if (loaded == null || !FileStamp.of(path).isShortened(loaded)) {
+        if (watch.unfinished().isEmpty()) {
             replace();
         }
     }

@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 
 /**
  * File metadata that reveals changes without reading the file. Symlinks are followed, to detect swapped links (as in
@@ -38,8 +41,9 @@ public record FileStamp(String identity, long bytes, FileTime modified, FileTime
         return !identity.isEmpty() && identity.equals(other.identity);
     }
 
-    /** Whether the file was written in place, and has less than before. */
-    public boolean isShortened(FileStamp before) {
-        return isSameFile(before) && bytes < before.bytes;
+    /** How many intervals ago the file was written. Empty if that was longer ago than {@link WatchedFiles#QUIET_POLLS}, or seems to lie in the future. */
+    public OptionalLong recentWriteInPolls(Instant now) {
+        long polls = Duration.between(modified.toInstant(), now).dividedBy(WatchedFiles.INTERVAL);
+        return polls >= 0 && polls < WatchedFiles.QUIET_POLLS ? OptionalLong.of(polls) : OptionalLong.empty();
     }
 }

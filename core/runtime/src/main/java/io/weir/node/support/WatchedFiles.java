@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -20,7 +21,7 @@ public final class WatchedFiles {
     private static final Logger LOG = LoggerFactory.getLogger(WatchedFiles.class);
     private static final ThreadLocal<WatchedFiles> RECORDING = new ThreadLocal<>();
 
-    private Map<Path, FileStamp> reported = new TreeMap<>();
+    private final Map<Path, FileEnd> reported = new TreeMap<>();
     private Map<Path, FileStamp> seen = Map.of();
     /** How many polls in a row have found {@link #seen} again. */
     private long quietPolls;
@@ -49,7 +50,12 @@ public final class WatchedFiles {
 
     /** Call before the file is read. */
     public void add(Path file) {
-        reported.computeIfAbsent(file, FileStamp::of);
+        reported.computeIfAbsent(file, added -> FileEnd.of(added, FileStamp.of(added)));
+    }
+
+    /** For a file that has not been read because it may be unfinished. It is reported when it has been left alone. */
+    public void addUnfinished(Path file) {
+        reported.put(file, FileEnd.unfinished(FileStamp.of(file)));
     }
 
     /** Adds the files for which this thread calls {@link #onRead} during {@code work}. */
@@ -76,7 +82,22 @@ public final class WatchedFiles {
 
     /** Whether the last {@link #poll} has seen no change that is still to be reported. */
     public boolean isSettled() {
-        return seen.equals(reported);
+        return changed(seen).isEmpty();
+    }
+
+    private List<Path> changed(Map<Path, FileStamp> stamps) {
+        return reported.entrySet().stream()
+                .filter(file -> !file.getValue().stamp().equals(stamps.get(file.getKey())))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** A file that has been written anew in place since it was last reported. Blocks. */
+    public Optional<Path> unfinished() {
+        return reported.entrySet().stream()
+                .filter(file -> file.getValue().isRewritten(file.getKey(), FileStamp.of(file.getKey())))
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 
     public static void onRead(Path file) {
@@ -123,34 +144,26 @@ public final class WatchedFiles {
     }
 
     /**
-     * The files that have changed. They are reported once, when two calls in a row see the same. A file that has become shorter in place
-     * may still be being written, and must stay unchanged for {@link #QUIET_POLLS}.
+     * The files that have changed. They are reported once, when two calls in a row see the same. If one may be {@link #unfinished}, they
+     * must stay unchanged for {@link #QUIET_POLLS}.
      */
     public List<Path> poll() {
         Map<Path, FileStamp> now = new TreeMap<>();
         reported.keySet().forEach(file -> now.put(file, FileStamp.of(file)));
         quietPolls = now.equals(seen) ? quietPolls + 1 : 0;
         seen = now;
-        if (quietPolls == 0 || now.equals(reported)) {
-            return List.of();
-        }
-        List<Path> shortened = now.entrySet().stream()
-                .filter(file -> file.getValue().isShortened(Objects.requireNonNull(reported.get(file.getKey()))))
-                .map(Map.Entry::getKey)
-                .toList();
-        if (!shortened.isEmpty() && quietPolls < QUIET_POLLS) {
+        List<Path> changed = quietPolls == 0 ? List.of() : changed(now);
+        Optional<Path> unfinished = changed.isEmpty() || quietPolls >= QUIET_POLLS ? Optional.empty() : unfinished();
+        if (unfinished.isPresent()) {
             if (quietPolls == 1) {
                 LOG.info(
-                        "{} was written in place and has become shorter. It is read when it has been unchanged for {} s; a renamed file is read at once",
-                        shortened.get(0),
+                        "{} was written in place. It is read when it has been unchanged for {} s; a renamed file is read at once",
+                        unfinished.get(),
                         QUIET_POLLS);
             }
             return List.of();
         }
-        List<Path> changed = now.keySet().stream()
-                .filter(file -> !Objects.equals(now.get(file), reported.get(file)))
-                .toList();
-        reported = now;
+        changed.forEach(file -> reported.put(file, FileEnd.of(file, Objects.requireNonNull(now.get(file)))));
         return changed;
     }
 }

@@ -121,23 +121,45 @@ final class AddressListTest {
                 .hasMessageContaining("truncated");
     }
 
+    private AddressList restartAfter(Duration sinceWritten) throws IOException {
+        Path file = folder.resolve("list");
+        Instant now = Files.getLastModifiedTime(file).toInstant().plus(sinceWritten);
+        AddressList list = new FileList("list", file, folder.resolve("copy"), () -> now);
+        list.open(DataSource.Purpose.DECIDED);
+        return list;
+    }
+
+    @Test
+    void aNodeThatStartsWhileTheFileIsWrittenBeginsWithItsCopy() throws IOException {
+        inFile("10.0.0.1\n10.0.0.2\n".getBytes(StandardCharsets.UTF_8));
+        Files.writeString(folder.resolve("list"), "10.0.0.1\n");
+
+        AddressList list = restartAfter(Duration.ofSeconds(5));
+        poll(list, WatchedFiles.QUIET_POLLS);
+        list.reopen();
+        assertThat(has(list, "10.0.0.2")).isTrue();
+        poll(list, 1);
+        assertThat(has(list, "10.0.0.2")).isFalse();
+    }
+
     private static void poll(AddressList list, int times) {
         for (int i = 0; i < times; i++) {
             list.poll(Instant.EPOCH, HOUR);
         }
     }
 
-    @Test
-    void aFileThatBecomesShorterInPlaceWaitsAndOthersDoNot() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.1\n", "10.0.0.1\n10.0.0.4\n10.0.0.5\n"})
+    void aFileThatIsRewrittenInPlaceWaitsAndOthersDoNot(String text) throws IOException {
         AddressList list = inFile("10.0.0.1\n10.0.0.2\n".getBytes(StandardCharsets.UTF_8));
-        Path file = Files.writeString(folder.resolve("list"), "10.0.0.1\n");
+        Path file = Files.writeString(folder.resolve("list"), text);
         poll(list, WatchedFiles.QUIET_POLLS);
         list.reopen();
         assertThat(has(list, "10.0.0.2")).isTrue();
         poll(list, 1);
         assertThat(has(list, "10.0.0.2")).isFalse();
 
-        Files.writeString(file, "10.0.0.1\n10.0.0.3\n");
+        Files.writeString(file, text + "10.0.0.3\n");
         poll(list, 2);
         assertThat(has(list, "10.0.0.3")).isTrue();
 
@@ -153,9 +175,7 @@ final class AddressListTest {
         for (String text : List.of("10.0.0.1\n", "", "192.0.2.0/2", "11.0.0.1\noops\n", "# empty\n")) {
             Files.writeString(folder.resolve("list"), text);
             poll(list, 1 + WatchedFiles.QUIET_POLLS);
-            AddressList restarted =
-                    new FileList("list", folder.resolve("list"), folder.resolve("copy"), InstantSource.system());
-            restarted.open(DataSource.Purpose.DECIDED);
+            AddressList restarted = restartAfter(Duration.ofMinutes(1));
             assertThat(has(restarted, "10.0.0.1")).isEqualTo(has(list, "10.0.0.1"));
             assertThat(restarted.status().problem()).isEqualTo(list.status().problem());
             states.add((has(list, "10.0.0.1") ? "listed" : "free")
