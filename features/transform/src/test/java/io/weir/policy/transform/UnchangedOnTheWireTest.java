@@ -9,6 +9,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -189,6 +190,25 @@ final class UnchangedOnTheWireTest {
         for (WireMessage message : path.equals("/steps") ? List.of(last(), download) : List.of(last())) {
             assertThat(message.body().replaceFirst("<\\?xml.*?>\\s*", "")).isEqualTo(lines(expected));
         }
+    }
+
+    /** Each has the text AQ, the byte that base64url writes so, an empty byte string and one of 256 bytes. */
+    @ParameterizedTest
+    @CsvSource({"cbor, a2, a1, 68, 616184624151410140590100", "msgpack, 82, 81, a8, a16194a24151c40101c400c50100"})
+    void byteStringsStayByteStrings(
+            String subtype, String twoMembers, String oneMember, String eightBytes, String member) {
+        String kept = bytes(member) + "x".repeat(256);
+
+        send(
+                "PUT /steps",
+                "Content-Type: application/" + subtype + "\r\n",
+                bytes(twoMembers + eightBytes) + "internal\1" + kept);
+
+        assertThat(last().body()).isEqualTo(bytes(oneMember) + kept);
+    }
+
+    private static String bytes(String hex) {
+        return new String(HexFormat.of().parseHex(hex), StandardCharsets.ISO_8859_1);
     }
 
     private static String lines(String row) {

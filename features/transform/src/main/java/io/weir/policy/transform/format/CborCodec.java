@@ -16,7 +16,6 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Map;
 
 /**
@@ -41,30 +40,42 @@ public final class CborCodec implements Codec {
     }
 
     @Override
+    public Editable readEditable(byte[] body, String charset) throws BodyFault {
+        CborReader reader = new CborReader(body, depth);
+        return new Editable(reader.read(), tree -> write(tree, reader.tree.byteStrings()));
+    }
+
+    @Override
     public byte[] write(JsonNode tree) throws BodyFault {
+        return write(tree, Map.of());
+    }
+
+    private static byte[] write(JsonNode tree, Map<String, byte[]> byteStrings) throws BodyFault {
         ByteArrayOutputStream out = new ByteArrayOutputStream(512);
         try (JsonGenerator cbor = FACTORY.createGenerator(out)) {
-            write(cbor, tree);
+            write(cbor, tree, byteStrings);
         } catch (IOException e) {
             throw BodyFault.unconvertible("The body cannot be represented in CBOR");
         }
         return out.toByteArray();
     }
 
-    private static void write(JsonGenerator cbor, JsonNode node) throws IOException {
+    private static void write(JsonGenerator cbor, JsonNode node, Map<String, byte[]> byteStrings) throws IOException {
         if (node instanceof ObjectNode object) {
             cbor.writeStartObject(object, object.size());
             for (Map.Entry<String, JsonNode> member : object.properties()) {
                 cbor.writeFieldName(member.getKey());
-                write(cbor, member.getValue());
+                write(cbor, member.getValue(), byteStrings);
             }
             cbor.writeEndObject();
         } else if (node instanceof ArrayNode array) {
             cbor.writeStartArray(array, array.size());
             for (JsonNode item : array) {
-                write(cbor, item);
+                write(cbor, item, byteStrings);
             }
             cbor.writeEndArray();
+        } else if (node.isTextual() && byteStrings.containsKey(node.textValue())) {
+            cbor.writeBinary(byteStrings.get(node.textValue()));
         } else if (node.isTextual()) {
             cbor.writeString(node.textValue());
         } else if (node.isNumber()) {
@@ -143,7 +154,7 @@ public final class CborCodec implements Codec {
             switch (head >> 5) {
                 case 0 -> tree.number(Long.toUnsignedString(argument(more)));
                 case 1 -> tree.number(negative(argument(more)));
-                case BYTES -> tree.text(Base64.getUrlEncoder().withoutPadding().encodeToString(string(more, BYTES)));
+                case BYTES -> tree.bytes(string(more, BYTES));
                 case TEXT -> tree.text(text(more));
                 case 4 -> array(more);
                 case 5 -> object(more);

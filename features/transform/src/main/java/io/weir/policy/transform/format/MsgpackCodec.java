@@ -11,7 +11,6 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Map;
 
 /**
@@ -32,13 +31,25 @@ public final class MsgpackCodec implements Codec {
     }
 
     @Override
+    public Editable readEditable(byte[] body, String charset) throws BodyFault {
+        MsgpackReader reader = new MsgpackReader(body, depth);
+        JsonNode tree = reader.read();
+        return new Editable(tree, new MsgpackWriter(reader.tree.byteStrings())::write);
+    }
+
+    @Override
     public byte[] write(JsonNode tree) throws BodyFault {
-        return new MsgpackWriter().write(tree);
+        return new MsgpackWriter(Map.of()).write(tree);
     }
 
     /** Writes a tree as MessagePack in the shortest encoding. Single use. */
     private static final class MsgpackWriter {
         private final ByteArrayOutputStream out = new ByteArrayOutputStream(512);
+        private final Map<String, byte[]> byteStrings;
+
+        MsgpackWriter(Map<String, byte[]> byteStrings) {
+            this.byteStrings = byteStrings;
+        }
 
         byte[] write(JsonNode tree) throws BodyFault {
             value(tree);
@@ -86,10 +97,13 @@ public final class MsgpackCodec implements Codec {
         }
 
         private void text(String text) {
-            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-            if (bytes.length >= 32 && bytes.length <= 0xff) {
-                out.write(0xd9);
+            byte[] binary = byteStrings.get(text);
+            byte[] bytes = binary == null ? text.getBytes(StandardCharsets.UTF_8) : binary;
+            if (bytes.length <= 0xff && (binary != null || bytes.length >= 32)) {
+                out.write(binary == null ? 0xd9 : 0xc4);
                 out.write(bytes.length);
+            } else if (binary != null) {
+                length(bytes.length, 0, 0, 0xc5);
             } else {
                 length(bytes.length, 0xa0, 32, 0xda);
             }
@@ -170,7 +184,7 @@ public final class MsgpackCodec implements Codec {
             switch (type) {
                 case 0xc0 -> tree.nullValue();
                 case 0xc2, 0xc3 -> tree.put(BooleanNode.valueOf(type == 0xc3));
-                case 0xc4, 0xc5, 0xc6 -> tree.text(base64(length(type - 0xc4)));
+                case 0xc4, 0xc5, 0xc6 -> tree.bytes(bytes(length(type - 0xc4)));
                 case 0xca -> tree.real(in.getFloat(), true);
                 case 0xcb -> tree.real(in.getDouble(), false);
                 case 0xcc, 0xcd, 0xce, 0xcf, 0xd0, 0xd1, 0xd2, 0xd3 -> tree.number(integer(type));
@@ -223,10 +237,6 @@ public final class MsgpackCodec implements Codec {
                 throw BodyFault.malformed("A text is not UTF-8");
             }
             return new String(bytes, StandardCharsets.UTF_8);
-        }
-
-        private String base64(int length) throws BodyFault {
-            return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(length));
         }
 
         /** Every item takes at least one byte, so the input bounds the length. */

@@ -9,8 +9,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.weir.config.json.BoundedJsonParser.JsonNumber;
 import io.weir.protocol.http.value.Utf8;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Base64;
 import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a size- and depth-limited tree from parser events of any format. Single use. */
@@ -23,6 +27,8 @@ final class TreeBuilder {
     private final Deque<String> names = new ArrayDeque<>();
     private @Nullable JsonNode root;
     private int values;
+    /** By identity, which the steps keep. Null without byte strings. */
+    private @Nullable IdentityHashMap<String, byte[]> byteStrings;
 
     /** @param depth the maximum nesting depth */
     TreeBuilder(int depth) {
@@ -68,6 +74,21 @@ final class TreeBuilder {
 
     void text(String text) throws BodyFault {
         put(TextNode.valueOf(wellFormed(text)));
+    }
+
+    /** A byte string, as a text in base64url. */
+    void bytes(byte[] bytes) throws BodyFault {
+        String text = new String(Base64.getUrlEncoder().withoutPadding().encode(bytes), StandardCharsets.ISO_8859_1);
+        if (byteStrings == null) {
+            byteStrings = new IdentityHashMap<>();
+        }
+        byteStrings.put(text, bytes);
+        put(new TextNode(text));
+    }
+
+    /** The bytes of the texts that {@link #bytes} has made. An equal text from elsewhere is not among them. */
+    Map<String, byte[]> byteStrings() {
+        return byteStrings == null ? Map.of() : byteStrings;
     }
 
     /** @param text a number by RFC 8259 §6 */
