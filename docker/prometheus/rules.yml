@@ -59,13 +59,20 @@ groups:
           summary: "{{ $labels.upstream }} has no healthy endpoint"
           description: GET /v1/upstreams has the reasons.
       - alert: WeirCertificateExpires
-        # It covers the certificates of the cluster and the admin API, and trusted authorities too. A short-lived one never has 14 days left.
+        # It covers the certificates of the cluster and the admin API, trusted authorities and revocation lists too. A short-lived one never has 14 days left.
         expr: min by (job, certificate) (weir_certificate_expiry_days unless weir_certificate_on_schedule == 1) < 14
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.certificate }} expires in {{ $value | humanize }} days"
           description: Replace it. weir status names its nodes, and why it is not renewed.
+      - alert: WeirCertificateUnusable
+        expr: weir_certificate_unusable == 1
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.certificate }} on {{ $labels.instance }} does not fit its purpose, or its replacement is rejected"
+          description: weir status has the reason. Correct the files before the node restarts.
       - alert: WeirLimitsWithoutOwner
         expr: weir_limit_shares_awake > 0
         for: 1m

@@ -6,6 +6,8 @@ import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
@@ -14,8 +16,10 @@ import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
@@ -31,17 +35,14 @@ final class ClientTls {
 
     /**
      * @param authorities replace those of the system
-     * @param pinned the certificate of a local node, which rarely names the loopback address
+     * @param pinned the fingerprints of a local node, whose certificate rarely names the loopback address
      * @param identity a client certificate with its key
      */
-    static SSLContext of(Optional<String> authorities, Optional<String> pinned, Optional<String> identity) {
+    static SSLContext of(Optional<String> authorities, Optional<Set<String>> pinned, Optional<String> identity) {
         try {
             TrustManager[] trust = null;
             if (pinned.isPresent()) {
-                trust = new TrustManager[] {
-                    new Pinned(certificates(pinned.get(), "the node's certificate file")
-                            .get(0))
-                };
+                trust = new TrustManager[] {new Pinned(pinned.get())};
             } else if (authorities.isPresent()) {
                 KeyStore store = emptyStore();
                 for (Certificate authority : certificates(authorities.get(), "--ca-file")) {
@@ -56,6 +57,23 @@ final class ClientTls {
             return context;
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
             throw new CliException("cannot use the TLS files", e);
+        }
+    }
+
+    /** The SHA-256 of the first certificate, in hex. */
+    static String fingerprint(String pem) {
+        try {
+            return fingerprint(certificates(pem, "the node's certificate file").get(0));
+        } catch (CertificateException | IllegalArgumentException e) {
+            throw new CliException("cannot use the TLS files", e);
+        }
+    }
+
+    private static String fingerprint(Certificate certificate) throws CertificateException {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded()));
+        } catch (NoSuchAlgorithmException e) {
+            throw new CertificateException(e);
         }
     }
 
@@ -99,15 +117,15 @@ final class ClientTls {
     }
 
     private static final class Pinned extends X509ExtendedTrustManager {
-        private final Certificate expected;
+        private final Set<String> expected;
 
-        Pinned(Certificate expected) {
+        Pinned(Set<String> expected) {
             this.expected = expected;
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-            if (!expected.equals(chain[0])) {
+            if (!expected.contains(fingerprint(chain[0]))) {
                 throw new CertificateException("the certificate is not that of the local node");
             }
         }

@@ -77,7 +77,7 @@ record Connection(String server, String token, Optional<SSLContext> tls) {
                 token,
                 Optional.of(ClientTls.of(
                         authorities,
-                        local.filter(node -> authorities.isEmpty()).map(node -> terminal.read(node.certificate())),
+                        local.filter(node -> authorities.isEmpty()).map(node -> node.fingerprints(terminal)),
                         identity)));
     }
 

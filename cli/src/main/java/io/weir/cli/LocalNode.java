@@ -14,8 +14,10 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A node that runs on this machine. It keeps {@code admin-url-NAME} beside {@code admin-token} locked. An unlocked file is ignored,
@@ -23,8 +25,9 @@ import java.util.Optional;
  *
  * @param place where the search found it; nodes in different places belong to different clusters
  * @param certificate the file with the admin API's certificate; empty without TLS
+ * @param fingerprint the SHA-256 of the certificate in use; empty without TLS, and for a node of release 0.6.0
  */
-record LocalNode(Path place, Path folder, String url, String certificate) {
+record LocalNode(Path place, Path folder, String url, String certificate, String fingerprint) {
     private static final Path PACKAGED = Path.of("/var/lib/weir");
     private static final String DATA_DIR = "weir.node.data-dir";
     static final Command.Option SETTINGS =
@@ -130,7 +133,8 @@ record LocalNode(Path place, Path folder, String url, String certificate) {
         try (FileChannel channel = FileChannel.open(file)) {
             List<String> lines = Files.readAllLines(file);
             return lines.size() >= 2 && isLocked(channel)
-                    ? Optional.of(new LocalNode(place, folder, lines.get(0), lines.get(1)))
+                    ? Optional.of(new LocalNode(
+                            place, folder, lines.get(0), lines.get(1), lines.size() > 2 ? lines.get(2) : ""))
                     : Optional.empty();
         } catch (IOException e) {
             return Optional.empty();
@@ -143,6 +147,19 @@ record LocalNode(Path place, Path folder, String url, String certificate) {
         } catch (OverlappingFileLockException byThisProcess) {
             return true;
         }
+    }
+
+    /** The SHA-256 of the certificates that the node may present: the one in use, and the one that it loads for the next connection. */
+    Set<String> fingerprints(Terminal terminal) {
+        Set<String> all = new HashSet<>(Set.of(fingerprint));
+        try {
+            all.add(ClientTls.fingerprint(terminal.read(certificate)));
+        } catch (CliException unusable) {
+            if (fingerprint.isEmpty()) {
+                throw unusable;
+            }
+        }
+        return all;
     }
 
     /** Follows no link: root must not send one of its own files to a node that runs as another user. */

@@ -1,5 +1,6 @@
 package io.weir.config.model;
 
+import io.weir.config.model.Listener.ListenerTls;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,12 +14,20 @@ import java.util.stream.Stream;
  * @param asServer by the name of the certificate
  * @param asClient by the name of the certificate
  * @param trusted by the reference in a field {@code trust}
+ * @param revocations by the reference in a field {@code crl}
  */
 public record CertificateUses(
-        Map<String, List<String>> asServer, Map<String, List<String>> asClient, Map<SecretRef, List<String>> trusted) {
+        Map<String, List<String>> asServer,
+        Map<String, List<String>> asClient,
+        Map<SecretRef, List<String>> trusted,
+        Map<SecretRef, Revocations> revocations) {
+
+    /** @param trust the authorities of the first user, which have signed the lists */
+    public record Revocations(SecretRef trust, List<String> users) {}
 
     public static CertificateUses of(GatewayConfig document) {
-        CertificateUses uses = new CertificateUses(new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>());
+        CertificateUses uses = new CertificateUses(
+                new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>());
         document.listeners().forEach(uses::add);
         document.upstreams().forEach(uses::add);
         document.certificates().forEach(uses::add);
@@ -45,12 +54,22 @@ public record CertificateUses(
         String user = "listener " + listener.name();
         listener.tls().ifPresent(tls -> {
             tls.certificates().forEach(name -> put(asServer, name, user));
-            trust(tls.client().map(client -> client.trust()), user);
+            tls.client().ifPresent(client -> add(client, user));
         });
         for (Listener.Site site : listener.sites()) {
             site.certificates().forEach(name -> put(asServer, name, user));
-            trust(site.client().map(client -> client.trust()), user);
+            site.client().ifPresent(client -> add(client, user));
         }
+    }
+
+    private void add(ListenerTls.Client client, String user) {
+        put(trusted, client.trust(), user);
+        client.crl()
+                .ifPresent(file -> append(
+                        revocations
+                                .computeIfAbsent(file, first -> new Revocations(client.trust(), new ArrayList<>()))
+                                .users(),
+                        user));
     }
 
     private void add(Upstream upstream) {
@@ -99,7 +118,10 @@ public record CertificateUses(
     }
 
     private static <K> void put(Map<K, List<String>> users, K key, String user) {
-        List<String> known = users.computeIfAbsent(key, first -> new ArrayList<>());
+        append(users.computeIfAbsent(key, first -> new ArrayList<>()), user);
+    }
+
+    private static void append(List<String> known, String user) {
         if (known.isEmpty() || !known.get(known.size() - 1).equals(user)) {
             known.add(user);
         }

@@ -4,19 +4,25 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
+import io.weir.node.certificates.AdminTls;
 import io.weir.node.support.PrivateFiles;
+import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code admin-url-NAME} beside the token, by which the CLI finds this node. It has two lines: the URL, and the file of the
- * certificate, if any. A lock shows that the node still runs, so nothing else in this process may open the file (POSIX).
+ * {@code admin-url-NAME} beside the token, by which the CLI finds this node. Its lines are the URL, the file of the
+ * certificate, if any, and then the SHA-256 of the certificate in use, which differs while the file is rejected.
+ * A lock shows that the node still runs, so nothing else in this process may open the file (POSIX).
  */
 final class AdminUrlFile {
     private static final Logger LOG = LoggerFactory.getLogger(AdminUrlFile.class);
@@ -24,7 +30,7 @@ final class AdminUrlFile {
     private AdminUrlFile() {}
 
     /** Returns what releases the lock. A node runs without it too, for example with its token on a read-only volume. */
-    static Runnable write(String node, NodeSettings.Admin admin, HostPort bound) {
+    static Runnable write(String node, NodeSettings.Admin admin, HostPort bound, Optional<AdminTls> inUse) {
         if (!admin.tokenFile().endsWith("admin-token")) {
             return () -> {};
         }
@@ -52,10 +58,21 @@ final class AdminUrlFile {
                 release(channel);
                 throw e;
             }
+            long end = channel.position();
+            inUse.ifPresent(tls -> tls.watch(leaf -> announce(leaf, channel, end)));
             return () -> release(channel);
         } catch (IOException e) {
             LOG.info("commands such as weir status need --server, because {} cannot be written", file);
             return () -> {};
+        }
+    }
+
+    /** Overwrites the last line, whose length is constant. */
+    private static void announce(X509Certificate leaf, FileChannel channel, long position) {
+        try {
+            channel.write(UTF_8.encode(Sha256.hex(leaf.getEncoded()) + "\n"), position);
+        } catch (IOException | CertificateEncodingException e) {
+            LOG.debug("the certificate in use cannot be noted beside the admin token", e);
         }
     }
 

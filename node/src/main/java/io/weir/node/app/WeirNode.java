@@ -217,7 +217,7 @@ final class WeirNode {
         AdminServer admin = AdminServer.bind(own.system(), listening, lifecycle)
                 .toCompletableFuture()
                 .join();
-        own.whenEnded().thenRun(AdminUrlFile.write(settings.name(), settings.admin(), admin.address()));
+        own.whenEnded().thenRun(AdminUrlFile.write(settings.name(), settings.admin(), admin.address(), adminTls));
         if (settings.healthAddress().isPresent()) {
             HealthPort port = process.serveHealth(settings.healthAddress().get(), admin.health());
             own.afterUnbinding("health-without-cluster", () -> port.use(NodeHealth.withoutCluster(lifecycle)));

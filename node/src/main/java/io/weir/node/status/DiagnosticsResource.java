@@ -14,7 +14,7 @@ import io.weir.node.state.NodeCalls;
 import io.weir.node.status.NodeChecks.ClockReading;
 import io.weir.node.support.OpenFiles;
 import io.weir.node.support.ProcessMemory;
-import io.weir.node.x509.decide.CertificatePurpose;
+import io.weir.node.x509.decide.CertificateFault;
 import io.weir.protocol.admin.DiagnosticsReport;
 import io.weir.protocol.admin.DiagnosticsReport.Check;
 import io.weir.protocol.admin.DiagnosticsReport.Task;
@@ -54,6 +54,7 @@ public final class DiagnosticsResource implements AdminExtension {
     private final NodeCalls calls;
     private final HostResolver resolver;
     private final NodeSettings.Cluster cluster;
+    private final Supplier<CertificateFault> clusterFault;
     private final Supplier<Optional<ControllerProblem>> controller;
     private final Path dataDir;
     private final Supplier<ProcessMemory> memory;
@@ -65,6 +66,7 @@ public final class DiagnosticsResource implements AdminExtension {
             NodeCalls calls,
             HostResolver resolver,
             NodeSettings.Cluster cluster,
+            Supplier<CertificateFault> clusterFault,
             Supplier<Optional<ControllerProblem>> controller,
             Path dataDir,
             Supplier<ProcessMemory> memory,
@@ -73,6 +75,7 @@ public final class DiagnosticsResource implements AdminExtension {
         this.calls = calls;
         this.resolver = resolver;
         this.cluster = cluster;
+        this.clusterFault = clusterFault;
         this.controller = controller;
         this.dataDir = dataDir;
         this.memory = memory;
@@ -199,14 +202,10 @@ public final class DiagnosticsResource implements AdminExtension {
     private Check certificate(Path file) {
         try {
             X509Certificate own = ClusterTls.readCertificate(file);
-            Optional<String> unfit = CertificatePurpose.problem(List.of(CertificatePurpose.values()), own);
-            if (unfit.isPresent()) {
+            CertificateFault fault = clusterFault.get();
+            if (!fault.text().isEmpty()) {
                 return judge.check(
-                        "cluster-tls",
-                        true,
-                        false,
-                        file + " " + unfit.get(),
-                        "replace it with one for servers and clients");
+                        "cluster-tls", fault.critical(), true, fault.text(), "correct the files of weir.cluster.tls");
             }
             return judge.certificate(
                     own.getNotBefore().toInstant(), own.getNotAfter().toInstant(), clock.instant());

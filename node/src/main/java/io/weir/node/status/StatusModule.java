@@ -6,6 +6,7 @@ import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.health.HealthService;
+import io.weir.node.membership.ClusterTls;
 import io.weir.node.plugins.PluginsModule;
 import io.weir.node.rollouts.ClusterRollouts;
 import io.weir.node.state.NodeCalls;
@@ -16,6 +17,7 @@ import io.weir.node.storage.DataFiles;
 import io.weir.node.support.CollectorPauses;
 import io.weir.node.support.ProcessMemory;
 import io.weir.node.usage.ClusterUsage;
+import io.weir.node.x509.decide.CertificateFault;
 import io.weir.protocol.admin.LoadReport;
 import java.nio.file.Path;
 import java.util.Map;
@@ -56,6 +58,7 @@ public final class StatusModule implements NodeModule {
                 node.calls(),
                 node.get(HealthService.class).names(),
                 node.settings().cluster(),
+                () -> ClusterTls.find(node.system()).map(ClusterTls::fault).orElse(CertificateFault.NONE),
                 controller::problem,
                 dataDir,
                 ProcessMemory::read,

@@ -17,6 +17,7 @@ import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.TestClock;
 import io.weir.node.x509.UsedCertificate;
+import io.weir.protocol.hash.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("wire")
 class AdminTlsTest {
@@ -143,6 +145,26 @@ class AdminTlsTest {
         try (FileChannel running = FileChannel.open(url, StandardOpenOption.WRITE)) {
             running.lock();
             assertThat(cli("token whoami")).contains(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theCliReachesALocalNodeThatRejectsItsNewCertificate(boolean readable) throws Exception {
+        TestCertificate inUse = SERVERS.leaf("other.example.com").issue();
+        write(inUse);
+        Files.writeString(folder.resolve("admin-token"), AdminClient.TOKEN);
+        Path url = Files.writeString(
+                folder.resolve("admin-url-a"),
+                "https://" + admin.address() + "\nadmin.pem\n"
+                        + Sha256.hex(inUse.leaf().getEncoded()));
+        try (FileChannel running = FileChannel.open(url, StandardOpenOption.WRITE)) {
+            running.lock();
+            assertThat(cli("token whoami")).contains("role: admin");
+            Files.writeString(
+                    folder.resolve("admin.pem"),
+                    readable ? SERVERS.leaf("localhost").issue().chainPem() : "");
+            assertThat(cli("token whoami")).contains("role: admin");
         }
     }
 

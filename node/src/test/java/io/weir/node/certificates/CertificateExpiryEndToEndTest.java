@@ -93,6 +93,12 @@ class CertificateExpiryEndToEndTest {
             CA.leaf("weir-node").issue().write(folder, "own-1");
             awaitIn(cluster, 0, "/v1/status", "its extended key usage lacks clientAuth (on node-1)");
 
+            awaitIn(
+                    cluster,
+                    1,
+                    "/metrics",
+                    "weir_certificate_unusable{certificate=\"weir.cluster.tls.certificate\"} 1");
+
             node().issue().write(folder, "own-1");
             Files.writeString(
                     folder.resolve("bank.pem"),
@@ -116,6 +122,21 @@ class CertificateExpiryEndToEndTest {
                             + cluster.readiness(1)
                             + cluster.node(1).output())
                     .doesNotContain("--form-cluster");
+
+            node().issue().write(folder, "own-1");
+            cluster.awaitReady(0);
+            cluster.awaitReady(1);
+        }
+    }
+
+    @Test
+    void aNodeWithAnotherNameReportsThatCauseAndJoinsOnceItIsReplaced() throws IOException {
+        try (EmbeddedCluster cluster = prepare(node(), CA.leaf("other-name").both())) {
+            cluster.startUnready(0);
+            cluster.startUnready(1);
+
+            Await.until(() -> cluster.readiness(1), () -> cluster.readiness(1).contains("shares no name"));
+            assertThat(cluster.readiness(1)).doesNotContain("--form-cluster");
 
             node().issue().write(folder, "own-1");
             cluster.awaitReady(0);

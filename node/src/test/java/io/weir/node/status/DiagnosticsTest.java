@@ -12,6 +12,7 @@ import io.weir.node.status.NodeChecks.ClockReading;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.ProcessMemory;
 import io.weir.node.support.Worker;
+import io.weir.node.x509.decide.CertificateFault;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,6 +41,7 @@ public class DiagnosticsTest {
                         Duration.ZERO,
                         Optional.empty(),
                         Optional.empty()),
+                () -> CertificateFault.NONE,
                 Optional::empty,
                 Path.of("."),
                 ProcessMemory::read,

@@ -13,7 +13,7 @@ public record CertificatesReport(List<Certificate> certificates) {
     /**
      * Times are RFC 3339. Certificate details are omitted if there is no usable certificate.
      *
-     * @param name in the configuration; or a node setting, or the reference in a field {@code trust}
+     * @param name in the configuration; or a node setting, or the reference in a field {@code trust} or {@code crl}
      * @param source {@code file:PATH} or {@code env:NAME} of its chain, {@code uploaded} or {@code acme}
      * @param live whether it is in the live configuration
      * @param listeners the live listeners that serve it
@@ -21,8 +21,9 @@ public record CertificatesReport(List<Certificate> certificates) {
      * @param names the DNS names and addresses it covers
      * @param key e.g. {@code EC P-256}
      * @param chain subjects, leaf first
-     * @param daysLeft until the earliest expiry in the chain, rounded down; negative once expired
-     * @param shortLived true for a short-lived certificate of a setting or a {@code trust} file that has more than a quarter of its lifetime left
+     * @param expires the next expiry in the chain or the file, which may be that of an issuer or a revocation list
+     * @param daysLeft until that expiry, rounded down; negative once expired
+     * @param shortLived true for a short-lived revocation list, or certificate of a setting or a {@code trust} file, whose replacement is not overdue
      * @param sha256 of the leaf in DER, lower-case hex
      * @param since when it was read, uploaded or issued
      * @param problem an issue that needs attention
@@ -43,6 +44,7 @@ public record CertificatesReport(List<Certificate> certificates) {
             List<String> chain,
             @Schema(format = "date-time") String notBefore,
             @Schema(format = "date-time") String notAfter,
+            @Schema(format = "date-time") String expires,
             @Nullable Long daysLeft,
             @Nullable Boolean shortLived,
             String sha256,

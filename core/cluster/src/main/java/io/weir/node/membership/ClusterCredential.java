@@ -3,6 +3,7 @@ package io.weir.node.membership;
 import io.weir.config.parse.NamedFiles;
 import io.weir.node.state.TlsContexts;
 import io.weir.node.state.TrustAnchors;
+import io.weir.node.x509.decide.CertificateFault;
 import io.weir.node.x509.decide.CertificatePurpose;
 import io.weir.node.x509.decide.CertificateRules;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -47,6 +49,7 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
  */
 record ClusterCredential(
         SSLContext context, List<X509Certificate> chain, Optional<X509Certificate> authority, Set<String> names) {
+    private static final String FOREIGN = "is not issued by an authority in weir.cluster.tls.trust";
     private static final byte[] SAMPLE = "weir".getBytes(StandardCharsets.US_ASCII);
 
     /**
@@ -85,7 +88,7 @@ record ClusterCredential(
             checkKeyMatches(key, chain.get(0));
             Set<String> names = names(chain.get(0));
             return new ClusterCredential(
-                    TlsContexts.of(keys, NamesakesTrust.of(trust, names, onServer)),
+                    TlsContexts.of(NodeKeys.of(keys, chain, onServer), NamesakesTrust.of(trust, names, onServer)),
                     chain,
                     authority(chain, authorities),
                     names);
@@ -112,22 +115,40 @@ record ClusterCredential(
                                 + own.getNotAfter().toInstant()));
     }
 
-    /** A node is both a server and a client of the others. */
+    /** A node is both a server and a client of the others. Java ignores the extended key usage of issuers. */
     Optional<String> usageProblem() {
-        return CertificatePurpose.problem(List.of(CertificatePurpose.values()), chain.get(0))
+        return CertificatePurpose.problem(List.of(CertificatePurpose.values()), chain.subList(0, 1))
                 .or(() -> names.isEmpty()
                         ? Optional.of("has no subject alternative name (expected one that all nodes have)")
                         : Optional.empty());
     }
 
-    /** Why {@code next} must not replace this one. A change of the trusted authorities alone is always accepted. */
-    Optional<String> objection(ClusterCredential next, Instant now) {
+    /**
+     * Why {@code next} must not replace this one. A change of the trusted authorities alone is always accepted.
+     *
+     * @param needed the names of which it must keep one; empty if it need not
+     */
+    Optional<String> objection(ClusterCredential next, Set<String> needed, Instant now) {
         if (next.chain.equals(chain) || problem(now).isPresent()) {
             return Optional.empty();
         }
-        return authority.isPresent() && next.authority.isEmpty()
-                ? Optional.of("is not issued by an authority in weir.cluster.tls.trust")
-                : next.problem(now);
+        if (authority.isPresent() && next.authority.isEmpty()) {
+            return Optional.of(FOREIGN);
+        }
+        return next.problem(now)
+                .or(() -> needed.isEmpty() || !Collections.disjoint(needed, next.names)
+                        ? Optional.empty()
+                        : Optional.of(
+                                "shares no name with the other nodes (expected one of these subject alternative names: "
+                                        + String.join(", ", new TreeSet<>(needed)) + ")"));
+    }
+
+    /** Nodes that trust only each other's authorities still work, so a missing issuer is a warning. */
+    CertificateFault fault() {
+        return usageProblem()
+                .map(CertificateFault::unfit)
+                .orElse(CertificateFault.NONE)
+                .and(CertificateFault.warning(authority.isEmpty() ? FOREIGN : ""));
     }
 
     /** Whether a verified peer belongs to this cluster, whose nodes share a name. */

@@ -6,6 +6,7 @@ import io.weir.node.membership.ClusterCredential.Texts;
 import io.weir.node.support.NodeClock;
 import io.weir.node.x509.ExpiryLog;
 import io.weir.node.x509.UsedCertificate;
+import io.weir.node.x509.decide.CertificateFault;
 import io.weir.node.x509.decide.ExpiryLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,6 +18,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -51,7 +54,10 @@ public final class ClusterTls implements SSLEngineProvider {
     private final ExpiryLog trustExpiry;
     private volatile Held held;
 
-    /** Why the certificate of the node that this one has last connected to is out of date. */
+    /** The node's own names that other nodes have shown, and those that a replacement has added since. */
+    private final Set<String> sharedNames = ConcurrentHashMap.newKeySet();
+
+    /** Why a certificate was rejected in the last connection that this node has opened. */
     private volatile Optional<String> peerProblem = Optional.empty();
 
     /**
@@ -110,16 +116,24 @@ public final class ClusterTls implements SSLEngineProvider {
     /** Reloads the files, and returns the certificate and the authority in use. Blocks. */
     public List<UsedCertificate> inUse() {
         Held now = reload();
-        String problem = now.rejection.isEmpty()
-                ? now.credential.usageProblem().orElse("")
-                : UsedCertificate.notReplaced(now.rejection);
         List<UsedCertificate> all = new ArrayList<>();
-        all.add(new UsedCertificate(NAME, "file:" + files.certificate(), USED_BY, now.credential.chain(), problem));
+        all.add(UsedCertificate.ofChain(NAME, "file:" + files.certificate(), USED_BY, now.credential.chain())
+                .with(now.credential.fault()));
         now.credential
                 .authority()
-                .ifPresent(own -> all.add(new UsedCertificate(
-                        "weir.cluster.tls.trust", "file:" + files.trust(), USED_BY, List.of(own), "")));
-        return all;
+                .ifPresent(own -> all.add(UsedCertificate.ofChain(
+                        "weir.cluster.tls.trust", "file:" + files.trust(), USED_BY, List.of(own))));
+        return UsedCertificate.withRejection(all, now.rejection);
+    }
+
+    /** Reloads the files, and returns all that is wrong with them or with the last connection to another node. Blocks. */
+    public CertificateFault fault() {
+        return inUse().stream()
+                .filter(one -> !one.problem().isEmpty())
+                .map(one -> new CertificateFault(
+                        one.name() + ": " + one.problem(), one.fault().critical()))
+                .reduce(CertificateFault.NONE, CertificateFault::and)
+                .and(CertificateFault.warning(peerProblem.orElse("")));
     }
 
     /** The context from the last reload. It accepts only cluster nodes. */
@@ -180,6 +194,9 @@ public final class ClusterTls implements SSLEngineProvider {
         try {
             Certificate[] peer = session.getPeerCertificates();
             if (peer[0] instanceof X509Certificate leaf && held.credential.sharesNameWith(leaf)) {
+                sharedNames.addAll(ClusterCredential.names(leaf).stream()
+                        .filter(held.credential.names()::contains)
+                        .toList());
                 return Option.empty();
             }
             return Option.apply(new SSLException("the peer's certificate shares no name with this node's: "
@@ -218,12 +235,28 @@ public final class ClusterTls implements SSLEngineProvider {
             return new Held(texts, before.credential, System.nanoTime(), "");
         }
         Held after = load(texts);
-        Optional<String> objection = before.credential.objection(after.credential, NodeClock.SYSTEM.instant());
+        Optional<String> objection = before.credential.objection(
+                after.credential, neededNames(before.credential), NodeClock.SYSTEM.instant());
         if (objection.isPresent()) {
             throw new IOException("the new certificate " + objection.get());
         }
+        if (!sharedNames.isEmpty()) {
+            // Connections last long, so other nodes may get a new name without showing it.
+            after.credential.names().stream()
+                    .filter(name -> !before.credential.names().contains(name))
+                    .forEach(sharedNames::add);
+            sharedNames.retainAll(after.credential.names());
+        }
         LOG.info("the certificate for cluster traffic was reloaded for new connections");
         return after;
+    }
+
+    /** A node that has met only rejections may have the wrong names, so it takes any. */
+    private Set<String> neededNames(ClusterCredential current) {
+        if (!sharedNames.isEmpty()) {
+            return Set.copyOf(sharedNames);
+        }
+        return peerProblem.isPresent() ? Set.of() : current.names();
     }
 
     private Texts read() throws IOException {

@@ -32,7 +32,7 @@ final class NamesakesTrust extends X509ExtendedTrustManager {
         this.names = names;
     }
 
-    /** @param onServer for each node that this one connects to, gets why its certificate is out of date, or nothing */
+    /** @param onServer for each node that this one connects to, gets why its certificate is rejected, or nothing */
     static TrustManager[] of(TrustManager[] managers, Set<String> names, Consumer<Optional<String>> onServer) {
         for (TrustManager manager : managers) {
             if (manager instanceof X509ExtendedTrustManager chains) {
@@ -69,7 +69,8 @@ final class NamesakesTrust extends X509ExtendedTrustManager {
 
     private void requireName(X509Certificate[] chain) throws CertificateException {
         if (Collections.disjoint(names, ClusterCredential.names(chain[0]))) {
-            throw new CertificateException("the peer's certificate shares no name with this node's");
+            throw new CertificateException("the peer's certificate shares no name with this node's, which has "
+                    + String.join(", ", new TreeSet<>(names)));
         }
     }
 
@@ -90,9 +91,16 @@ final class NamesakesTrust extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        onServer.accept(CertificateRules.validityProblem(List.of(chain), NodeClock.SYSTEM.instant())
-                .map(problem -> "the certificate of the node " + chain[0].getSubjectX500Principal() + " " + problem));
-        check(chain, () -> chains.checkServerTrusted(chain, type, engine));
+        try {
+            check(chain, () -> chains.checkServerTrusted(chain, type, engine));
+            onServer.accept(Optional.empty());
+        } catch (CertificateException e) {
+            String problem = CertificateRules.validityProblem(List.of(chain), NodeClock.SYSTEM.instant())
+                    .orElse(reason(e));
+            onServer.accept(
+                    Optional.of("the certificate of the node " + chain[0].getSubjectX500Principal() + " " + problem));
+            throw e;
+        }
     }
 
     @Override

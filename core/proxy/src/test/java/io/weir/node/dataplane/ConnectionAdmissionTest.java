@@ -222,12 +222,11 @@ final class ConnectionAdmissionTest {
     }
 
     @Test
-    void anExpiredListDeniesOnlyNewRequestsAndIsReported() throws IOException {
+    void anExpiredListDeniesOnlyNewRequests() throws IOException {
         write("crl.pem", CLIENTS.crl(Instant.now(), Duration.ofHours(1)));
         try (WireClient client = client(ROBOT);
                 WireClient socket = socket(client(ROBOT))) {
             assertKept(client);
-            assertThat(gateway.plane().tlsProblems()).isEmpty();
 
             gateway.clock.advance(Duration.ofHours(2));
             clockOfFiles.advance(Duration.ofHours(2));
@@ -235,21 +234,9 @@ final class ConnectionAdmissionTest {
 
             assertThat(client.get("/").problem()).isEqualTo("no-revocation-list");
             assertThat(socket.send(Frames.maskedText("still")).frame().text()).isEqualTo("still");
-            assertThat(gateway.plane().tlsProblems()).singleElement().asString().contains("CN=clients expired at");
             write("crl.pem", CLIENTS.crl());
             assertKept(client);
-            assertThat(gateway.plane().tlsProblems()).isEmpty();
         }
-    }
-
-    @Test
-    void aListIsReportedBeforeItExpires() throws IOException {
-        write("crl.pem", CLIENTS.crl(Instant.now(), Duration.ofHours(20)));
-        clockOfFiles.advance(Duration.ofHours(17));
-        assertThat(gateway.plane().tlsProblems()).isEmpty();
-
-        clockOfFiles.advance(Duration.ofHours(2));
-        assertThat(gateway.plane().tlsProblems()).singleElement().asString().contains("CN=clients expires at");
     }
 
     @Test

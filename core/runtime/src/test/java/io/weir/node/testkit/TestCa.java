@@ -23,7 +23,9 @@ import javax.net.ssl.TrustManagerFactory;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.CRLReason;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
@@ -62,19 +64,25 @@ public final class TestCa {
     /** @param left until it expires */
     public static TestCa root(String name, Duration left) {
         KeyPair pair = keys("EC");
-        return new TestCa(authority(name, pair, null, left), pair.getPrivate(), List.of());
+        return new TestCa(authority(name, pair, null, left, List.of()), pair.getPrivate(), List.of());
     }
 
     /** An authority below this one. Its certificates come with it in their chain. */
     public TestCa intermediate(String name) {
+        return intermediate(name, LIFE);
+    }
+
+    /** @param usages its extended key usage, if any */
+    public TestCa intermediate(String name, Duration left, KeyPurposeId... usages) {
         KeyPair pair = keys("EC");
-        X509Certificate own = authority(name, pair, this, LIFE);
+        X509Certificate own = authority(name, pair, this, left, List.of(usages));
         List<X509Certificate> chain = new ArrayList<>(List.of(own));
         chain.addAll(above);
         return new TestCa(own, pair.getPrivate(), chain);
     }
 
-    private static X509Certificate authority(String name, KeyPair pair, @Nullable TestCa issuer, Duration left) {
+    private static X509Certificate authority(
+            String name, KeyPair pair, @Nullable TestCa issuer, Duration left, List<KeyPurposeId> usages) {
         X500Name subject = new X500Name("CN=" + name);
         X500Name from = issuer == null ? subject : issuer.name();
         Instant now = Instant.now();
@@ -89,6 +97,10 @@ public final class TestCa {
             JcaX509ExtensionUtils extensions = new JcaX509ExtensionUtils();
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
+            if (!usages.isEmpty()) {
+                builder.addExtension(
+                        Extension.extendedKeyUsage, false, new ExtendedKeyUsage(usages.toArray(KeyPurposeId[]::new)));
+            }
             builder.addExtension(
                     Extension.subjectKeyIdentifier, false, extensions.createSubjectKeyIdentifier(pair.getPublic()));
         } catch (IOException | GeneralSecurityException e) {

@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -44,6 +45,7 @@ public final class AdminTls implements Supplier<SSLEngine> {
     private final long reloadIntervalNanos;
     private final ExpiryLog expiry;
     private volatile Held held;
+    private volatile Consumer<X509Certificate> listener = leaf -> {};
 
     /**
      * @param lookedNanos when the files were last compared with it
@@ -69,6 +71,12 @@ public final class AdminTls implements Supplier<SSLEngine> {
         return new AdminTls(settings, lookAgain, AdminTlsContext.of(Texts.read(settings)), clock);
     }
 
+    /** Calls the listener with the certificate in use, and with each replacement. */
+    public void watch(Consumer<X509Certificate> onUse) {
+        listener = onUse;
+        onUse.accept(held.credential.chain().get(0));
+    }
+
     /** Creates an engine for a new connection. */
     @Override
     public SSLEngine get() {
@@ -91,16 +99,13 @@ public final class AdminTls implements Supplier<SSLEngine> {
         Held latest = reload(held);
         held = latest;
         List<X509Certificate> chain = latest.credential.chain();
-        String problem = latest.rejection.isEmpty()
-                ? CertificatePurpose.problem(PURPOSE, chain.get(0)).orElse("")
-                : UsedCertificate.notReplaced(latest.rejection);
         List<UsedCertificate> all = new ArrayList<>();
-        all.add(new UsedCertificate(
-                "weir.admin.tls.certificate", "file:" + settings.certificate(), USED_BY, chain, problem));
+        all.add(UsedCertificate.ofChain("weir.admin.tls.certificate", "file:" + settings.certificate(), USED_BY, chain)
+                .with(CertificatePurpose.SERVER.fault(chain)));
         settings.trust()
                 .ifPresent(file -> all.add(UsedCertificate.ofTrust(
                         "weir.admin.tls.trust", "file:" + file, USED_BY, latest.credential.authorities(), now)));
-        return all;
+        return UsedCertificate.withRejection(all, latest.rejection);
     }
 
     private Held reload(Held before) {
@@ -127,12 +132,12 @@ public final class AdminTls implements Supplier<SSLEngine> {
         Optional<String> objection = CertificateRules.validityProblem(next.chain(), now)
                 .filter(problem ->
                         CertificateRules.validityProblem(current.chain(), now).isEmpty())
-                .or(() -> CertificatePurpose.loss(
-                        PURPOSE, current.chain().get(0), next.chain().get(0)));
+                .or(() -> CertificatePurpose.loss(PURPOSE, current.chain(), next.chain()));
         if (objection.isPresent()) {
             throw new IOException("the new certificate " + objection.get());
         }
         LOG.info("the certificate of the admin API was reloaded for new connections");
+        listener.accept(next.chain().get(0));
         return next;
     }
 

@@ -70,14 +70,14 @@ final class CertificateFileWatcher {
         String name = held.declared().name();
         Instant time = clock.instant();
         Instant validFrom = Instant.MAX;
+        boolean renewed = true;
         try {
             CertificateTexts texts = files.read(pem);
             List<X509Certificate> chain = texts.assemble(name, time).chain();
             validFrom = ValidityPeriod.nextStart(chain, time);
             held.requireFit(chain, active.live().uses(), time);
             // A renewal does not wait for its OCSP response, but an unusable response does not replace a good one.
-            boolean renewed =
-                    held.material().filter(old -> old.chain().equals(chain)).isEmpty();
+            renewed = held.material().filter(old -> old.chain().equals(chain)).isEmpty();
             CertificateMaterial read = renewed ? texts.assembleValid(name, time) : texts.validate(name, time);
             boolean same = ActiveCertificates.isSame(Optional.of(read), held.material());
             Optional<CertificateMaterial> material = same ? held.material() : Optional.of(read);
@@ -91,7 +91,8 @@ final class CertificateFileWatcher {
             Instant retry = time.plus(RETRY_AFTER);
             active.replace(
                     held,
-                    held.reloadFailed(now, e.reason()).readAgainAt(validFrom.isBefore(retry) ? validFrom : retry));
+                    held.reloadFailed(now, e.reason(), renewed)
+                            .readAgainAt(validFrom.isBefore(retry) ? validFrom : retry));
             if (now.equals(held.marks()) && e.reason().equals(held.problem())) {
                 return;
             }

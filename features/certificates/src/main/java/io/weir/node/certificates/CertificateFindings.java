@@ -1,8 +1,8 @@
 package io.weir.node.certificates;
 
-import io.weir.node.certificates.decide.ValidityPeriod;
 import io.weir.node.support.Wording;
-import io.weir.node.x509.decide.ExpiryLevel;
+import io.weir.node.x509.decide.CertificateFault;
+import io.weir.node.x509.decide.Deadline;
 import io.weir.protocol.admin.StatusReport.Finding;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,46 +14,47 @@ import java.util.Optional;
 
 /** Decides which certificates need attention. Pure. */
 final class CertificateFindings {
-    private static final int EXPIRY_WARNING_DAYS = 14;
-
     private CertificateFindings() {}
 
     static Optional<Finding> ofCertificate(CertificateService.Status certificate, Instant now) {
         if (!certificate.live()) {
             return Optional.empty();
         }
-        String reason = certificate
-                .order()
-                .map(CertificateService.Order::problem)
-                .filter(problem -> !problem.isEmpty())
-                .orElse(certificate.problem());
-        if (certificate.chain().isEmpty()) {
+        String orderProblem =
+                certificate.order().map(CertificateService.Order::problem).orElse("");
+        CertificateFault fault = CertificateFault.warning(orderProblem).and(fault(certificate, now));
+        String reason = fault.text();
+        Optional<Deadline> next = Deadline.next(certificate.deadlines(), now);
+        if (next.isEmpty()) {
             return certificate(Finding.CRITICAL, certificate, "not available", reason, "");
         }
-        Instant end = ExpiryLevel.end(certificate.chain());
+        Instant end = next.get().end();
         if (end.isBefore(now)) {
             return certificate(Finding.CRITICAL, certificate, "expired", reason, end.toString());
         }
-        long days = Duration.between(now, end).toDays();
-        // ACME certificates may be short-lived by design.
-        boolean renews =
-                certificate.order().filter(order -> order.failures() == 0).isPresent() || isRotated(certificate, now);
-        if (days < EXPIRY_WARNING_DAYS && !renews) {
+        String severity = fault.critical() ? Finding.CRITICAL : Finding.WARNING;
+        if (needsRenewal(certificate, next.get(), now)) {
+            long days = Duration.between(now, end).toDays();
             return days == 0
                     ? certificate(Finding.CRITICAL, certificate, "expires within a day", reason, "")
-                    : certificate(Finding.WARNING, certificate, "expires in " + Wording.count(days, "day"), reason, "");
+                    : certificate(severity, certificate, "expires in " + Wording.count(days, "day"), reason, "");
         }
-        return reason.isEmpty()
-                ? Optional.empty()
-                : certificate(Finding.WARNING, certificate, "needs attention", reason, "");
+        return reason.isEmpty() ? Optional.empty() : certificate(severity, certificate, "needs attention", reason, "");
     }
 
-    /** Whether it is a short-lived certificate outside of the configuration that another program still replaces in time. */
-    static boolean isRotated(CertificateService.Status certificate, Instant now) {
-        return !certificate.declared()
-                && !certificate.chain().isEmpty()
-                && ValidityPeriod.of(certificate.chain())
-                        .isShortAndOnSchedule(Duration.ofDays(EXPIRY_WARNING_DAYS), now);
+    /** Also names the issuer, the authority or the list that is about to expire. */
+    static CertificateFault fault(CertificateService.Status certificate, Instant now) {
+        return Deadline.next(certificate.deadlines(), now)
+                .filter(next -> !next.part().isEmpty() && needsRenewal(certificate, next, now))
+                .map(next -> CertificateFault.warning("the expiry is that of " + next.part()))
+                .orElse(CertificateFault.NONE)
+                .and(certificate.fault());
+    }
+
+    /** ACME certificates may be short-lived by design. */
+    private static boolean needsRenewal(CertificateService.Status certificate, Deadline next, Instant now) {
+        return next.isDue(now)
+                && certificate.order().filter(order -> order.failures() == 0).isEmpty();
     }
 
     /** Reports the same finding once, and names its nodes unless all have it. */

@@ -13,8 +13,10 @@ import io.weir.node.secrets.Sealer;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.support.Failures;
 import io.weir.node.x509.UsedCertificates;
+import io.weir.node.x509.decide.CertificateFault;
 import io.weir.node.x509.decide.CertificateHosts;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -85,21 +87,19 @@ public final class CertificateManager implements CertificateService {
         Optional<CertificateMaterial> material = held.material();
         String name = held.declared().name();
         CertificateUses uses = certificates.uses();
-        String unfit = material.flatMap(found -> Purposes.of(uses, name).problem(found.chain()))
-                .orElse("");
+        List<X509Certificate> chain = material.map(CertificateMaterial::chain).orElse(List.of());
         return new Status(
                 name,
                 word(held.declared().source()),
-                material.map(CertificateMaterial::chain).orElse(List.of()),
+                chain,
                 material.map(found -> held.since()),
                 material.filter(found -> found.ocsp().length > 0).isPresent(),
                 true,
-                held.problem().isEmpty() ? unfit : held.problem(),
+                held.fault(uses),
                 orders.of(held.declared(), material),
                 Stream.of(uses.asServer(), uses.asClient())
                         .flatMap(users -> users.getOrDefault(name, List.of()).stream())
-                        .toList(),
-                true);
+                        .toList());
     }
 
     private static String word(Certificate.Source source) {
@@ -121,10 +121,9 @@ public final class CertificateManager implements CertificateService {
                     stored.map(StoredCertificate::since),
                     false,
                     false,
-                    problem,
+                    CertificateFault.warning(problem),
                     Optional.empty(),
-                    List.of(),
-                    true);
+                    List.of());
         } catch (UnusableCertificateException e) {
             return new Status(
                     name,
@@ -133,10 +132,9 @@ public final class CertificateManager implements CertificateService {
                     Optional.empty(),
                     false,
                     false,
-                    e.reason(),
+                    CertificateFault.warning(e.reason()),
                     Optional.empty(),
-                    List.of(),
-                    true);
+                    List.of());
         }
     }
 

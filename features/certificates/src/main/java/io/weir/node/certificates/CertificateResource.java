@@ -17,7 +17,7 @@ import io.weir.node.certificates.CertificateService.Status;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.x509.decide.CertificateHosts;
 import io.weir.node.x509.decide.CertificateRules.KeyKind;
-import io.weir.node.x509.decide.ExpiryLevel;
+import io.weir.node.x509.decide.Deadline;
 import io.weir.protocol.admin.CertificatesReport;
 import io.weir.protocol.admin.CertificatesReport.Certificate;
 import io.weir.protocol.admin.ProblemReport;
@@ -169,7 +169,7 @@ public final class CertificateResource implements AdminExtension {
     /** The API representation of a certificate. */
     private static Certificate representation(Status status, List<String> listeners, Instant now) {
         X509Certificate leaf = status.chain().isEmpty() ? null : status.chain().get(0);
-        Instant end = ExpiryLevel.end(status.chain());
+        Optional<Deadline> next = Deadline.next(status.deadlines(), now);
         return new Certificate(
                 status.name(),
                 status.source(),
@@ -186,12 +186,13 @@ public final class CertificateResource implements AdminExtension {
                         .toList(),
                 leaf == null ? "" : leaf.getNotBefore().toInstant().toString(),
                 leaf == null ? "" : leaf.getNotAfter().toInstant().toString(),
-                leaf == null ? null : (long) Math.floor(ExpiryLevel.daysLeft(end, now)),
-                CertificateFindings.isRotated(status, now) ? true : null,
+                next.map(one -> one.end().toString()).orElse(""),
+                next.map(one -> (long) Math.floor(one.daysLeft(now))).orElse(null),
+                next.filter(one -> one.isOnSchedule(now)).isPresent() ? true : null,
                 fingerprint(leaf),
                 status.stapled(),
                 status.since().map(Instant::toString).orElse(""),
-                status.problem(),
+                CertificateFindings.fault(status, now).text(),
                 status.order().map(CertificateResource::orderRepresentation).orElse(null));
     }
 

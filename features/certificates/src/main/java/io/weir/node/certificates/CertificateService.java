@@ -3,6 +3,8 @@ package io.weir.node.certificates;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.certificates.decide.OrderState.OrderPhase;
 import io.weir.node.x509.UsedCertificate;
+import io.weir.node.x509.decide.CertificateFault;
+import io.weir.node.x509.decide.Deadline;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
@@ -45,10 +47,9 @@ public interface CertificateService {
      * @param since when it was read, uploaded or issued
      * @param stapled whether an OCSP response is stapled
      * @param live whether the live configuration uses it
-     * @param problem a warning; empty if none
      * @param order present for ACME certificates
      * @param usedBy such as {@code upstream orders}
-     * @param declared false for a {@link UsedCertificate}
+     * @param deadlines empty if nothing is usable
      */
     record Status(
             String name,
@@ -57,13 +58,44 @@ public interface CertificateService {
             Optional<Instant> since,
             boolean stapled,
             boolean live,
-            String problem,
+            CertificateFault fault,
             Optional<Order> order,
             List<String> usedBy,
-            boolean declared) {
+            List<Deadline> deadlines) {
         public Status {
             chain = List.copyOf(chain);
             usedBy = List.copyOf(usedBy);
+            deadlines = List.copyOf(deadlines);
+        }
+
+        /** For one under {@code certificates}, which gets the full notice even if it is short-lived. */
+        Status(
+                String name,
+                String source,
+                List<X509Certificate> chain,
+                Optional<Instant> since,
+                boolean stapled,
+                boolean live,
+                CertificateFault fault,
+                Optional<Order> order,
+                List<String> usedBy) {
+            this(
+                    name,
+                    source,
+                    chain,
+                    since,
+                    stapled,
+                    live,
+                    fault,
+                    order,
+                    usedBy,
+                    Deadline.ofChain(chain).stream()
+                            .map(Deadline::withFullNotice)
+                            .toList());
+        }
+
+        public String problem() {
+            return fault.text();
         }
 
         static Status of(UsedCertificate used) {
@@ -74,10 +106,10 @@ public interface CertificateService {
                     Optional.empty(),
                     false,
                     true,
-                    used.problem(),
+                    used.fault(),
                     Optional.empty(),
                     used.usedBy(),
-                    false);
+                    used.deadlines());
         }
     }
 

@@ -16,7 +16,7 @@ import io.weir.node.support.Metrics;
 import io.weir.node.support.NodeClock;
 import io.weir.node.x509.UsedCertificate;
 import io.weir.node.x509.UsedCertificates;
-import io.weir.node.x509.decide.ExpiryLevel;
+import io.weir.node.x509.decide.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -85,6 +85,11 @@ public record CertificateWiring(
                 "1: the certificate is renewed by ACME or is short-lived, and its renewal is not overdue",
                 "certificate",
                 () -> onSchedule(used, clock.instant()));
+        metrics.gauges(
+                "weir.certificate.unusable",
+                "1: the certificate does not fit its purpose, or its replacement is rejected",
+                "certificate",
+                () -> unusable(used));
         metrics.counters(
                 "weir.acme.orders",
                 "Certificates that this node ordered for the cluster",
@@ -98,9 +103,7 @@ public record CertificateWiring(
     private Map<String, Double> daysLeft(UsedCertificates used, Instant now) {
         Map<String, Double> days = new LinkedHashMap<>(certificates.daysLeft());
         for (UsedCertificate one : used.latest()) {
-            if (!one.chain().isEmpty()) {
-                days.put(one.name(), ExpiryLevel.daysLeft(ExpiryLevel.end(one.chain()), now));
-            }
+            Deadline.next(one.deadlines(), now).ifPresent(next -> days.put(one.name(), next.daysLeft(now)));
         }
         used.read();
         return days;
@@ -110,19 +113,23 @@ public record CertificateWiring(
         Map<String, Double> all = new LinkedHashMap<>();
         certificates.renewedInTime().forEach((name, inTime) -> all.put(name, inTime ? 1.0 : 0.0));
         for (UsedCertificate one : used.latest()) {
-            all.put(one.name(), CertificateFindings.isRotated(CertificateService.Status.of(one), now) ? 1.0 : 0.0);
+            Deadline.next(one.deadlines(), now)
+                    .ifPresent(next -> all.put(one.name(), next.isOnSchedule(now) ? 1.0 : 0.0));
         }
         return all;
     }
 
-    /** The {@code trust} files of the live configuration, and that of the admin API's identity provider. */
+    private Map<String, Double> unusable(UsedCertificates used) {
+        Map<String, Double> all = new LinkedHashMap<>();
+        certificates.unusable().forEach((name, critical) -> all.put(name, critical ? 1.0 : 0.0));
+        used.latest().forEach(one -> all.put(one.name(), one.fault().critical() ? 1.0 : 0.0));
+        return all;
+    }
+
+    /** The {@code trust} and {@code crl} files of the live configuration, and that of the admin API's identity provider. */
     TrustFiles trustFiles(NodeSettings settings) {
         return new TrustFiles(secrets, () -> {
-            List<TrustFiles.Entry> all = new ArrayList<>();
-            certificates
-                    .uses()
-                    .trusted()
-                    .forEach((file, users) -> all.add(new TrustFiles.Entry(file.toString(), file, users)));
+            List<TrustFiles.Entry> all = new ArrayList<>(TrustFiles.Entry.of(certificates.uses()));
             settings.admin()
                     .oidc()
                     .flatMap(NodeSettings.AdminOidc::trust)

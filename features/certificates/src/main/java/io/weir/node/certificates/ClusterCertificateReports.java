@@ -1,7 +1,7 @@
 package io.weir.node.certificates;
 
 import io.weir.node.state.NodeCalls;
-import io.weir.node.x509.decide.ExpiryLevel;
+import io.weir.node.x509.decide.Deadline;
 import io.weir.protocol.admin.StatusReport.Finding;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,11 +36,9 @@ final class ClusterCertificateReports implements CertificateReports {
             Instant now = calls.clock().instant();
             Map<String, Double> days = new HashMap<>();
             for (CertificateService.Status one : all) {
-                if (question.withDays()
-                        && one.live()
-                        && !one.chain().isEmpty()
-                        && !CertificateFindings.isRotated(one, now)) {
-                    days.put(one.name(), ExpiryLevel.daysLeft(ExpiryLevel.end(one.chain()), now));
+                if (question.withDays() && one.live()) {
+                    Deadline.nextUnscheduled(one.deadlines(), now)
+                            .ifPresent(next -> days.put(one.name(), next.daysLeft(now)));
                 }
             }
             return new Reply(

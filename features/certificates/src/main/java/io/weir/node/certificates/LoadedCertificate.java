@@ -5,6 +5,7 @@ import io.weir.config.model.CertificateUses;
 import io.weir.node.certificates.decide.Purposes;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.support.FileStamp;
+import io.weir.node.x509.decide.CertificateFault;
 import io.weir.node.x509.decide.CertificateRules;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param marks file stamps taken before the last read
  * @param changing the latest stamps; equal to {@code marks} if unchanged
  * @param problem why the newest texts are not used, or a warning; empty if none
+ * @param rejected whether the problem is that of a replacement
  * @param readAgain when its unchanged texts are read again, after a failure; otherwise {@link Instant#MAX}
  */
 record LoadedCertificate(
@@ -30,6 +32,7 @@ record LoadedCertificate(
         Map<Path, FileStamp> marks,
         Map<Path, FileStamp> changing,
         String problem,
+        boolean rejected,
         Instant readAgain) {
     LoadedCertificate(
             Certificate declared,
@@ -38,7 +41,7 @@ record LoadedCertificate(
             Map<Path, FileStamp> marks,
             Map<Path, FileStamp> changing,
             String problem) {
-        this(declared, material, since, marks, changing, problem, Instant.MAX);
+        this(declared, material, since, marks, changing, problem, false, Instant.MAX);
     }
 
     LoadedCertificate {
@@ -87,19 +90,37 @@ record LoadedCertificate(
     }
 
     LoadedCertificate seen(Map<Path, FileStamp> now) {
-        return new LoadedCertificate(declared, material, since, marks, now, problem, readAgain);
+        return new LoadedCertificate(declared, material, since, marks, now, problem, rejected, readAgain);
     }
 
     LoadedCertificate withProblem(String other) {
-        return new LoadedCertificate(declared, material, since, marks, changing, other, readAgain);
+        return new LoadedCertificate(declared, material, since, marks, changing, other, rejected, readAgain);
     }
 
     LoadedCertificate readAgainAt(Instant time) {
-        return new LoadedCertificate(declared, material, since, marks, changing, problem, time);
+        return new LoadedCertificate(declared, material, since, marks, changing, problem, rejected, time);
     }
 
-    /** Records a failed reload and keeps the last valid certificate. */
-    LoadedCertificate reloadFailed(Map<Path, FileStamp> now, String reason) {
-        return new LoadedCertificate(declared, material, since, now, now, reason);
+    /**
+     * Records a failed reload and keeps the last valid certificate.
+     *
+     * @param replacement false if the chain and the key are those in use
+     */
+    LoadedCertificate reloadFailed(Map<Path, FileStamp> now, String reason, boolean replacement) {
+        return new LoadedCertificate(
+                declared, material, since, now, now, reason, replacement && material.isPresent(), Instant.MAX);
+    }
+
+    /** A rejected replacement stays the problem. */
+    LoadedCertificate withoutStaple(CertificateMaterial bare, String reason) {
+        return new LoadedCertificate(
+                declared, Optional.of(bare), since, marks, changing, rejected ? problem : reason, rejected, readAgain);
+    }
+
+    CertificateFault fault(CertificateUses uses) {
+        return material.flatMap(found -> Purposes.of(uses, declared.name()).problem(found.chain()))
+                .map(CertificateFault::unfit)
+                .orElse(CertificateFault.NONE)
+                .and(rejected ? CertificateFault.notReplaced(problem) : CertificateFault.warning(problem));
     }
 }

@@ -267,6 +267,14 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         return all;
     }
 
+    /** By name, whether a live certificate has a critical fault. */
+    Map<String, Boolean> unusable() {
+        Map<String, Boolean> all = new LinkedHashMap<>();
+        CertificateUses uses = uses();
+        live().forEach(held -> all.put(held.declared().name(), held.fault(uses).critical()));
+        return all;
+    }
+
     /** Days until each live certificate's chain expires, by name; negative once expired. */
     public Map<String, Double> daysLeft() {
         Map<String, Double> days = new LinkedHashMap<>();
@@ -354,7 +362,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                 }
             } catch (UnusableCertificateException e) {
                 if (!held.problem().equals(e.reason())) {
-                    activeCertificates.replace(held, held.reloadFailed(held.marks(), e.reason()));
+                    activeCertificates.replace(held, held.reloadFailed(held.marks(), e.reason(), true));
                     LOG.error(
                             "certificate {}: the new one cannot be used: {}; the last good one stays",
                             name,
@@ -407,15 +415,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                     LOG.warn("certificate {}: {}", material.name(), problem);
                     CertificateMaterial bare =
                             new CertificateMaterial(material.name(), material.chain(), material.key(), new byte[0]);
-                    activeCertificates.replace(
-                            held,
-                            new LoadedCertificate(
-                                    held.declared(),
-                                    Optional.of(bare),
-                                    held.since(),
-                                    held.marks(),
-                                    held.changing(),
-                                    problem));
+                    activeCertificates.replace(held, held.withoutStaple(bare, problem));
                 }
             } catch (UnusableCertificateException e) {
                 throw new IllegalStateException("a validated certificate cannot be parsed", e);

@@ -5,6 +5,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.node.certificates.decide.OrderState.OrderPhase;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
+import io.weir.node.x509.decide.CertificateFault;
 import io.weir.protocol.admin.StatusReport.Finding;
 import java.time.Instant;
 import java.util.List;
@@ -33,10 +34,9 @@ public final class FakeCertificates implements CertificateService, CertificateRe
                         Optional.of(Instant.EPOCH),
                         true,
                         true,
-                        "look at it",
+                        CertificateFault.warning("look at it"),
                         Optional.empty(),
-                        List.of(),
-                        true),
+                        List.of()),
                 new Status(
                         "pay",
                         "acme",
@@ -44,15 +44,14 @@ public final class FakeCertificates implements CertificateService, CertificateRe
                         Optional.empty(),
                         false,
                         true,
-                        "",
+                        CertificateFault.NONE,
                         Optional.of(new Order(
                                 OrderPhase.FAILED,
                                 2,
                                 Optional.of(Instant.EPOCH),
                                 Instant.EPOCH.plusSeconds(60),
                                 "the server cannot be asked")),
-                        List.of(),
-                        true),
+                        List.of()),
                 new Status(
                         "odd",
                         "uploaded",
@@ -60,10 +59,9 @@ public final class FakeCertificates implements CertificateService, CertificateRe
                         Optional.empty(),
                         false,
                         false,
-                        "cannot be opened",
+                        CertificateFault.warning("cannot be opened"),
                         Optional.empty(),
-                        List.of(),
-                        true));
+                        List.of()));
     }
 
     @Override

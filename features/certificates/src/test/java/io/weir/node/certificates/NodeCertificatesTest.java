@@ -445,17 +445,22 @@ final class NodeCertificatesTest {
         issue().write(folder, "a");
         awaitProblem("the new certificate is not for TLS clients");
         activate(document);
+        assertEquals(Map.of("a", true), certificates.unusable());
+        assertTrue(certificates.live().stream()
+                .allMatch(held -> held.fault(certificates.uses()).text().contains("a restart will")));
         issue().write(folder, "b");
         assertThrows(StagingException.class, () -> activate(used("chain: 'file:b.pem', key: 'file:b.key'", false)));
         assertEquals(first.leaf().getSerialNumber(), serial("a"));
 
         awaitSerial("a", CA.leaf("a.test").both().issue().write(folder, "a"));
+        assertEquals(Map.of("a", false), certificates.unusable());
     }
 
     @Test
     void aCertificateThatNeverFitIsStillRenewed() {
         issue().write(folder, "a");
         activate(used("chain: 'file:a.pem', key: 'file:a.key'", false));
+        assertEquals(Map.of("a", true), certificates.unusable());
 
         awaitSerial("a", issue().write(folder, "a"));
     }

@@ -6,6 +6,7 @@ import io.weir.config.model.Alert.Scope;
 import io.weir.node.errors.ClusterErrors.Denials;
 import io.weir.node.health.HealthService.EndpointHealth;
 import io.weir.node.support.NodeClock;
+import io.weir.node.support.Wording;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.ClusterUsage.Dimension;
 import io.weir.node.usage.SpendReports;
@@ -35,6 +36,8 @@ public final class AlertSignals {
 
     /** Each reading calls all nodes. */
     private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(10);
+
+    static final String EXPIRED = "no time left";
 
     private static final int MAX_NAMED = 3;
     private static final int TIMEOUT_SECONDS = 10;
@@ -219,8 +222,16 @@ public final class AlertSignals {
                 .min(Map.Entry.comparingByValue())
                 .map(first -> new Reading(
                         when.threshold().isMetBy(first.getValue() * TimeUnit.DAYS.toMillis(1)),
-                        number(first.getValue()) + " days left for certificate " + first.getKey()))
+                        timeLeft(first.getValue()) + " for certificate " + first.getKey()))
                 .orElse(new Reading(false, "no certificate"));
+    }
+
+    /** Rounds down, as the status does. */
+    static String timeLeft(double days) {
+        if (days < 1) {
+            return days < 0 ? EXPIRED : "less than a day left";
+        }
+        return Wording.count((long) days, "day") + " left";
     }
 
     private static boolean covers(Condition when, String name) {

@@ -31,6 +31,9 @@ final class AlertText {
                 : when.signal() == Signal.EXPIRY ? "a certificate" : "the gateway";
         // Next to a rate limit, "limit" would be taken for its rate.
         String threshold = (when.signal() == Signal.LIMITED ? "alert threshold " : "limit ") + limit(when);
+        if (when.signal() == Signal.EXPIRY && value.startsWith(AlertSignals.EXPIRED)) {
+            return who + " has expired: " + value;
+        }
         return who + " " + trouble(when) + ": " + (measured.isEmpty() ? "" : measured + ", ") + threshold;
     }
 

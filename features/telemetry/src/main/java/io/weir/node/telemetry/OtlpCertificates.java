@@ -4,6 +4,7 @@ import io.weir.config.formation.OtlpSettings;
 import io.weir.node.certificates.PemText;
 import io.weir.node.x509.UsedCertificate;
 import io.weir.node.x509.UsedCertificates;
+import io.weir.node.x509.decide.CertificateFault;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -30,9 +31,14 @@ final class OtlpCertificates implements UsedCertificates.Source {
         }
 
         UsedCertificate compared(UsedCertificate inUse) {
-            return read(file).equals(this)
-                    ? inUse
-                    : inUse.withProblem("its file has changed, and is read only when the node starts");
+            Loaded now = read(file);
+            if (now.equals(this)) {
+                return inUse;
+            }
+            return inUse.with(
+                    now.certificates.isEmpty()
+                            ? CertificateFault.notReplaced(file + " has no readable certificate")
+                            : CertificateFault.warning("its file has changed, and is read only when the node starts"));
         }
     }
 

@@ -149,6 +149,7 @@ class AlertRulesTest {
                 "p99(orders) > 700ms | 1306.1 ms (40 requests) | orders is slow: p99 1.31 s, limit 700 ms | #/routes/orders",
                 "errors(consumer:acme) > 5% | 7.5% errors | acme is failing: 7.5% errors, limit 5% | #/consumers/acme",
                 "limited(tight) > 20 | 31 requests denied | tight denies requests: 31 requests denied, alert threshold 20 | #/consumers?view=limits&policy=tight",
+                "expiry(*) < 14d | no time left | a certificate has expired: no time left | #/certificates",
                 "expiry(*) < 14d | 3 days left | a certificate expires soon: 3 days left, limit 14 days | #/certificates"
             })
     void aFiringAlertHasItsValueAndSubjectBeforeItIsMeasuredAgain(
@@ -252,5 +253,11 @@ class AlertRulesTest {
         assertThat(early.level()).isEqualTo(AlertState.Level.OK);
         assertThat(early.observe(silent, met, 600_000).level()).isEqualTo(AlertState.Level.FIRING);
         assertThat(AlertState.initial(0).observe(busy, met, 0).level()).isEqualTo(AlertState.Level.FIRING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-0.000023, no time left", "0.5, less than a day left", "1.9, 1 day left", "3.99, 3 days left"})
+    void daysAreRoundedDownAsInTheStatus(double days, String expected) {
+        assertThat(AlertSignals.timeLeft(days)).isEqualTo(expected);
     }
 }

@@ -5,6 +5,7 @@ import io.weir.config.parse.NamedFiles;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
 import io.weir.node.state.TrustAnchors;
+import io.weir.node.x509.RevocationLists;
 import io.weir.node.x509.decide.CertificateRules.ChainOrder;
 import io.weir.protocol.hash.Sha256;
 import java.io.ByteArrayInputStream;
@@ -13,20 +14,16 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.cert.CRL;
-import java.security.cert.CRLException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.EdECKey;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +78,7 @@ final class ClientTrust extends RejectAllTrustManager {
         byte[] crlText = terms.crl().isPresent() ? secrets.read(terms.crl().get()) : new byte[0];
         List<X509Certificate> anchors = named(terms.trust(), () -> parseAnchors(anchorText));
         RevokedCertificates revoked = terms.crl().isPresent()
-                ? named(terms.crl().get(), () -> RevokedCertificates.parse(crlText, anchors))
+                ? named(terms.crl().get(), () -> new RevokedCertificates(RevocationLists.parse(crlText, anchors)))
                 : RevokedCertificates.UNKNOWN;
         return new ClientTrust(
                 TrustAnchors.of(revoked.remaining(anchors), clock.instant()),
@@ -211,21 +208,9 @@ final class ClientTrust extends RejectAllTrustManager {
         }
     }
 
-    /** For {@code weir status}: the authorities whose clients are rejected because of a date, or soon will be. */
+    /** For {@code weir status}: the authorities that have expired. */
     List<String> problems() {
-        Instant now = clock.instant();
-        List<String> problems = new ArrayList<>(authorities.problems());
-        revoked.byIssuer.forEach((issuer, lists) -> {
-            long end = RevokedCertificates.endOf(lists);
-            if (end <= now.toEpochMilli()) {
-                problems.add("the revocation list of " + issuer + " expired at " + Instant.ofEpochMilli(end)
-                        + ", so its clients are rejected");
-            } else if (RevokedCertificates.endsSoon(lists, now)) {
-                problems.add("the revocation list of " + issuer + " expires at " + Instant.ofEpochMilli(end)
-                        + ", and its clients are rejected from then on");
-            }
-        });
-        return problems.stream().sorted().toList();
+        return authorities.problems().stream().sorted().toList();
     }
 
     @Override
@@ -288,44 +273,6 @@ final class ClientTrust extends RejectAllTrustManager {
             this.byIssuer = byIssuer;
         }
 
-        /** @throws IOException if the text is malformed, or a CRL issued by a trust anchor has an invalid signature */
-        static RevokedCertificates parse(byte[] pem, List<X509Certificate> anchors) throws IOException {
-            Map<X500Principal, List<X509CRL>> byIssuer = new HashMap<>();
-            try {
-                for (CRL one : CertificateFactory.getInstance("X.509")
-                        .generateCRLs(new ByteArrayInputStream(NamedFiles.pem(pem)))) {
-                    X509CRL list = (X509CRL) one;
-                    requireSignature(list, anchors);
-                    byIssuer.computeIfAbsent(list.getIssuerX500Principal(), any -> new ArrayList<>())
-                            .add(list);
-                }
-            } catch (CRLException | CertificateException e) {
-                throw new IOException("is not a certificate revocation list in PEM form", e);
-            }
-            if (byIssuer.isEmpty()) {
-                throw new IOException("has no certificate revocation list in PEM form");
-            }
-            return new RevokedCertificates(byIssuer);
-        }
-
-        private static void requireSignature(X509CRL list, List<X509Certificate> anchors) throws IOException {
-            List<X509Certificate> issuers = anchors.stream()
-                    .filter(anchor -> anchor.getSubjectX500Principal().equals(list.getIssuerX500Principal()))
-                    .toList();
-            if (!issuers.isEmpty() && issuers.stream().noneMatch(issuer -> signed(list, issuer))) {
-                throw new IOException("the list of " + list.getIssuerX500Principal() + " is not signed by it");
-            }
-        }
-
-        private static boolean signed(X509CRL list, X509Certificate issuer) {
-            try {
-                list.verify(issuer.getPublicKey());
-                return true;
-            } catch (GeneralSecurityException e) {
-                return false;
-            }
-        }
-
         /** The authorities that are neither revoked nor below a revoked one. Clients need not send those, so chains do not show them. */
         List<X509Certificate> remaining(List<X509Certificate> anchors) {
             List<X509Certificate> left = new ArrayList<>(anchors);
@@ -379,17 +326,6 @@ final class ClientTrust extends RejectAllTrustManager {
 
         private List<X509CRL> listsFor(X509Certificate certificate) {
             return byIssuer.getOrDefault(certificate.getIssuerX500Principal(), List.of());
-        }
-
-        /** Lists often last only days, and are renewed late. So this is the last tenth of a list's time, and at most 14 days. */
-        static boolean endsSoon(List<X509CRL> lists, Instant now) {
-            long end = endOf(lists);
-            long start = lists.stream()
-                    .mapToLong(list -> list.getThisUpdate().toInstant().toEpochMilli())
-                    .max()
-                    .orElse(0);
-            return end - now.toEpochMilli()
-                    < Math.min((end - start) / 10, Duration.ofDays(14).toMillis());
         }
 
         /** That of the newest list; 0 if there is none. */

@@ -25,10 +25,10 @@ public enum CertificatePurpose {
     }
 
     /** Why the certificate does not fit one of these purposes, worded to follow its name. */
-    public static Optional<String> problem(Collection<CertificatePurpose> purposes, X509Certificate leaf) {
+    public static Optional<String> problem(Collection<CertificatePurpose> purposes, List<X509Certificate> chain) {
         return purposes.stream()
                 .sorted()
-                .flatMap(purpose -> purpose.problem(leaf).stream())
+                .flatMap(purpose -> purpose.problem(chain).stream())
                 .findFirst();
     }
 
@@ -37,27 +37,37 @@ public enum CertificatePurpose {
      * either is no reason.
      */
     public static Optional<String> loss(
-            Collection<CertificatePurpose> purposes, X509Certificate current, X509Certificate next) {
+            Collection<CertificatePurpose> purposes, List<X509Certificate> current, List<X509Certificate> next) {
         return problem(
                 purposes.stream().filter(purpose -> purpose.fits(current)).toList(), next);
     }
 
-    public boolean fits(X509Certificate leaf) {
-        return problem(leaf).isEmpty();
+    public boolean fits(List<X509Certificate> chain) {
+        return problem(chain).isEmpty();
     }
 
-    /** An extension that is absent allows everything. */
-    private Optional<String> problem(X509Certificate leaf) {
+    /** For a chain that is in use. */
+    public CertificateFault fault(List<X509Certificate> chain) {
+        return problem(chain).map(CertificateFault::unfit).orElse(CertificateFault.NONE);
+    }
+
+    /** An extension that is absent allows everything. OpenSSL and Go apply an issuer's extended key usage to all below it. */
+    private Optional<String> problem(List<X509Certificate> chain) {
         String unfit = "is not for TLS " + users + ": ";
-        try {
-            List<String> extended = leaf.getExtendedKeyUsage();
-            if (extended != null && !extended.contains(oid) && !extended.contains(ANY_USAGE)) {
-                return Optional.of(unfit + "its extended key usage lacks " + usage);
+        for (X509Certificate one : chain) {
+            String extension = one.equals(chain.get(0))
+                    ? "its extended key usage "
+                    : "the extended key usage of " + CertificateRules.describe(chain, one);
+            try {
+                List<String> extended = one.getExtendedKeyUsage();
+                if (extended != null && !extended.contains(oid) && !extended.contains(ANY_USAGE)) {
+                    return Optional.of(unfit + extension + "lacks " + usage);
+                }
+            } catch (CertificateParsingException e) {
+                return Optional.of(unfit + extension + "cannot be read");
             }
-        } catch (CertificateParsingException e) {
-            return Optional.of(unfit + "its extended key usage cannot be read");
         }
-        boolean[] basic = leaf.getKeyUsage();
+        boolean[] basic = chain.get(0).getKeyUsage();
         return basic == null || basic[DIGITAL_SIGNATURE]
                 ? Optional.empty()
                 : Optional.of(unfit + "its key usage lacks digitalSignature");

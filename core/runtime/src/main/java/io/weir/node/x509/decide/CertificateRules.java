@@ -80,7 +80,7 @@ public final class CertificateRules {
         return Optional.empty();
     }
 
-    private static String describe(List<X509Certificate> chain, X509Certificate one) {
+    static String describe(List<X509Certificate> chain, X509Certificate one) {
         return one.equals(chain.get(0)) ? "" : "its issuer \"" + one.getSubjectX500Principal() + "\" ";
     }
 

@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BinaryOperator;
 
 /** How close a chain is to expiry, in increasing severity. */
@@ -44,20 +43,21 @@ public enum ExpiryLevel {
     }
 
     /**
-     * The authority whose expiry matters next. One that has expired is ignored, unless all have. So is one whose subject and key also
+     * The authorities whose expiry matters. One that has expired is ignored, unless all have. So is one whose subject and key also
      * have a later certificate.
      */
-    public static Optional<X509Certificate> nextToExpire(List<X509Certificate> authorities, Instant now) {
+    public static List<X509Certificate> relevant(List<X509Certificate> authorities, Instant now) {
         Comparator<X509Certificate> byEnd =
                 Comparator.comparing(one -> one.getNotAfter().toInstant());
         Map<List<Object>, X509Certificate> latest = new HashMap<>();
         for (X509Certificate one : authorities) {
             latest.merge(List.of(one.getSubjectX500Principal(), one.getPublicKey()), one, BinaryOperator.maxBy(byEnd));
         }
-        return latest.values().stream()
+        List<X509Certificate> valid = latest.values().stream()
                 .filter(one -> !now.isAfter(one.getNotAfter().toInstant()))
-                .min(byEnd)
-                .or(() -> authorities.stream().max(byEnd));
+                .sorted(byEnd)
+                .toList();
+        return valid.isEmpty() ? authorities.stream().max(byEnd).stream().toList() : valid;
     }
 
     /** Fractional days until {@code end}; negative once expired. */

@@ -58,10 +58,10 @@ final class ExpiryLevelTest {
         X509Certificate late = TestCa.root("late", Duration.ofDays(50)).certificate();
         Instant now = Instant.now();
 
-        assertThat(ExpiryLevel.nextToExpire(List.of(late, soon), now)).contains(soon);
-        assertThat(ExpiryLevel.nextToExpire(List.of(late, soon), now.plus(Duration.ofDays(6))))
-                .contains(late);
-        assertThat(ExpiryLevel.nextToExpire(List.of(late, soon), now.plus(Duration.ofDays(60))))
-                .contains(late);
+        assertThat(ExpiryLevel.relevant(List.of(late, soon), now)).containsExactly(soon, late);
+        assertThat(ExpiryLevel.relevant(List.of(late, soon), now.plus(Duration.ofDays(6))))
+                .containsExactly(late);
+        assertThat(ExpiryLevel.relevant(List.of(late, soon), now.plus(Duration.ofDays(60))))
+                .containsExactly(late);
     }
 }

@@ -27,7 +27,7 @@ public record Purposes(Set<CertificatePurpose> all) {
     }
 
     public Optional<String> problem(List<X509Certificate> chain) {
-        return CertificatePurpose.problem(all, chain.get(0));
+        return CertificatePurpose.problem(all, chain);
     }
 
     /**
@@ -36,8 +36,8 @@ public record Purposes(Set<CertificatePurpose> all) {
      */
     public Optional<String> objection(List<X509Certificate> current, List<X509Certificate> next, Instant now) {
         boolean due = !now.isBefore(ExpiryLevel.end(current).minus(LAST_DAY));
-        return due && all.stream().anyMatch(purpose -> purpose.fits(next.get(0)))
+        return due && all.stream().anyMatch(purpose -> purpose.fits(next))
                 ? Optional.empty()
-                : CertificatePurpose.loss(all, current.get(0), next.get(0));
+                : CertificatePurpose.loss(all, current, next);
     }
 }

@@ -27,11 +27,6 @@ public record ValidityPeriod(Instant from, Instant until) {
         return lifetime.isNegative() ? Duration.ZERO : lifetime;
     }
 
-    /** Whether the period is so short that its renewal is not overdue yet when less than {@code notice} is left. */
-    public boolean isShortAndOnSchedule(Duration notice, Instant now) {
-        return overdue().isAfter(until.minus(notice)) && now.isBefore(overdue());
-    }
-
     /** The renewal time, when a third of the lifetime remains. */
     public Instant renewal() {
         return until.minus(lifetime().dividedBy(3));

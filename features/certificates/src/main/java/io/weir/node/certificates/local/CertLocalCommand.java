@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         name = "local",
         description = {
             "Creates a local certificate authority (once) and certificates signed by it, for this machine.",
-            "Existing valid files are kept, so the command can be repeated."
+            "The command can be repeated. It keeps valid files, but replaces a node certificate that ends before its CA."
         },
         mixinStandardHelpOptions = true)
 final class CertLocalCommand implements Callable<Integer> {

@@ -28,11 +28,13 @@ function View({ query, status, user }) {
   const [upload, setUpload] = useState();
   const action = useAction();
   const order = (row) => action.run(() => send('POST', path`certificates/${row.name}/order`).then(result.reload));
-  const tone = (row) => status?.problems.find(({ kind, name }) => kind === 'certificate' && name === row.name)?.severity ?? (row.live && 'good');
+  // The status covers all nodes, so its text explains a colour that another node has caused.
+  const finding = (row) => status?.problems.find(({ kind, name }) => kind === 'certificate' && name === row.name);
+  const tone = (row) => finding(row)?.severity ?? (row.live && 'good');
   const left = ({ daysLeft }) => (daysLeft == null ? 'Not issued' : daysLeft < 0 ? 'Expired' : `${format.plural(daysLeft, 'day')} left`);
   const columns = [
-    { title: 'Certificate', cell: (row) => html`<b>${row.name}</b><small>${row.names?.join(', ') ?? row.subject}</small><small class="bad">${row.problem ?? row.order?.problem}</small>` },
-    { title: 'Expires', sort: 'expiry', value: (row) => row.notAfter ?? '', cell: (row) => html`<${Badge} tone=${tone(row)}>${left(row)}<//><small>${row.notAfter && format.time(row.notAfter)}</small>` },
+    { title: 'Certificate', cell: (row) => html`<b>${row.name}</b><small>${row.names?.join(', ') ?? row.subject}</small><small class="bad">${row.problem ?? row.order?.problem ?? finding(row)?.text}</small>` },
+    { title: 'Expires', sort: 'expiry', value: (row) => row.expires ?? '', cell: (row) => html`<${Badge} tone=${tone(row)}>${left(row)}<//><small>${row.expires && format.time(row.expires)}</small>` },
     { title: 'Source', wide: true, cell: (row) => html`${row.source}${row.order && ` (${row.order.state})`}<small>${row.issuer}</small>` },
     { title: 'Used by', wide: true, cell: (row) => row.usedBy?.join(', ') ?? (row.live ? format.NONE : 'Not in use') },
     may(user, 'admin') && { title: 'Actions', number: true, cell: (row) => ({
