@@ -100,6 +100,8 @@ public final class CacheFilter implements Filter {
                     store.onDisk(asked, exchange.head()) == null
                             ? "miss on this node"
                             : "not in memory, but may be on this node's disk");
+        } else if (CacheResponder.lacksRange(exchange.head(), asked, stored)) {
+            note.accept("stored compressed, but the range is of the uncompressed body");
         } else {
             CacheReuse reuse = CacheReuse.of(asked.control(), stored.at(System.nanoTime()));
             if (reuse != CacheReuse.ASK && reuse != CacheReuse.NOTHING) {
@@ -143,6 +145,9 @@ public final class CacheFilter implements Filter {
     }
 
     private Outcome decide(FilterContext exchange, CacheRequest asked, CachedResponse stored, int waits, String why) {
+        if (CacheResponder.lacksRange(exchange.head(), asked, stored)) {
+            return asked.control().onlyIfCached() ? nothing(exchange) : pass(exchange, "miss", "range");
+        }
         CacheReuse.Stored known = stored.at(System.nanoTime());
         return switch (CacheReuse.of(asked.control(), known)) {
             case FRESH -> serve(exchange, asked, stored, true, waits, why);
@@ -274,6 +279,7 @@ public final class CacheFilter implements Filter {
             CachedResponse stored = store.find(asked, exchange.head());
             if (stored != null
                     && CacheReuse.of(asked.control(), stored.at(System.nanoTime())) == CacheReuse.FRESH
+                    && !CacheResponder.lacksRange(exchange.head(), asked, stored)
                     && CacheResponder.send(exchange, asked, stored)) {
                 CacheStatus.stored(exchange, why, stored.head().status());
                 exchange.log().cache("miss");

@@ -9,6 +9,7 @@ import io.weir.protocol.http.Method;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.ByteRanges;
 import io.weir.protocol.http.value.ConditionalRequests;
+import io.weir.protocol.http.value.EntityTags;
 import io.weir.protocol.http.value.HttpDate;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -131,6 +132,16 @@ final class CacheResponder {
         }
         return new ServedResponse(
                 stored.headBytes(), stored.body(), 0, stored.body().length());
+    }
+
+    /** Whether the client continues a copy of the backend's bytes, while the entry has their compressed form. */
+    static boolean lacksRange(RequestHead head, CacheRequest asked, CachedResponse stored) {
+        if (!asked.ranged()) {
+            return false;
+        }
+        String held = CacheRequest.text(head, CacheRequest.IF_RANGE);
+        return EntityTags.isStrong(held)
+                && EntityTags.weaken(held).equals(stored.head().etag());
     }
 
     private static boolean isUnchanged(RequestHead head, StoredHead of) {
