@@ -53,16 +53,22 @@ public final class BoundedJsonParser {
 
     private final JsonLimits limits;
     private final boolean wanted;
-    private final boolean signedZeros;
+    private final Numbers numbers;
     private @Nullable JsonLevel level;
     private int depth;
     private @Nullable JsonNode root;
     private @Nullable Problem refused;
 
-    private BoundedJsonParser(JsonLimits limits, boolean wanted, boolean signedZeros) {
+    private enum Numbers {
+        VALUES,
+        SIGNED_ZEROS,
+        AS_WRITTEN
+    }
+
+    private BoundedJsonParser(JsonLimits limits, boolean wanted, Numbers numbers) {
         this.limits = limits;
         this.wanted = wanted;
-        this.signedZeros = signedZeros;
+        this.numbers = numbers;
     }
 
     /** {@code refused} is null for valid input; {@code tree} is then set if it was requested. */
@@ -70,12 +76,17 @@ public final class BoundedJsonParser {
 
     /** @param tree whether to build a tree */
     public static Result read(byte[] text, JsonLimits limits, boolean tree) {
-        return read(text, new BoundedJsonParser(limits, tree, false));
+        return read(text, new BoundedJsonParser(limits, tree, Numbers.VALUES));
     }
 
     /** Builds a tree in which a negative zero is a double, because neither int nor BigDecimal has one. */
     public static Result readWithSignedZeros(byte[] text, JsonLimits limits) {
-        return read(text, new BoundedJsonParser(limits, true, true));
+        return read(text, new BoundedJsonParser(limits, true, Numbers.SIGNED_ZEROS));
+    }
+
+    /** Builds a tree that is written as JSON again; see {@link JsonNumber#asWritten}. */
+    public static Result readAsWritten(byte[] text, JsonLimits limits) {
+        return read(text, new BoundedJsonParser(limits, true, Numbers.AS_WRITTEN));
     }
 
     private static Result read(byte[] text, BoundedJsonParser reading) {
@@ -144,10 +155,12 @@ public final class BoundedJsonParser {
     }
 
     private void number(String text) {
-        JsonNode number = JsonNumber.of(text);
+        JsonNode number = numbers == Numbers.AS_WRITTEN ? JsonNumber.asWritten(text) : JsonNumber.of(text);
         if (number == null) {
             refuse(JsonNumber.EXPECTED);
-        } else if (signedZeros && text.charAt(0) == '-' && number.decimalValue().signum() == 0) {
+        } else if (numbers == Numbers.SIGNED_ZEROS
+                && text.charAt(0) == '-'
+                && number.decimalValue().signum() == 0) {
             put(DoubleNode.valueOf(-0.0));
         } else {
             put(number);
@@ -316,6 +329,31 @@ public final class BoundedJsonParser {
             return whole && length <= MAX_INT_LENGTH
                     ? IntNode.valueOf(Integer.parseInt(text))
                     : DecimalNode.valueOf(new BigDecimal(text));
+        }
+
+        /** Like {@link #of}, for a number that is written as JSON again. It keeps spellings such as {@code -0} and {@code 1e3}. */
+        public static @Nullable JsonNode asWritten(String text) {
+            JsonNode number = of(text);
+            boolean isKept = number == null
+                    || (number.isInt() ? !text.equals("-0") : number.asText().equals(text));
+            return isKept ? number : DecimalNode.valueOf(new Spelled(text));
+        }
+
+        /** Jackson writes a decimal by its {@code toString}. */
+        private static final class Spelled extends BigDecimal {
+            private static final long serialVersionUID = 1L;
+
+            private final String text;
+
+            Spelled(String text) {
+                super(text);
+                this.text = text;
+            }
+
+            @Override
+            public String toString() {
+                return text;
+            }
         }
 
         /** Whether the text is a number by RFC 8259 §6 whose exponent has at most so many digits. */

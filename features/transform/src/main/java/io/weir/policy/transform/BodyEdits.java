@@ -5,6 +5,7 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.transform.BodyEdits.BodyEdit;
 import io.weir.policy.transform.Transform.BodySteps;
 import io.weir.policy.transform.format.BodyFault;
+import io.weir.policy.transform.projection.Projection;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -71,8 +72,7 @@ public final class BodyEdits {
         boolean appliesTo(int status);
 
         /** The same for a JSON text in UTF-8, if that saves a tree; otherwise null. */
-        @Nullable
-        JsonNode editText(byte[] json, int status, boolean onLoop) throws BodyFault;
+        Projection.@Nullable Result editText(byte[] json, int status, boolean onLoop) throws BodyFault;
 
         /** Whether a small budget does not bound its time, so that even small bodies need a worker. */
         boolean needsWorker();

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The compiled steps for requests or responses. Immutable, thread-safe. */
@@ -142,19 +141,20 @@ final class EditSteps {
         }
 
         @Override
-        public @Nullable JsonNode editText(byte[] json, int status, boolean onLoop) throws BodyFault {
+        public Projection.@Nullable Result editText(byte[] json, int status, boolean onLoop) throws BodyFault {
             int first = 0;
             while (first < steps.size() && !steps.get(first).holds(status)) {
                 first++;
             }
-            JsonNode projected = first < steps.size() && steps.get(first).edit instanceof ProjectionEdit edit
+            Projection.Result projected = first < steps.size() && steps.get(first).edit instanceof ProjectionEdit edit
                     ? edit.editText(json, onLoop)
                     : null;
             if (projected == null) {
                 return null;
             }
-            TreeSize.check(projected, max, deepest);
-            return Objects.requireNonNullElse(editFrom(first + 1, projected, status, onLoop), projected);
+            TreeSize.check(projected.tree(), max, deepest);
+            JsonNode edited = editFrom(first + 1, projected.tree(), status, onLoop);
+            return edited == null ? projected : new Projection.Result(edited, true);
         }
 
         private @Nullable JsonNode editFrom(int first, JsonNode tree, int status, boolean onLoop) throws BodyFault {
@@ -199,25 +199,26 @@ final class EditSteps {
     /** Replaces the body with an expression's result. */
     private record ProjectionEdit(Projection projection, long max, int deepest) implements TreeEdit {
         @Override
-        public JsonNode edit(JsonNode tree) throws BodyFault {
+        public @Nullable JsonNode edit(JsonNode tree) throws BodyFault {
             return project(tree, Projection.Budget.WORKER);
         }
 
         @Override
-        public JsonNode editOnLoop(JsonNode tree) throws BodyFault {
+        public @Nullable JsonNode editOnLoop(JsonNode tree) throws BodyFault {
             return project(tree, Projection.Budget.LOOP);
         }
 
-        private JsonNode project(JsonNode tree, Projection.Budget budget) throws BodyFault {
+        @SuppressWarnings("ReferenceEquality") // equal trees may differ in the order of members
+        private @Nullable JsonNode project(JsonNode tree, Projection.Budget budget) throws BodyFault {
             try {
-                return projection.project(tree, max, deepest, budget);
+                JsonNode result = projection.project(tree, max, deepest, budget);
+                return result == tree ? null : result;
             } catch (ProjectionException e) {
                 throw fault(e);
             }
         }
 
-        @Nullable
-        JsonNode editText(byte[] json, boolean onLoop) throws BodyFault {
+        Projection.@Nullable Result editText(byte[] json, boolean onLoop) throws BodyFault {
             try {
                 return projection.projectText(
                         json, max, deepest, onLoop ? Projection.Budget.LOOP : Projection.Budget.WORKER);

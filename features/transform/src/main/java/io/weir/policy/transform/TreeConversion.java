@@ -10,6 +10,7 @@ import io.weir.policy.transform.format.NdjsonCodec;
 import io.weir.policy.transform.format.RecordSplitter;
 import io.weir.policy.transform.format.RecordSplitter.ItemReader;
 import io.weir.policy.transform.format.XmlCodec;
+import io.weir.policy.transform.projection.Projection;
 import io.weir.protocol.http.value.Charsets;
 import java.util.List;
 import java.util.Optional;
@@ -31,13 +32,13 @@ record TreeConversion(Codec from, String charset, List<BodyEdit> edits, Codec to
                 return new Converted(status, contentType, direct);
             }
         }
-        JsonNode begun = isJson && !edits.isEmpty() ? edits.get(0).editText(body, status, onLoop) : null;
+        Projection.Result begun = isJson && !edits.isEmpty() ? edits.get(0).editText(body, status, onLoop) : null;
         boolean keepsFormat = !edits.isEmpty() && from.getClass() == to.getClass();
         Codec.Editable source = begun == null && keepsFormat
                 ? from.readEditable(body, charset)
-                : new Codec.Editable(begun == null ? from.read(body, charset) : begun, to::write);
+                : new Codec.Editable(begun == null ? from.read(body, charset) : begun.tree(), to::write);
         JsonNode tree = source.tree();
-        boolean changed = begun != null;
+        boolean changed = begun != null && begun.isChanged();
         for (int i = begun == null ? 0 : 1; i < edits.size(); i++) {
             JsonNode edited = edits.get(i).edit(tree, status, onLoop);
             if (edited != null) {

@@ -39,7 +39,7 @@ public final class JsonCodec implements Codec {
         return read(body, depth, false);
     }
 
-    /** @param staysJson allows lone surrogates in strings, which only the escapes of JSON can write */
+    /** @param staysJson keeps the spelling of numbers, and allows lone surrogates in strings, which only the escapes of JSON can write */
     static JsonNode read(byte[] body, int depth, boolean staysJson) throws BodyFault {
         if (!BoundedJsonParser.isPlainUtf8(body)) {
             throw BodyFault.malformed("The body is not UTF-8");
@@ -49,6 +49,8 @@ public final class JsonCodec implements Codec {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (staysJson && token == JsonToken.VALUE_STRING) {
                     tree.put(TextNode.valueOf(parser.getText()));
+                } else if (staysJson && token.isNumeric()) {
+                    tree.numberAsWritten(parser.getText());
                 } else {
                     take(tree, parser, token);
                 }

@@ -18,7 +18,7 @@ final class Spellings {
     private final IdentityHashMap<Object, String> byIdentity = new IdentityHashMap<>();
 
     /**
-     * By member and value, for scalars without an identity: booleans, null, and the numbers and empty texts that pass a projection. Empty
+     * By member and value, for scalars without an identity: booleans, null, and the empty texts and computed numbers of a projection. Empty
      * if the member has several spellings of the value.
      */
     private final Map<String, Map<String, Optional<String>>> byValue = new HashMap<>();

@@ -105,7 +105,15 @@ final class TreeBuilder {
     }
 
     static JsonNode numberOf(String text) throws BodyFault {
-        JsonNode number = JsonNumber.of(text);
+        return bounded(JsonNumber.of(text));
+    }
+
+    /** Like {@link #number}, for a body that stays JSON. */
+    void numberAsWritten(String text) throws BodyFault {
+        put(bounded(JsonNumber.asWritten(text)));
+    }
+
+    private static JsonNode bounded(@Nullable JsonNode number) throws BodyFault {
         if (number == null) {
             throw BodyFault.malformed("A number has more than 100 characters, or is beyond e999");
         }

@@ -205,7 +205,7 @@ final class CostMeter {
 
     /**
      * The library's transform operator ({@code |where|what|}) copies its input through JSON text, which turns all
-     * numbers into doubles. This restores the original values before the copy is used. One per evaluation.
+     * numbers into doubles. This restores the original names and values before the copy is used. One per evaluation.
      */
     private static final class ExactCopies {
         private static final VarHandle FUNCTION = function();
@@ -273,8 +273,11 @@ final class CostMeter {
         @SuppressWarnings("unchecked")
         private static void restore(Object from, @Nullable Object copy) {
             if (from instanceof Map<?, ?> map && copy instanceof Map<?, ?> to) {
-                for (Map.Entry<String, Object> member : ((Map<String, Object>) to).entrySet()) {
-                    member.setValue(restored(map.get(member.getKey()), member.getValue()));
+                for (Map.Entry<?, ?> member : map.entrySet()) {
+                    if (to.containsKey(member.getKey())) { // the original name is the one that has a spelling
+                        Object value = restored(member.getValue(), to.remove(member.getKey()));
+                        ((Map<Object, Object>) to).put(member.getKey(), value);
+                    }
                 }
             } else if (from instanceof List<?> list && copy instanceof List<?> to && list.size() == to.size()) {
                 for (int i = 0; i < list.size(); i++) {

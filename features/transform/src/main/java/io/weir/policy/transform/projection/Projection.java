@@ -14,9 +14,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -155,24 +159,30 @@ public final class Projection {
     }
 
     /**
-     * Evaluates the expression; returns JSON null if there is no result.
+     * Evaluates the expression; returns JSON null if there is no result, and {@code input} itself if the result is equal to it.
      *
      * @param input not modified; its depth is already bounded
      * @param max the approximate maximum result size in characters
      * @param deepest the maximum nesting of the result
      */
     public JsonNode project(JsonNode input, long max, int deepest, Budget budget) throws ProjectionException {
-        return evaluate(JsonataValues.of(input), max, deepest, budget);
+        JsonataValues values = new JsonataValues();
+        Result result = evaluate(values, values.of(input), max, deepest, budget);
+        return result.isChanged() ? result.tree() : input;
     }
+
+    /** @param isChanged whether the tree differs from the input */
+    public record Result(JsonNode tree, boolean isChanged) {}
 
     /** The same for a JSON text in UTF-8 that may nest as deep as the result. Null if the text is faulty, or needs a tree. */
-    public @Nullable JsonNode projectText(byte[] json, long max, int deepest, Budget budget)
-            throws ProjectionException {
-        Object input = TokenValues.read(json, deepest);
-        return input == null ? null : evaluate(input, max, deepest, budget);
+    public @Nullable Result projectText(byte[] json, long max, int deepest, Budget budget) throws ProjectionException {
+        JsonataValues values = new JsonataValues();
+        Object input = new TokenValues(values).read(json, deepest);
+        return input == null ? null : evaluate(values, input, max, deepest, budget);
     }
 
-    private JsonNode evaluate(Object input, long max, int deepest, Budget budget) throws ProjectionException {
+    private Result evaluate(JsonataValues values, Object input, long max, int deepest, Budget budget)
+            throws ProjectionException {
         Jsonata pooled = idle.poll();
         Jsonata expression = pooled == null ? parse(text) : pooled;
         CostMeter meter = new CostMeter(budget);
@@ -181,7 +191,7 @@ public final class Projection {
             meter.watch(frame, functions);
             Object result = expression.evaluate(input, frame);
             meter.result(result, max);
-            return JsonataValues.node(result, deepest);
+            return new Result(values.node(result, deepest), !JsonataValues.isSame(input, result));
         } catch (ProjectionException e) {
             throw e;
         } catch (StackOverflowError e) {
@@ -317,14 +327,15 @@ public final class Projection {
         }
     }
 
-    /** Converts between JSON trees and JSONata values. Numbers stay exact unless used in arithmetic. */
+    /** Converts between JSON trees and JSONata values. Numbers stay exact and keep their spelling unless used in arithmetic. One per evaluation. */
     static final class JsonataValues {
         /** The number of digits that a double represents exactly. */
         private static final int EXACT_DIGITS = 15;
 
-        private JsonataValues() {}
+        /** The nodes of the input's numbers. The library passes on the same instances, so a computed number is not among them. */
+        private final IdentityHashMap<Object, JsonNode> numbers = new IdentityHashMap<>();
 
-        static Object of(JsonNode node) {
+        Object of(JsonNode node) {
             if (node instanceof ObjectNode object) {
                 Map<String, Object> map = new LinkedHashMap<>();
                 object.properties().forEach(entry -> map.put(entry.getKey(), of(entry.getValue())));
@@ -343,11 +354,37 @@ public final class Projection {
             };
         }
 
-        private static Object number(JsonNode node) {
-            if (node.isInt() || node.isLong()) {
+        @SuppressWarnings({"removal", "deprecation", "BoxedPrimitiveConstructor"}) // valueOf shares small integers
+        private Object number(JsonNode node) {
+            if (node.isLong()) {
                 return node.numberValue();
             }
-            return number(node.decimalValue());
+            Object value = node.isInt() ? new Integer(node.intValue()) : number(node.decimalValue());
+            numbers.put(value, node);
+            return value;
+        }
+
+        /** The order of members counts, since it is that of columns and elements. */
+        static boolean isSame(@Nullable Object input, @Nullable Object result) {
+            if (input instanceof Map<?, ?> map && result instanceof Map<?, ?> other) {
+                return areSame(map.keySet(), other.keySet()) && areSame(map.values(), other.values());
+            }
+            return input instanceof List<?> list && result instanceof List<?> other
+                    ? areSame(list, other)
+                    : Objects.equals(input, result == null ? Jsonata.NULL_VALUE : result);
+        }
+
+        private static boolean areSame(Collection<?> inputs, Collection<?> results) {
+            if (inputs.size() != results.size()) {
+                return false;
+            }
+            Iterator<?> result = results.iterator();
+            for (Object input : inputs) {
+                if (!isSame(input, result.next())) {
+                    return false;
+                }
+            }
+            return true;
         }
 
         static Object number(BigDecimal exact) {
@@ -362,7 +399,7 @@ public final class Projection {
             return exponent > -300 && exponent < 300;
         }
 
-        static JsonNode node(@Nullable Object value, int deepest) throws ProjectionException {
+        JsonNode node(@Nullable Object value, int deepest) throws ProjectionException {
             if (value instanceof Map<?, ?> map) {
                 ObjectNode object = JsonNodeFactory.instance.objectNode();
                 for (Map.Entry<?, ?> entry : map.entrySet()) {
@@ -380,7 +417,8 @@ public final class Projection {
             if (value == null || value == Jsonata.NULL_VALUE) {
                 return NullNode.instance;
             }
-            return scalar(value);
+            JsonNode passed = value instanceof Number ? numbers.get(value) : null;
+            return passed == null ? scalar(value) : passed;
         }
 
         private static int deeper(int deepest) throws ProjectionException {

@@ -3,6 +3,7 @@ package io.weir.policy.transform.projection;
 import com.dashjoin.jsonata.Jsonata;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.config.json.BoundedJsonParser.JsonNumber;
 import io.weir.config.json.JsonTokens;
 import io.weir.config.json.JsonTokens.MalformedException;
 import io.weir.policy.transform.projection.Projection.JsonataValues;
@@ -18,9 +19,14 @@ final class TokenValues {
     /** Such a text has fewer values than a tree may have. */
     private static final int MAX_BYTES = 1 << 20;
 
-    private TokenValues() {}
+    private final JsonataValues values;
 
-    static @Nullable Object read(byte[] json, int depth) {
+    TokenValues(JsonataValues values) {
+        this.values = values;
+    }
+
+    @Nullable
+    Object read(byte[] json, int depth) {
         if (json.length > MAX_BYTES) {
             return null;
         }
@@ -33,18 +39,18 @@ final class TokenValues {
         }
     }
 
-    private static @Nullable Object value(JsonTokens tokens, JsonToken token, int levels) throws MalformedException {
+    private @Nullable Object value(JsonTokens tokens, JsonToken token, int levels) throws MalformedException {
         return switch (token) {
             case START_OBJECT -> levels == 0 ? null : object(tokens, levels - 1);
             case START_ARRAY -> levels == 0 ? null : array(tokens, levels - 1);
             case VALUE_STRING -> tokens.isPlain() || Utf8.canEncode(tokens.text()) ? tokens.text() : null;
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(tokens.number());
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(tokens, token);
             case VALUE_TRUE, VALUE_FALSE -> token == JsonToken.VALUE_TRUE;
             default -> Jsonata.NULL_VALUE;
         };
     }
 
-    private static @Nullable Object object(JsonTokens tokens, int levels) throws MalformedException {
+    private @Nullable Object object(JsonTokens tokens, int levels) throws MalformedException {
         Map<String, Object> members = new LinkedHashMap<>();
         for (String name = tokens.nextName(); name != null; name = tokens.nextName()) {
             Object value = value(tokens, tokens.nextValue(), levels);
@@ -55,7 +61,7 @@ final class TokenValues {
         return members;
     }
 
-    private static @Nullable Object array(JsonTokens tokens, int levels) throws MalformedException {
+    private @Nullable Object array(JsonTokens tokens, int levels) throws MalformedException {
         List<Object> items = new ArrayList<>();
         for (JsonToken token = tokens.nextItem(); token != null; token = tokens.nextItem()) {
             Object item = value(tokens, token, levels);
@@ -67,7 +73,12 @@ final class TokenValues {
         return items;
     }
 
-    private static @Nullable Object number(@Nullable JsonNode number) {
-        return number == null ? null : JsonataValues.of(number);
+    private @Nullable Object number(JsonTokens tokens, JsonToken token) {
+        JsonNode number = token == JsonToken.VALUE_NUMBER_INT ? tokens.number() : null;
+        if (number != null && number.isInt() && number.intValue() != 0) {
+            return number.numberValue(); // JSON has only one spelling for it
+        }
+        number = JsonNumber.asWritten(tokens.text());
+        return number == null ? null : values.of(number);
     }
 }

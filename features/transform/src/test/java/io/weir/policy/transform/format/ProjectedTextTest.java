@@ -18,15 +18,16 @@ final class ProjectedTextTest {
     private static final Projection WHOLE = Projection.of("$");
 
     private static void assertAgrees(byte[] json, int depth) throws BodyFault, ProjectionException {
-        JsonNode direct = WHOLE.projectText(json, 1 << 20, depth, Budget.WORKER);
+        Projection.Result direct = WHOLE.projectText(json, 1 << 20, depth, Budget.WORKER);
         JsonNode tree;
         try {
-            tree = JsonCodec.read(json, depth);
+            JsonCodec.read(json, depth);
+            tree = JsonCodec.read(json, depth, true);
         } catch (BodyFault e) {
             assertThat(direct).as(new String(json, StandardCharsets.UTF_8)).isNull();
             return;
         }
-        assertThat(JsonCodec.text(Objects.requireNonNull(direct)))
+        assertThat(JsonCodec.text(Objects.requireNonNull(direct).tree()))
                 .isEqualTo(JsonCodec.text(WHOLE.project(tree, 1 << 20, depth, Budget.WORKER)));
     }
 
