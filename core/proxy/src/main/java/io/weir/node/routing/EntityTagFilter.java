@@ -55,20 +55,22 @@ public final class EntityTagFilter implements Filter {
         Method method = exchange.head().method();
         String held = request.header(Preconditions.IF_NONE_MATCH);
         boolean reads = marks && (method == Method.GET || method == Method.HEAD);
+        String required = stateDigest;
         if (marks) {
             String digest = digests.of(exchange);
             String since = reads && held == null ? request.header(IF_MODIFIED_SINCE) : null;
             if (reads) {
                 rewriteValidators(request, held, digest);
+                required = digest; // a read asks for the same body, not only for the same state
             }
             String ifRange = reads ? rewriteIfRange(request, digest) : null;
             String range = method == Method.GET ? request.header(RANGE) : null;
             exchange.response().translate(() -> new Marking(digest, held, since, range, ifRange));
         }
         if (!reads && held != null) {
-            Preconditions.map(request, Preconditions.IF_NONE_MATCH, this::ofState);
+            Preconditions.map(request, Preconditions.IF_NONE_MATCH, tag -> toBackend(tag, stateDigest));
         }
-        rewriteIfMatch(request);
+        rewriteIfMatch(request, required);
         return Outcome.CONTINUE;
     }
 
@@ -122,14 +124,14 @@ public final class EntityTagFilter implements Filter {
         return tag;
     }
 
-    private void rewriteIfMatch(UpstreamRequest request) {
+    private static void rewriteIfMatch(UpstreamRequest request, @Nullable String digest) {
         String tags = request.header(Preconditions.IF_MATCH);
         if (tags == null) {
             return;
         }
-        long date = EntityTags.split(tags).size() == 1 ? MarkedTags.date(tags, stateDigest) : HttpDate.NONE;
+        long date = EntityTags.split(tags).size() == 1 ? MarkedTags.date(tags, digest) : HttpDate.NONE;
         if (date == HttpDate.NONE) {
-            Preconditions.map(request, Preconditions.IF_MATCH, this::ofState);
+            Preconditions.map(request, Preconditions.IF_MATCH, tag -> toBackend(tag, digest));
         } else {
             request.removeHeader(Preconditions.IF_MATCH);
             request.setHeader(IF_UNMODIFIED_SINCE, HttpDate.format(date));
@@ -137,8 +139,8 @@ public final class EntityTagFilter implements Filter {
     }
 
     /** An unknown tag is the backend's to judge. */
-    private String ofState(String tag) {
-        String own = MarkedTags.unmark(tag, stateDigest);
+    private static String toBackend(String tag, @Nullable String digest) {
+        String own = MarkedTags.unmark(tag, digest);
         return own == null ? EntityTags.restore(tag) : own;
     }
 
@@ -182,6 +184,9 @@ public final class EntityTagFilter implements Filter {
             }
             if (marked != null) {
                 lines.set("ETag", marked);
+            }
+            for (int i = 0; i < digests.headers().size(); i++) {
+                lines.vary(digests.headers().get(i));
             }
             long length = head.headers().contentLength();
             if (status == 200 && isUnmodifiedFile(lines)) {

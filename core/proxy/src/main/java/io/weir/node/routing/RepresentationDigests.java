@@ -2,6 +2,7 @@ package io.weir.node.routing;
 
 import io.weir.config.model.Api;
 import io.weir.config.model.Policy;
+import io.weir.config.model.Template;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.support.CompiledTemplate;
@@ -23,6 +24,7 @@ final class RepresentationDigests {
     private final List<String> types;
     private final List<String> ofTypes;
     private final CompiledTemplate[] templates;
+    private final List<String> headers;
 
     /** An adaptation renames the types in {@code Accept} before a format is chosen, so the whole header stands for the choice. */
     private final boolean renamesTypes;
@@ -40,6 +42,12 @@ final class RepresentationDigests {
                 .flatMap(policy -> policy.responseTemplates().stream())
                 .map(template -> CompiledTemplate.of(template, EncodingContext.TEXT))
                 .toArray(CompiledTemplate[]::new);
+        headers = rules.policies().stream()
+                .flatMap(policy -> policy.responseTemplates().stream())
+                .flatMap(Template::variables)
+                .filter(variable -> variable.kind() == Template.Variable.Kind.REQUEST_HEADER)
+                .map(Template.Variable::name)
+                .toList();
         renamesTypes = !rules.adaptations().isEmpty()
                 && rules.api()
                         .filter(api -> api.versioning().by() == Api.By.MEDIA_TYPE)
@@ -49,6 +57,11 @@ final class RepresentationDigests {
     /** Whether the backend gets the route's {@code Accept} in place of the client's. */
     boolean choosesFormat() {
         return !types.isEmpty();
+    }
+
+    /** The request headers whose values steps put into the body. */
+    List<String> headers() {
+        return headers;
     }
 
     String of(FilterContext exchange) {
