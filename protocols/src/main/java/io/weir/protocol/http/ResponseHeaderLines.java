@@ -2,6 +2,7 @@ package io.weir.protocol.http;
 
 import io.weir.protocol.http.value.EntityTags;
 import io.weir.protocol.http.value.MediaType;
+import io.weir.protocol.http.value.PartialContent;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -105,12 +106,16 @@ public final class ResponseHeaderLines {
     }
 
     /**
-     * Prepares for a different body: removes length, framing, digest and range headers, and weakens the entity tag (RFC
+     * Prepares for a different body: removes length, framing, digest and byte range headers, and weakens the entity tag (RFC
      * 9110 §8.8.1).
      */
     public ResponseHeaderLines onBodyReplaced() {
+        String range = value("content-range");
+        if (range != null && PartialContent.countsBytes(range)) {
+            drop("content-range");
+        }
         return drop("content-length", "transfer-encoding", "accept-ranges", "content-md5", "digest")
-                .drop("content-digest", "repr-digest", "content-range")
+                .drop("content-digest", "repr-digest")
                 .weakTag();
     }
 

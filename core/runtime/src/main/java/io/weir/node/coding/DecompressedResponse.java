@@ -5,6 +5,7 @@ import io.weir.node.coding.Decompressor.ContentCodingException;
 import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
+import io.weir.protocol.http.value.PartialContent;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
@@ -44,7 +45,10 @@ public final class DecompressedResponse implements ResponseTranslation {
             to.passThrough(status, lines.bytes());
             return;
         }
-        String coded = status == 204 || status == 206 ? null : lines.joined("content-encoding");
+        PartialContent part = status == 206
+                ? PartialContent.of(status, lines.value("content-type"), lines.joined("content-range"))
+                : PartialContent.DOCUMENT;
+        String coded = status == 204 || !part.isWhole() ? null : lines.joined("content-encoding");
         List<ContentCoding> codings = coded == null ? List.of() : decodable(coded);
         if (codings.isEmpty() || !isRead.test(head)) {
             to.passThrough(head);
@@ -53,7 +57,10 @@ public final class DecompressedResponse implements ResponseTranslation {
         if (!isHead) {
             decoding = new ContentDecoder(codings, maxBytes, 0);
         }
-        to.head(status, lines.onBodyReplaced().drop("content-encoding").bytes());
+        // A byte range needs the decoded length, which is not known yet.
+        to.head(
+                part == PartialContent.ALL_BYTES ? 200 : status,
+                lines.onBodyReplaced().drop("content-encoding").bytes());
     }
 
     /** Empty if one of them is unknown or unavailable. */

@@ -14,6 +14,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RequestIds;
 import io.weir.policy.api.support.ContentEncoding;
+import io.weir.policy.api.support.Preconditions;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
@@ -49,15 +50,13 @@ final class AdaptFilter implements Filter {
     private static final int USUAL_WITH_BODY = Method.POST.bit() | Method.PUT.bit() | Method.PATCH.bit();
     private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
     private static final HeaderName ACCEPT = HeaderName.of("accept");
-    /** Digests describe the original body; ranges refer to a representation that is not sent. */
+    /** Digests describe the original body. */
     private static final HeaderName[] DIGEST_HEADERS = {
         HeaderName.of("content-digest"),
         HeaderName.of("content-md5"),
         HeaderName.of("digest"),
         HeaderName.of("repr-digest")
     };
-
-    private static final HeaderName[] RANGES = {HeaderName.of("range"), HeaderName.of("if-range")};
 
     private final AdaptedVersion version;
     private final BoundedWork workers;
@@ -164,7 +163,7 @@ final class AdaptFilter implements Filter {
         if (text == null) {
             return new Adapted(asked.message(null), null, BoundedJsonParser.NOT_IN_CHARSET);
         }
-        BoundedJsonParser.Result read = BoundedJsonParser.read(text, AdaptedVersion.LIMITS, true);
+        BoundedJsonParser.Result read = BoundedJsonParser.readAsWritten(text, AdaptedVersion.LIMITS);
         JsonNode tree = read.tree();
         return tree == null ? new Adapted(asked.message(null), null, read.refused()) : adapted(asked.message(tree));
     }
@@ -214,11 +213,7 @@ final class AdaptFilter implements Filter {
         String type = exchange.body().length() == 0 ? JSON : exchange.request().header(CONTENT_TYPE);
         exchange.request().setHeader(CONTENT_TYPE, type == null ? JSON : MediaType.inUtf8(type));
         exchange.body().replace(body);
-        drop(exchange, DIGEST_HEADERS);
-    }
-
-    private static void drop(FilterContext exchange, HeaderName[] names) {
-        for (HeaderName name : names) {
+        for (HeaderName name : DIGEST_HEADERS) {
             exchange.request().removeClientHeader(name);
         }
     }
@@ -247,7 +242,7 @@ final class AdaptFilter implements Filter {
     private void adaptResponse(FilterContext exchange, List<VersionOperation> operations) {
         boolean reads = version.chain().readsResponse(operations, OK);
         if (reads) {
-            drop(exchange, RANGES);
+            Preconditions.withholdByteRange(exchange);
         }
         RequestHead asked = exchange.head();
         String host = asked.text(asked.hostStart(), asked.authorityEnd());

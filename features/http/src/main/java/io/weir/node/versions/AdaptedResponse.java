@@ -18,6 +18,7 @@ import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.ResponseHeaderLines;
 import io.weir.protocol.http.value.Charsets;
 import io.weir.protocol.http.value.MediaType;
+import io.weir.protocol.http.value.PartialContent;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +40,7 @@ final class AdaptedResponse implements ResponseTranslation {
     private final BoundedWork workers;
     private ResponseHeaders fields = new ResponseHeaders();
     private int status;
+    private PartialContent part = PartialContent.DOCUMENT;
     private String charset = "";
     /** Null when not buffering. */
     private @Nullable ByteArrayOutputStream body;
@@ -68,13 +70,23 @@ final class AdaptedResponse implements ResponseTranslation {
         status = head.status();
         fields = ResponseHeaders.of(head);
         rewriteVersionHeaders();
-        MediaType json = jsonType(status, fields.value("content-type"));
-        boolean adapts = version.chain().readsResponse(operations, status) && (json != null || status == 304);
+        MediaType json = jsonType(fields.value("content-type"));
+        if (status == 206) {
+            part = PartialContent.of(status, fields.value("content-type"), fields.value("content-range"));
+        }
+        boolean adapts = version.chain().readsResponse(operations, status)
+                && (json != null || status == 304 || part == PartialContent.MULTIPART);
         if (adapts && (toHead || status == 304)) {
             fields.onBodyReplaced(); // the body that they describe may be changed
+            if (part != PartialContent.DOCUMENT) {
+                fields.remove("content-range");
+                status = 200;
+            }
         }
-        if (!adapts || json == null || toHead || isBodiless(status)) {
+        if (!adapts || toHead || isBodiless(status)) {
             pass(to);
+        } else if (json == null || !part.isWhole()) {
+            bad("The response is a byte range, which cannot be adapted", to);
         } else if (isCoded()) {
             bad("The response has a content coding that was not requested", to);
         } else if (head.headers().contentLength() > version.maxBytes()) {
@@ -88,7 +100,7 @@ final class AdaptedResponse implements ResponseTranslation {
     /** Whether rules read the body of this response. */
     static boolean reads(AdaptedVersion version, List<VersionOperation> operations, ParsedResponse head) {
         return version.chain().readsResponse(operations, head.status())
-                && jsonType(head.status(), ResponseHeaderLines.of(head).joined("content-type")) != null;
+                && jsonType(ResponseHeaderLines.of(head).joined("content-type")) != null;
     }
 
     /** Rewrites version references in headers to the client's version. */
@@ -115,9 +127,9 @@ final class AdaptedResponse implements ResponseTranslation {
         }
     }
 
-    /** Null unless the body is a whole JSON text. */
-    private static @Nullable MediaType jsonType(int status, @Nullable String field) {
-        MediaType type = field == null || status == 206 ? null : MediaType.parse(field);
+    /** Null unless the type is that of a JSON text. */
+    private static @Nullable MediaType jsonType(@Nullable String field) {
+        MediaType type = field == null ? null : MediaType.parse(field);
         return type != null && type.isJsonText() ? type : null;
     }
 
@@ -203,7 +215,8 @@ final class AdaptedResponse implements ResponseTranslation {
 
     private Deferred<Response> adapted(byte[] bytes) {
         byte[] text = Charsets.toUtf8(bytes, charset);
-        BoundedJsonParser.Result read = text == null ? null : BoundedJsonParser.read(text, AdaptedVersion.LIMITS, true);
+        BoundedJsonParser.Result read =
+                text == null ? null : BoundedJsonParser.readAsWritten(text, AdaptedVersion.LIMITS);
         JsonNode tree = read == null ? null : read.tree();
         Problem refused = read == null ? BoundedJsonParser.NOT_IN_CHARSET : read.refused();
         // An error or a redirect that only claims to be JSON passes like any other that is none, with its status and
@@ -224,6 +237,9 @@ final class AdaptedResponse implements ResponseTranslation {
         byte[] adaptedBody = JsonBody.bytes(body);
         return to -> {
             fields.onBodyReplaced();
+            if (part == PartialContent.ALL_BYTES) {
+                fields.set("Content-Range", PartialContent.rangeOfAll(adaptedBody.length));
+            }
             String type = fields.value("content-type");
             if (type != null) {
                 fields.set("Content-Type", MediaType.inUtf8(type));

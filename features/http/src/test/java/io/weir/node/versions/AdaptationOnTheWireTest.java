@@ -132,6 +132,32 @@ final class AdaptationOnTheWireTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "application/json, items 0-0/7, 206, items 0-0/7, false",
+        "application/json, bytes 0-10/11, 206, bytes 0-1/2, false",
+        "application/json, bytes 0-10/12, 502, , false",
+        "multipart/byteranges, bytes 0-10/12, 502, , false",
+        "application/zip, bytes 0-10/12, 206, bytes 0-10/12, true"
+    })
+    void partialContentIsAdaptedOrWithheld(String type, String range, int status, String rangeAfter, boolean passes) {
+        String fields = "Content-Type: " + type + "\r\nContent-Range: " + range + "\r\n";
+        try (Scene scene = Scene.of(ORDERS, request -> answer(206, fields, "{\"links\":1}"))) {
+            WireMessage response = scene.client.get("/orders/v1/7", "Range: items=0-0\r\n");
+            assertThat(scene.backend.request().values("Range")).containsExactly("items=0-0");
+            assertThat(response.status()).isEqualTo(status);
+            assertThat(response.field("Content-Range").orElse(null)).isEqualTo(rangeAfter);
+            assertThat(response.body().contains("links")).isEqualTo(passes);
+        }
+    }
+
+    @Test
+    void numbersKeepTheirSpelling() {
+        try (Scene scene = Scene.of(ORDERS, request -> json("{\"n\":[-0,-0.0,1e3],\"links\":1}"))) {
+            assertThat(scene.client.get("/orders/v1/7").body()).isEqualTo("{\"n\":[-0,-0.0,1e3]}");
+        }
+    }
+
     @Test
     void clientsOfTheVersionItselfSeeNothingOfIt() {
         try (Scene scene = Scene.of(ORDERS, request -> json("{\"customerId\": 1, \"links\": []}"))) {

@@ -4,12 +4,12 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.RequestIds;
 import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.support.ProblemText;
-import io.weir.policy.transform.BodyEdits.BodyEdit;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.ResponseHeaderLines;
 import io.weir.protocol.http.value.EntityTags;
+import io.weir.protocol.http.value.PartialContent;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -33,7 +33,7 @@ final class ResponseConversion implements ResponseTranslation {
     private @Nullable ByteArrayOutputStream body;
     private @Nullable StreamedBody<Response> stream;
 
-    /** It is an error or a redirect to which no step applies. If it cannot be converted, its status and headers matter more than its format. */
+    /** It is an error, a redirect or a 206 to which no step applies. If it cannot be converted, its status and headers matter more than its format. */
     private boolean optional;
 
     /** @param head whether the request is HEAD */
@@ -50,14 +50,23 @@ final class ResponseConversion implements ResponseTranslation {
         ConversionHead lines = ConversionHead.of(said);
         response = lines;
         int status = lines.status();
-        Conversion found = status == 206 ? null : plan.conversion(lines);
-        optional = found != null && status >= 300 && !BodyEdit.anyAppliesTo(found.edits(), status);
-        boolean unreadable = lines.coded() || lines.length() > maxBytes;
-        if (found == null || status == 204 && !found.acceptsEmptyBody() || optional && unreadable && !head) {
+        Conversion found = plan.conversion(lines);
+        optional = found != null && (status >= 300 || status == 206) && !plan.edits(status);
+        boolean unreadable =
+                lines.coded() || lines.length() > maxBytes || !lines.part().isWhole();
+        boolean mayBeRead = found != null || lines.part() == PartialContent.MULTIPART;
+        if (!lines.part().isWhole() && mayBeRead && plan.edits(status) && !head) {
+            problem(
+                    TransformProblems.BAD_RESPONSE.withDetail("The response is a byte range, which cannot be edited"),
+                    to);
+        } else if (found == null || status == 204 && !found.acceptsEmptyBody() || optional && unreadable && !head) {
             boolean converted = status == 304 && plan.converts();
             to.passThrough(status, bytes((converted ? lines.others() : lines.same()) + plan.vary()));
         } else if (head || status == 304 && !found.acceptsEmptyBody()) {
-            to.head(status, bytes("Content-Type: " + found.contentType() + "\r\n" + lines.others() + plan.vary()));
+            // Only the body would show the length that a byte range needs.
+            to.head(
+                    lines.part() == PartialContent.DOCUMENT ? status : 200,
+                    bytes("Content-Type: " + found.contentType() + "\r\n" + lines.others() + plan.vary()));
         } else if (lines.coded()) {
             problem(
                     TransformProblems.BAD_RESPONSE.withDetail(
@@ -170,7 +179,15 @@ final class ResponseConversion implements ResponseTranslation {
         ConversionHead lines = response;
         String others = lines == null ? "" : lines.others();
         String own = "Content-Type: " + result.contentType() + "\r\nContent-Length: " + result.body().length + "\r\n";
-        to.head(result.status(), bytes(own + others + plan.vary()));
+        int status = result.status();
+        if (status == 206 && lines != null && lines.part() == PartialContent.ALL_BYTES) {
+            if (result.body().length == 0) {
+                status = 200;
+            } else {
+                own += "Content-Range: " + PartialContent.rangeOfAll(result.body().length) + "\r\n";
+            }
+        }
+        to.head(status, bytes(own + others + plan.vary()));
         to.body(result.body());
         to.end();
     }
@@ -226,7 +243,8 @@ final class ResponseConversion implements ResponseTranslation {
      * @param same all end-to-end header lines, including the length
      * @param others the lines valid for any representation, with a strong validator weakened
      */
-    record ConversionHead(int status, String type, boolean coded, long length, String same, String others) {
+    record ConversionHead(
+            int status, String type, boolean coded, long length, PartialContent part, String same, String others) {
         /** Headers that describe the original bytes (RFC 9110 §8, RFC 9530). */
         private static final Set<String> CONTENT_HEADERS = Set.of(
                 "content-type",
@@ -240,7 +258,7 @@ final class ResponseConversion implements ResponseTranslation {
                 "trailer");
 
         static ConversionHead of(ParsedResponse head) {
-            Reading reading = new Reading();
+            Reading reading = new Reading(head.status() == 206);
             ResponseHeaderLines.forEachEndToEnd(head, reading::field);
             String type = reading.types == 1 ? reading.type : "";
             return new ConversionHead(
@@ -248,6 +266,7 @@ final class ResponseConversion implements ResponseTranslation {
                     type,
                     reading.coded,
                     head.headers().contentLength(),
+                    PartialContent.of(head.status(), type, reading.byteRange),
                     reading.same.toString(),
                     reading.others.toString());
         }
@@ -258,6 +277,12 @@ final class ResponseConversion implements ResponseTranslation {
             private String type = "";
             private int types;
             private boolean coded;
+            private final boolean isPartial;
+            private @Nullable String byteRange;
+
+            Reading(boolean isPartial) {
+                this.isPartial = isPartial;
+            }
 
             void field(String name, String value) {
                 String lower = name.toLowerCase(Locale.ROOT);
@@ -268,7 +293,9 @@ final class ResponseConversion implements ResponseTranslation {
                     coded |= !value.equalsIgnoreCase("identity");
                 }
                 same.append(name).append(": ").append(value).append("\r\n");
-                if (!CONTENT_HEADERS.contains(lower)) {
+                if (isPartial && lower.equals("content-range") && PartialContent.countsBytes(value)) {
+                    byteRange = value;
+                } else if (!CONTENT_HEADERS.contains(lower)) {
                     others.append(name)
                             .append(": ")
                             .append(lower.equals("etag") ? EntityTags.weaken(value) : value)
@@ -291,6 +318,9 @@ final class ResponseConversion implements ResponseTranslation {
 
         /** Whether successful responses of the expected type are converted. */
         boolean converts();
+
+        /** Whether a step applies to responses with this status. */
+        boolean edits(int status);
 
         /** The Vary line for every response; may be empty. */
         String vary();

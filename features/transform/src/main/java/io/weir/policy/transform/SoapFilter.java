@@ -151,6 +151,11 @@ final class SoapFilter implements Filter {
         }
 
         @Override
+        public boolean edits(int status) {
+            return BodyEdit.anyAppliesTo(changes, status);
+        }
+
+        @Override
         public String vary() {
             return "";
         }

@@ -6,6 +6,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RequestIds;
 import io.weir.policy.api.support.ContentEncoding;
+import io.weir.policy.api.support.Preconditions;
 import io.weir.policy.transform.BodyEdits.BodyEdit;
 import io.weir.policy.transform.ResponseConversion.ConversionHead;
 import io.weir.policy.transform.ResponseConversion.ConversionPlan;
@@ -37,7 +38,6 @@ public final class TransformFilter implements Filter {
     private static final HeaderName ACCEPT = HeaderName.of("accept");
     private static final Problem NOT_EDITABLE =
             TransformProblems.WRONG_TYPE.withDetail("A body of this media type cannot be edited");
-    private static final HeaderName[] RANGES = {HeaderName.of("range"), HeaderName.of("if-range")};
 
     private final Formats formats;
     private final Transform.@Nullable Request request;
@@ -91,10 +91,8 @@ public final class TransformFilter implements Filter {
             return TransformProblems.NOT_ACCEPTABLE.withDetail(
                     "Available media types: " + String.join(", ", offer == null ? List.of() : offer.offer()));
         }
-        if (plan.converts()) {
-            for (HeaderName range : RANGES) {
-                exchange.request().removeClientHeader(range);
-            }
+        if (plan.converts() || plan.edits(206)) {
+            Preconditions.withholdByteRange(exchange);
         }
         boolean head = exchange.head().method() == Method.HEAD;
         RequestIds id = exchange.ids();
@@ -266,6 +264,11 @@ public final class TransformFilter implements Filter {
         @Override
         public boolean converts() {
             return BodyEdit.anyAppliesTo(edits, 200) || !BodyFormat.of(chosen).equals(BodyFormat.of(from));
+        }
+
+        @Override
+        public boolean edits(int status) {
+            return BodyEdit.anyAppliesTo(edits, status);
         }
 
         @Override

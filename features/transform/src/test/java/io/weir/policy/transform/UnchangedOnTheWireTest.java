@@ -8,9 +8,12 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +34,13 @@ final class UnchangedOnTheWireTest {
           - { name: adds, match: { path: /adds }, policies: [adds], to: backend }
           - { name: patches, match: { path: /patches }, policies: [patches], to: backend }
           - { name: projects, match: { path: /projects }, policies: [projects], to: backend }
+          - { name: same, match: { path: /same }, policies: [same], to: backend }
+          - { name: deletes, match: { path: /deletes }, policies: [deletes], to: backend }
+          - { name: only200, match: { path: /only200 }, policies: [only200], to: backend }
         policies:
+          - { name: same, transform: { request: { body: [ { project: "$" } ] } } }
+          - { name: deletes, transform: { request: { body: [ { project: "$ ~> |$|{},['internal']|" } ] } } }
+          - { name: only200, transform: { response: { body: [ { when: { status: 200 }, merge: { internal: null } } ] } } }
           - name: adds
             transform:
               request: { body: [ { merge: { source: "=gw", o: { old: null } } } ] }
@@ -174,6 +183,21 @@ final class UnchangedOnTheWireTest {
         /patches  | yaml | l: [010, 10, 010, yes, "yes", True]    | l:\\n  - 10\\n  - 010\\n  - yes\\n  - "yes"\\n  - True\\n
         /projects | yaml | {mode: 0644, tel: 1:30}                | mode: 0644\\nphone: 1:30\\n
         /steps    | json | [{"a":"\\uD83D","internal":1}]          | [{"a":"\\uD83D"}]
+        /steps    | json | {"a":[-0,-0.0,1e3,0.0000001],"internal":1} | {"a":[-0,-0.0,1e3,0.0000001]}
+        /deletes  | json | {"a":[1.10,20.00,1.1,-0,1e3],"internal":1} | {"a":[1.10,20.00,1.1,-0,1e3]}
+        /deletes  | json | [ {"a": 1.10} ]                        | [ {"a": 1.10} ]
+        /deletes  | csv  | a,b\\n                                 | a,b\\n
+        /deletes  | csv  | "a",internal\\n"1.10",1\\n              | "a"\\n"1.10"\\n
+        /deletes  | yaml | {200: {v: 1.10, l: [010, 10]}, internal: 1} | 200:\\n  v: 1.10\\n  l:\\n    - 010\\n    - 10\\n
+        /same     | json | { "a": 1.10, "b": [null, {}, [], [[1]]] } | { "a": 1.10, "b": [null, {}, [], [[1]]] }
+        /same     | json | [ 20.00 ]                              | [ 20.00 ]
+        /same     | csv  | a,b\\n                                 | a,b\\n
+        /same     | yaml | 200: a # b                             | 200: a # b
+        /same     | xml  | <o> <version>1.10</version> </o>       | <o> <version>1.10</version> </o>
+        /projects | json | {"mode":20.00,"tel":1.10}              | {"mode":20.00,"phone":1.10}
+        /projects | json | {"phone":1,"mode":2}                   | {"mode":2}
+        /projects | xml  | <mode><version>1.10</version><a/></mode> | <mode><version>1.10</version><a/></mode>
+        /projects | yaml | {mode: 1.10, tel: 010}                 | mode: 1.10\\nphone: 010\\n
         /steps    | json | null                                   | null
         /steps    | json | [ "a", true ]                          | [ "a", true ]
         /steps    | xml  | <o><a>1</a><internal>S</internal></o>  | <o><a>1</a></o>
@@ -213,6 +237,75 @@ final class UnchangedOnTheWireTest {
 
     private static String lines(String row) {
         return row.replace("\\n", "\n").replace("\\r", "\r");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+        /steps   | application/json     | 0-0/7         | 206 | 0-0/7         | [{}]
+        /steps   | application/json     | items 0-0/7   | 206 | items 0-0/7   | [{}]
+        /steps   | application/json     |               | 206 |               | [{}]
+        /steps   | application/json     | bytes 0-15/16 | 206 | bytes 0-3/4   | [{}]
+        /steps   | application/json     | bytes 0-15/17 | 502 |               |
+        /steps   | application/json     | bytes 1-16/17 | 502 |               |
+        /steps   | application/json     | bytes 0-15/*  | 502 |               |
+        /steps   | multipart/byteranges |               | 502 |               |
+        /steps   | application/zip      | bytes 0-15/17 | 206 | bytes 0-15/17 | [{"internal":1}]
+        /only200 | application/json     | bytes 0-15/17 | 206 | bytes 0-15/17 | [{"internal":1}]
+        /only200 | multipart/byteranges |               | 206 |               | [{"internal":1}]
+        /formats | application/json     | bytes 0-15/17 | 206 | bytes 0-15/17 | [{"internal":1}]
+        """)
+    void partialContentIsEditedOrWithheld(
+            String path, String type, String range, int status, String rangeAfter, String body) {
+        String field = range == null ? "" : "Content-Range: " + range + "\r\n";
+        respond(206, "Content-Type: " + type + "\r\n" + field, "[{\"internal\":1}]");
+
+        WireMessage got = client.get(path);
+
+        assertThat(got.status()).isEqualTo(status);
+        assertThat(got.values("Content-Range")).isEqualTo(rangeAfter == null ? List.of() : List.of(rangeAfter));
+        assertThat(got.body()).matches(text -> body == null ? !text.contains("internal") : text.equals(body));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"items 0-0/7, 206", "bytes 0-35/36, 200"})
+    void compressedPartialContentIsEdited(String range, int status) throws IOException {
+        ByteArrayOutputStream coded = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(coded)) {
+            out.write("[{\"internal\":1}]".getBytes(StandardCharsets.UTF_8));
+        }
+        String fields = JSON + "Content-Encoding: gzip\r\nContent-Range: " + range + "\r\n";
+        respond(206, fields, coded.toString(StandardCharsets.ISO_8859_1));
+
+        WireMessage got = client.get("/steps");
+
+        assertThat(got.status()).isEqualTo(status);
+        assertThat(got.values("Content-Range")).isEqualTo(status == 206 ? List.of(range) : List.of());
+        assertThat(got.body()).isEqualTo("[{}]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET, items=0-9", "GET, 6-8", "PUT, bytes=512-1023"})
+    void otherRangesReachTheBackend(String method, String range) {
+        send(method + " /steps", "Range: " + range + "\r\n", "");
+
+        assertThat(last().values("Range")).containsExactly(range);
+    }
+
+    @Test
+    void aReadDoesNotMatchATagOfOtherRules() {
+        client.get("/steps", "If-Match: \"1~abcdefgh\"\r\nRange: bytes=1-\r\n");
+
+        assertThat(last().values("If-Match")).containsExactly("\"1~abcdefgh\"");
+    }
+
+    @Test
+    void aResponseVariesByTheHeadersThatStepsPutIntoIt() {
+        respond(200, JSON, "{}");
+
+        assertThat(client.get("/adds").field("Vary").orElseThrow()).isEqualToIgnoringCase("X-Who");
     }
 
     @Test

@@ -1,17 +1,35 @@
 package io.weir.policy.api.support;
 
+import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.UpstreamRequest;
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.Method;
+import io.weir.protocol.http.value.ByteRanges;
 import io.weir.protocol.http.value.EntityTags;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The entity tags in the conditions of a request (RFC 9110 §13.1). */
+/** The conditions and the range of a request whose response may be changed (RFC 9110 §13.1, §14.2). */
 public final class Preconditions {
     public static final HeaderName IF_MATCH = HeaderName.of("if-match");
     public static final HeaderName IF_NONE_MATCH = HeaderName.of("if-none-match");
 
+    private static final HeaderName RANGE = HeaderName.of("range");
+    private static final HeaderName IF_RANGE = HeaderName.of("if-range");
+
     private Preconditions() {}
+
+    /** Asks the backend for all bytes of a response that will be changed. Other units select data, and other methods write a range. */
+    public static void withholdByteRange(FilterContext exchange) {
+        Method method = exchange.head().method();
+        String range = method == Method.GET || method == Method.HEAD
+                ? exchange.request().header(RANGE)
+                : null;
+        if (range != null && ByteRanges.isKnown(range)) {
+            exchange.request().removeClientHeader(RANGE);
+            exchange.request().removeClientHeader(IF_RANGE);
+        }
+    }
 
     /**
      * Gives the backend its own tags for those that the gateway has {@linkplain EntityTags#weaken weakened}. Those of {@code If-Range}
