@@ -36,7 +36,7 @@ final class LaterRevisions {
         hashes.keySet().retainAll(Set.copyOf(history));
         Set<Long> numbers = history.stream().map(Revision::number).collect(Collectors.toSet());
         List<Revision> later = history.stream()
-                .filter(revision -> revision.atMillis() > changed.toEpochMilli())
+                .filter(revision -> Instant.ofEpochMilli(revision.atMillis()).isAfter(changed))
                 .toList();
         return new Search(
                 later.stream().anyMatch(revision -> has(hashes.computeIfAbsent(revision, this::read), part, hash)),

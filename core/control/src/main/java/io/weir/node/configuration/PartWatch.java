@@ -14,6 +14,8 @@ import java.nio.file.WatchEvent;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,19 +47,26 @@ final class PartWatch {
     private final Map<Path, Change> recent = new HashMap<>();
 
     private long polls;
+    private final InstantSource clock;
+    private Instant lastPoll;
+
+    /** The time of the last poll that saw each file in an earlier state. */
+    private final Map<Path, Instant> lastSeenBefore = new HashMap<>();
 
     /** @param inPlace whether that is certain without the {@link #events}. A missing file counts too: it may be about to return */
     private record Change(long poll, boolean inPlace) {}
 
     /** @param tellsRenames whether a new file that is written under its name counts as written in place */
-    PartWatch(Path path, boolean tellsRenames, Instant now) {
+    PartWatch(Path path, boolean tellsRenames, InstantSource clock) {
         this.path = path;
+        this.clock = clock;
+        lastPoll = clock.instant();
         events = tellsRenames ? newWatchService() : Optional.empty();
         register();
         seen = stamps();
         reported = seen;
         seen.forEach((file, stamp) ->
-                stamp.recentWriteInPolls(now).ifPresent(ago -> recent.put(file, new Change(-ago, true))));
+                stamp.recentWriteInPolls(lastPoll).ifPresent(ago -> recent.put(file, new Change(-ago, true))));
     }
 
     private Optional<WatchService> newWatchService() {
@@ -105,6 +114,8 @@ final class PartWatch {
     /** Whether the files have changed. A change is reported once, when two calls in a row see the same. */
     synchronized boolean poll() {
         polls++;
+        Instant previousPoll = lastPoll;
+        lastPoll = clock.instant();
         Map<Path, FileStamp> now = stamps();
         readEvents();
         recent.values().removeIf(change -> polls - change.poll >= WatchedFiles.QUIET_POLLS);
@@ -112,12 +123,14 @@ final class PartWatch {
             now.forEach((file, stamp) -> {
                 FileStamp before = seen.get(file);
                 if (!stamp.equals(before)) {
+                    lastSeenBefore.put(file, previousPoll);
                     recent.put(file, new Change(polls, before != null && stamp.isSameFile(before)));
                 }
             });
             seen.keySet().stream()
                     .filter(file -> !now.containsKey(file))
                     .forEach(file -> recent.put(file, new Change(polls, true)));
+            lastSeenBefore.keySet().retainAll(now.keySet());
             seen = now;
             register();
             return false;
@@ -147,6 +160,14 @@ final class PartWatch {
     /** Whether {@link #poll} has seen the files as they are now. */
     synchronized boolean isCurrent() {
         return stamps().equals(seen);
+    }
+
+    /** The path has got its contents no earlier than this. Its file may be much older, in a folder that was put in place later. */
+    synchronized Instant changedAfter(Path file) {
+        Instant watched = seen.containsKey(file) && !FileStamp.of(file).equals(seen.get(file))
+                ? lastPoll
+                : lastSeenBefore.getOrDefault(file, Instant.EPOCH);
+        return Collections.max(List.of(watched, FileStamp.lastChange(file)));
     }
 
     /** A file of these parts that was written in place, or deleted, so recently that more may follow. */

@@ -8,13 +8,13 @@ import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.PartFiles;
 import io.weir.config.parse.Parts;
 import io.weir.node.admin.ConfigService;
-import io.weir.node.support.FileStamp;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,12 +23,15 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * {@code weir.node.document}, a file or a folder of parts: what it has, and how that relates to the revisions. {@link FileFollower} and
  * {@link ReloadResource} apply it. Thread-safe.
  */
 public final class StartFile {
+    private static final Logger LOG = LoggerFactory.getLogger(StartFile.class);
     static final String SETTING = "weir.node.document";
 
     final Path path;
@@ -55,7 +58,7 @@ public final class StartFile {
         this.config = config;
         this.clock = clock;
         later = new LaterRevisions(config);
-        watch = new PartWatch(path, settings.documentMode() == DocumentMode.ALWAYS, clock.instant());
+        watch = new PartWatch(path, settings.documentMode() == DocumentMode.ALWAYS, clock);
     }
 
     /**
@@ -147,6 +150,9 @@ public final class StartFile {
                 knowsHistory &= search.allKnown();
                 if (search.found()) {
                     carriedOut.put(part.getKey(), part.getValue());
+                    LOG.info(
+                            "the edit of {} is not applied again, because a later revision has had its text",
+                            files.fileOf(part.getKey()));
                 }
             }
             if (!carriedOut.isEmpty()) {
@@ -158,10 +164,9 @@ public final class StartFile {
         return new Reading(files, texts, comparison, knowsHistory);
     }
 
-    /** A link may have been turned back to an old file, so the time of the file alone is too early. */
+    /** An edit comes after the text that it has replaced was in force. */
     private Instant lastChange(Path file) {
-        Instant ofFile = FileStamp.of(file).statusChanged().toInstant();
-        return ofFile.isAfter(applied.since()) ? ofFile : applied.since();
+        return Collections.max(List.of(watch.changedAfter(file), applied.since()));
     }
 
     /**

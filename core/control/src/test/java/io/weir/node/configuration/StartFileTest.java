@@ -14,6 +14,7 @@ import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.node.admin.ConfigService.Revision;
 import io.weir.node.admin.ConfigService.RevisionState;
 import io.weir.node.admin.FakeNode;
+import io.weir.node.support.FileStamp;
 import io.weir.node.testkit.DamageTrials;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.cluster.ConfigMark;
@@ -254,6 +255,39 @@ class StartFileTest {
         assertThat(follower.warning()).isEmpty();
     }
 
+    /** A release is unpacked, tried with {@code weir apply}, rolled back, and then put in place. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReleaseThatIsPutInPlaceLaterIsANewEdit(boolean isSeenRunning) throws Exception {
+        String edited = MAIN.replace("first", "second");
+        Path first = Files.createDirectory(dataDir.resolve("first"));
+        Files.writeString(first.resolve("weir.yaml"), MAIN);
+        Path link = Files.createSymbolicLink(dataDir.resolve("current"), first);
+        Path path = (isSeenRunning ? first : link).resolve("weir.yaml");
+        setLive(Map.of("main", MAIN));
+        node.outcome = CompletableFuture.completedFuture(new Outcome.Accepted(20, ""));
+        FileFollower follower = follow(path, "always");
+        follower.poll();
+
+        Path next = Files.createDirectory(dataDir.resolve("next"));
+        Instant tried = FileStamp.lastChange(Files.writeString(next.resolve("weir.yaml"), edited))
+                .plusMillis(2);
+        node.earlier.put(
+                new Revision("13", 13, RevisionState.EARLIER, tried.toEpochMilli(), "ann", 12, ConfigMark.Note.NONE),
+                edited);
+        if (isSeenRunning) { // the follower's clock is a day ahead
+            Files.move(first, dataDir.resolve("old"));
+            Files.move(next, first);
+        } else {
+            while (!FileStamp.lastChange(path).isAfter(tried)) { // until the kernel's clock has passed that time
+                Files.delete(link);
+                Files.createSymbolicLink(link, next);
+            }
+            follower = follow(path, "restart");
+        }
+        assertThat(pollsUntilProposal(follower)).isPresent();
+    }
+
     @Test
     void aNodeThatWasAwayWaitsForTheRevisionsThatItHasMissed() throws Exception {
         watchFolder();
@@ -310,7 +344,7 @@ class StartFileTest {
     void aNewFileThatIsWrittenUnderItsNameMayBeUnfinished() throws Exception {
         Files.createDirectory(conf(""));
         Files.writeString(conf("weir.yaml"), MAIN);
-        PartWatch watch = new PartWatch(conf(""), true, Instant.EPOCH);
+        PartWatch watch = new PartWatch(conf(""), true, () -> Instant.EPOCH);
         try {
             Files.move(Files.writeString(conf(".tmp"), ADMIN), conf("renamed.yaml"));
             Files.writeString(conf("created.yaml"), ADMIN);

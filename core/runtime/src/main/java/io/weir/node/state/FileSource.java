@@ -55,7 +55,7 @@ public final class FileSource {
 
     /** Leaves a file that may be unfinished to {@link #poll}. */
     public synchronized void reload() {
-        if (watch.unfinished().isEmpty()) {
+        if (!watch.mayBeUnfinished(path)) {
             replace();
         }
     }

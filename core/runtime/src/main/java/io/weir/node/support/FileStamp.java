@@ -2,10 +2,14 @@ package io.weir.node.support;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -19,6 +23,7 @@ import java.util.OptionalLong;
  */
 public record FileStamp(String identity, long bytes, FileTime modified, FileTime statusChanged) {
     private static final FileStamp MISSING = new FileStamp("", 0, FileTime.fromMillis(0), FileTime.fromMillis(0));
+    private static final int MAX_LINKS = 8;
     private static final String ATTRIBUTES = "fileKey,size,lastModifiedTime";
 
     public static FileStamp of(Path path) {
@@ -34,6 +39,28 @@ public record FileStamp(String identity, long bytes, FileTime modified, FileTime
         } catch (IOException e) {
             return MISSING;
         }
+    }
+
+    /** When the path has last got other contents: by a change of its file, or of a link on the way to it. */
+    public static Instant lastChange(Path path) {
+        return Collections.max(
+                List.of(of(path).statusChanged.toInstant(), lastChangeOfLinks(path.toAbsolutePath(), MAX_LINKS)));
+    }
+
+    private static Instant lastChangeOfLinks(Path path, int links) {
+        List<Instant> times = new ArrayList<>(List.of(Instant.EPOCH));
+        for (Path step = path; step != null && links > 0; step = step.getParent()) {
+            try {
+                if (Files.isSymbolicLink(step)) {
+                    times.add(
+                            ((FileTime) Files.getAttribute(step, "unix:ctime", LinkOption.NOFOLLOW_LINKS)).toInstant());
+                    times.add(lastChangeOfLinks(step.resolveSibling(Files.readSymbolicLink(step)), links - 1));
+                }
+            } catch (IOException | UnsupportedOperationException e) {
+                return Instant.MAX; // it may be changing right now
+            }
+        }
+        return Collections.max(times);
     }
 
     /** Whether both are of one file, so that any difference was made in place. */

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -18,13 +17,18 @@ public final class WatchedFiles {
     /** How long a file that may be unfinished has to stay unchanged, in intervals. */
     public static final int QUIET_POLLS = 10;
 
+    /** A file that is written anew more often than {@link #QUIET_POLLS} is read in a shorter pause after this many. */
+    static final int MAX_WAITING_POLLS = 30;
+
     private static final Logger LOG = LoggerFactory.getLogger(WatchedFiles.class);
     private static final ThreadLocal<WatchedFiles> RECORDING = new ThreadLocal<>();
 
     private final Map<Path, FileEnd> reported = new TreeMap<>();
     private Map<Path, FileStamp> seen = Map.of();
-    /** How many polls in a row have found {@link #seen} again. */
-    private long quietPolls;
+    /** The changes that are not reported yet. */
+    private final Map<Path, Waiting> waiting = new TreeMap<>();
+
+    private long polls;
     /** What the last recording that succeeded has read. */
     private Map<Path, Contents> used = Map.of();
 
@@ -33,6 +37,9 @@ public final class WatchedFiles {
     private Map<Path, Contents> substitutes = Map.of();
 
     private List<Path> substituted = List.of();
+
+    /** The polls that have seen the first and the last change. */
+    private record Waiting(long first, long last) {}
 
     private static final class Contents {
         final FileStamp stamp;
@@ -92,12 +99,10 @@ public final class WatchedFiles {
                 .toList();
     }
 
-    /** A file that has been written anew in place since it was last reported. Blocks. */
-    public Optional<Path> unfinished() {
-        return reported.entrySet().stream()
-                .filter(file -> file.getValue().isRewritten(file.getKey(), FileStamp.of(file.getKey())))
-                .map(Map.Entry::getKey)
-                .findFirst();
+    /** Whether the file has been written anew in place since it was last reported. Blocks. */
+    public boolean mayBeUnfinished(Path file) {
+        FileEnd before = reported.get(file);
+        return before != null && before.isRewritten(file, FileStamp.of(file));
     }
 
     public static void onRead(Path file) {
@@ -144,26 +149,44 @@ public final class WatchedFiles {
     }
 
     /**
-     * The files that have changed. They are reported once, when two calls in a row see the same. If one may be {@link #unfinished}, they
-     * must stay unchanged for {@link #QUIET_POLLS}.
+     * The files that have changed. They are reported once, when two calls in a row see the same, because they may belong together. One that
+     * {@link #mayBeUnfinished} must stay unchanged for {@link #QUIET_POLLS}; the next recording gets its previous contents meanwhile. A file
+     * that never rests holds back nothing for longer than that.
      */
     public List<Path> poll() {
+        polls++;
         Map<Path, FileStamp> now = new TreeMap<>();
         reported.keySet().forEach(file -> now.put(file, FileStamp.of(file)));
-        quietPolls = now.equals(seen) ? quietPolls + 1 : 0;
-        seen = now;
-        List<Path> changed = quietPolls == 0 ? List.of() : changed(now);
-        Optional<Path> unfinished = changed.isEmpty() || quietPolls >= QUIET_POLLS ? Optional.empty() : unfinished();
-        if (unfinished.isPresent()) {
-            if (quietPolls == 1) {
-                LOG.info(
-                        "{} was written in place. It is read when it has been unchanged for {} s; a renamed file is read at once",
-                        unfinished.get(),
-                        QUIET_POLLS);
+        List<Path> changed = changed(now);
+        waiting.keySet().retainAll(changed);
+        for (Path file : changed) {
+            if (!Objects.equals(now.get(file), seen.get(file)) || !waiting.containsKey(file)) {
+                waiting.merge(file, new Waiting(polls, polls), (old, next) -> new Waiting(old.first, polls));
             }
-            return List.of();
         }
-        changed.forEach(file -> reported.put(file, FileEnd.of(file, Objects.requireNonNull(now.get(file)))));
-        return changed;
+        boolean isQuiet = now.equals(seen);
+        seen = now;
+        Map<Path, Contents> previous = new TreeMap<>(used);
+        List<Path> due = changed.stream().filter(file -> isDue(file, isQuiet)).toList();
+        previous.keySet().retainAll(changed);
+        due.forEach(previous::remove);
+        substitutes = previous;
+        due.forEach(file -> reported.put(file, FileEnd.of(file, Objects.requireNonNull(now.get(file)))));
+        due.forEach(waiting::remove);
+        return due;
+    }
+
+    private boolean isDue(Path file, boolean allAreQuiet) {
+        Waiting change = Objects.requireNonNull(waiting.get(file));
+        long quiet = polls - change.last;
+        long waited = polls - change.first;
+        if (!mayBeUnfinished(file)) {
+            boolean grows = Objects.requireNonNull(reported.get(file)).stamp().isSameFile(FileStamp.of(file));
+            return allAreQuiet || waited >= QUIET_POLLS && (quiet > 0 || grows);
+        }
+        if (waited == 1) {
+            LOG.info("{} was written in place, so it is read when it has been unchanged for {} s", file, QUIET_POLLS);
+        }
+        return quiet >= QUIET_POLLS || quiet > 0 && waited >= MAX_WAITING_POLLS;
     }
 }
