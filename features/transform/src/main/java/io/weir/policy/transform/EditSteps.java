@@ -36,9 +36,10 @@ final class EditSteps {
 
     /** A step bound to one exchange's values. */
     private record Bound(List<Statuses> when, TreeEdit edit) {
+        /** A step for 200 also applies to 206, because the client chooses between them by its {@code Range}. */
         boolean holds(int status) {
             for (Statuses statuses : when) {
-                if (status >= statuses.from() && status <= statuses.to()) {
+                if (status >= statuses.from() && status <= statuses.to() || status == 206 && statuses.from() == 200) {
                     return true;
                 }
             }

@@ -37,10 +37,12 @@ final class UnchangedOnTheWireTest {
           - { name: same, match: { path: /same }, policies: [same], to: backend }
           - { name: deletes, match: { path: /deletes }, policies: [deletes], to: backend }
           - { name: only200, match: { path: /only200 }, policies: [only200], to: backend }
+          - { name: only404, match: { path: /only404 }, policies: [only404], to: backend }
         policies:
           - { name: same, transform: { request: { body: [ { project: "$" } ] } } }
           - { name: deletes, transform: { request: { body: [ { project: "$ ~> |$|{},['internal']|" } ] } } }
           - { name: only200, transform: { response: { body: [ { when: { status: 200 }, merge: { internal: null } } ] } } }
+          - { name: only404, transform: { response: { body: [ { when: { status: 404 }, merge: { internal: null } } ] } } }
           - name: adds
             transform:
               request: { body: [ { merge: { source: "=gw", o: { old: null } } } ] }
@@ -253,8 +255,10 @@ final class UnchangedOnTheWireTest {
         /steps   | application/json     | bytes 0-15/*  | 502 |               |
         /steps   | multipart/byteranges |               | 502 |               |
         /steps   | application/zip      | bytes 0-15/17 | 206 | bytes 0-15/17 | [{"internal":1}]
-        /only200 | application/json     | bytes 0-15/17 | 206 | bytes 0-15/17 | [{"internal":1}]
-        /only200 | multipart/byteranges |               | 206 |               | [{"internal":1}]
+        /only200 | application/json     | items 0-0/7   | 206 | items 0-0/7   | [{}]
+        /only200 | application/json     | bytes 0-15/17 | 502 |               |
+        /only404 | application/json     | bytes 0-15/17 | 206 | bytes 0-15/17 | [{"internal":1}]
+        /only404 | multipart/byteranges |               | 206 |               | [{"internal":1}]
         /formats | application/json     | bytes 0-15/17 | 206 | bytes 0-15/17 | [{"internal":1}]
         """)
     void partialContentIsEditedOrWithheld(
