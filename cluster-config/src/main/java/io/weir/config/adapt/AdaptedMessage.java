@@ -249,6 +249,9 @@ public final class AdaptedMessage {
 
         private final List<Parameter> parameters = new ArrayList<>();
 
+        /** Values that are no UTF-8. They are read literally, and keep their spelling under another name. */
+        private final List<String> undecodable = new ArrayList<>();
+
         QueryText(String text) {
             if (!text.isEmpty()) {
                 for (QueryParameter one : QueryParameter.in(text)) {
@@ -268,7 +271,11 @@ public final class AdaptedMessage {
             List<String> values = new ArrayList<>(1);
             for (Parameter parameter : parameters) {
                 if (parameter.name.equals(name)) {
-                    values.add(decoded(parameter.value));
+                    String decoded = PercentEncoding.decode(parameter.value, true);
+                    if (decoded == null) {
+                        undecodable.add(parameter.value);
+                    }
+                    values.add(decoded == null ? parameter.value : decoded);
                 }
             }
             return values;
@@ -281,7 +288,8 @@ public final class AdaptedMessage {
         void set(String name, List<String> values) {
             remove(name);
             for (String value : values) {
-                String encoded = PercentEncoding.encode(value, PercentEncoding.UNRESERVED);
+                String encoded =
+                        undecodable.contains(value) ? value : PercentEncoding.encode(value, PercentEncoding.UNRESERVED);
                 parameters.add(new Parameter(
                         PercentEncoding.encode(name, PercentEncoding.UNRESERVED) + "=" + encoded, name, encoded));
             }

@@ -129,8 +129,8 @@ final class AdaptedResponse implements ResponseTranslation {
 
     /** Null unless the type is that of a JSON text. */
     private static @Nullable MediaType jsonType(@Nullable String field) {
-        MediaType type = field == null ? null : MediaType.parse(field);
-        return type != null && type.isJsonText() ? type : null;
+        MediaType type = field == null ? null : MediaType.parse(MediaType.ofResponse(field));
+        return type != null && type.namesJson() ? type : null;
     }
 
     private boolean isCoded() {
@@ -219,9 +219,9 @@ final class AdaptedResponse implements ResponseTranslation {
                 text == null ? null : BoundedJsonParser.readAsWritten(text, AdaptedVersion.LIMITS);
         JsonNode tree = read == null ? null : read.tree();
         Problem refused = read == null ? BoundedJsonParser.NOT_IN_CHARSET : read.refused();
-        // An error or a redirect that only claims to be JSON passes like any other that is none, with its status and
-        // headers.
-        if (refused != null && (status < 300 || !refused.type().equals("malformed-json"))) {
+        // An error or a redirect that only claims to be JSON passes like any other that is none. What a lenient client
+        // could parse must not pass without the rules.
+        if (refused != null && (status < 300 || beginsLikeJson(bytes))) {
             return to -> bad(reason(refused), to);
         }
         AdaptedMessage message = AdaptedMessage.response(operations, status, fields::value, tree);
@@ -242,10 +242,20 @@ final class AdaptedResponse implements ResponseTranslation {
             }
             String type = fields.value("content-type");
             if (type != null) {
-                fields.set("Content-Type", MediaType.inUtf8(type));
+                fields.set("Content-Type", MediaType.inUtf8(MediaType.ofResponse(type)));
             }
             send(message, adaptedBody, to);
         };
+    }
+
+    /** With an object or an array, in any charset and after any byte-order mark. */
+    private static boolean beginsLikeJson(byte[] bytes) {
+        for (byte one : bytes) {
+            if (one > ' ') {
+                return one == '{' || one == '[';
+            }
+        }
+        return false;
     }
 
     private static String reason(Problem refused) {

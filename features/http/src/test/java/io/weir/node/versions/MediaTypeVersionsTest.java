@@ -33,7 +33,7 @@ final class MediaTypeVersionsTest {
               - name: v2.1
                 adapt:
                   from: v3.beta
-                  request: [ { move: { from: "query:page", to: /page } } ]
+                  request: [ { move: { from: "query:page", to: /page } }, { rename: { from: "query:q", to: "query:search" } } ]
                   response: [ { drop: /internal } ]
                   errors: [ { rename: { from: /fault, to: /error } } ]
         """;
@@ -85,6 +85,37 @@ final class MediaTypeVersionsTest {
         assertThat(moved.status()).isEqualTo(302);
         assertThat(moved.field("Location"))
                 .hasValueSatisfying(url -> assertThat(url).endsWith("/x"));
+    }
+
+    @Test
+    void aRenamedParameterKeepsBytesThatAreNoUtf8() {
+        client.get("/shop/a?q=caf%E9+x", V2);
+
+        assertThat(backend.request().target()).endsWith("?search=caf%E9+x");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+        200 | application/json; charset=ISO-8859-15   | {"internal":1}         | 502
+        200 | application/json, application/json      | {"internal":1}         | 200
+        200 | text/plain, application/json; malformed | {"internal":1}         | 200
+        500 | application/json; charset=Shift_JIS     | {"fault":1}            | 502
+        500 | application/json                        | {"fault":1,"a":NaN}    | 502
+        302 | application/json                        | [{"internal":1},]      | 502
+        """)
+    void whatAClientCanReadAsJsonNeverPassesWithoutTheRules(int status, String type, String body, int expected) {
+        try (TestBackend odd = TestBackend.answering(request -> "HTTP/1.1 " + status + " X\r\nContent-Type: " + type
+                        + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
+                TestGateway own = TestGateway.single(DOCUMENT.formatted(odd.address()));
+                WireClient caller = own.client()) {
+            WireMessage response = caller.get("/shop/a", V2);
+
+            assertThat(response.status()).isEqualTo(expected);
+            assertThat(response.body()).doesNotContain("\"internal\"", "\"fault\"");
+        }
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.ResponseHeaderLines;
 import io.weir.protocol.http.value.EntityTags;
+import io.weir.protocol.http.value.MediaType;
 import io.weir.protocol.http.value.PartialContent;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -260,7 +261,7 @@ final class ResponseConversion implements ResponseTranslation {
         static ConversionHead of(ParsedResponse head) {
             Reading reading = new Reading(head.status() == 206);
             ResponseHeaderLines.forEachEndToEnd(head, reading::field);
-            String type = reading.types == 1 ? reading.type : "";
+            String type = MediaType.ofResponse(reading.type);
             return new ConversionHead(
                     head.status(),
                     type,
@@ -275,7 +276,6 @@ final class ResponseConversion implements ResponseTranslation {
             private final StringBuilder same = new StringBuilder(256);
             private final StringBuilder others = new StringBuilder(256);
             private String type = "";
-            private int types;
             private boolean coded;
             private final boolean isPartial;
             private @Nullable String byteRange;
@@ -287,8 +287,7 @@ final class ResponseConversion implements ResponseTranslation {
             void field(String name, String value) {
                 String lower = name.toLowerCase(Locale.ROOT);
                 if (lower.equals("content-type")) {
-                    type = value;
-                    types++;
+                    type = type.isEmpty() ? value : type + ", " + value;
                 } else if (lower.equals("content-encoding")) {
                     coded |= !value.equalsIgnoreCase("identity");
                 }

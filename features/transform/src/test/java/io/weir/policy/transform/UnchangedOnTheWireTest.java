@@ -274,6 +274,17 @@ final class UnchangedOnTheWireTest {
     }
 
     @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"text/plain | application/json", "application/json | application/json, application/json; malformed"
+            })
+    void aRepeatedTypeIsReadAsClientsReadIt(String first, String second) {
+        respond(200, "Content-Type: " + first + "\r\nContent-Type: " + second + "\r\n", "{\"internal\":1}");
+
+        assertThat(client.get("/steps").body()).isEqualTo("{}");
+    }
+
+    @ParameterizedTest
     @CsvSource({"items 0-0/7, 206", "bytes 0-35/36, 200"})
     void compressedPartialContentIsEdited(String range, int status) throws IOException {
         ByteArrayOutputStream coded = new ByteArrayOutputStream();

@@ -3,6 +3,7 @@ package io.weir.protocol.http.value;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,25 @@ public record MediaType(String essence, String charset) {
         return charset == null ? null : new MediaType(essence, charset);
     }
 
+    /**
+     * The type by which clients read a response: the last one of a repeated header, without its parameters if those are malformed (WHATWG
+     * Fetch, "extract a MIME type"). A rule that hides data has to read the response in the same way.
+     *
+     * @param joined the lines of {@code Content-Type}, joined with commas
+     */
+    public static String ofResponse(String joined) {
+        String last = joined;
+        byte[] bytes = joined.getBytes(StandardCharsets.ISO_8859_1);
+        int start = 0;
+        while (start < bytes.length) {
+            int end = WeightedList.memberEnd(bytes, start, bytes.length);
+            String one = joined.substring(start, end).strip();
+            last = parse(essence(one)) == null ? last : one;
+            start = end + 1;
+        }
+        return parse(last) == null ? essence(last) : last;
+    }
+
     /** Null if the parameters are malformed. */
     private static @Nullable String charset(String parameters) {
         String charset = "";
@@ -73,12 +93,17 @@ public record MediaType(String essence, String charset) {
 
     /** Whether it is a JSON type (RFC 6839 §3.1) in a charset that can be read. Clients send others than UTF-8, despite RFC 8259 §8.1. */
     public boolean isJson() {
-        return (essence.equals("application/json") || essence.endsWith("+json")) && hasKnownCharset();
+        return !essence.equals("text/json") && isJsonText();
     }
 
     /** Like {@link #isJson}, but also accepts {@code text/json}. */
     public boolean isJsonText() {
-        return isJson() || essence.equals("text/json") && hasKnownCharset();
+        return namesJson() && hasKnownCharset();
+    }
+
+    /** Like {@link #isJsonText}, in any charset. */
+    public boolean namesJson() {
+        return essence.equals("application/json") || essence.equals("text/json") || essence.endsWith("+json");
     }
 
     /** Whether it is a form (WHATWG URL, urlencoded) in a charset that can be read. */
