@@ -41,20 +41,26 @@ public record FileStamp(String identity, long bytes, FileTime modified, FileTime
         }
     }
 
-    /** When the path has last got other contents: by a change of its file, or of a link on the way to it. */
+    /** When the path has last got other contents: by a change of its file, or of a link or the name of a folder on the way to it. */
     public static Instant lastChange(Path path) {
         return Collections.max(
-                List.of(of(path).statusChanged.toInstant(), lastChangeOfLinks(path.toAbsolutePath(), MAX_LINKS)));
+                List.of(of(path).statusChanged.toInstant(), lastChangeOnTheWay(path.toAbsolutePath(), MAX_LINKS)));
     }
 
-    private static Instant lastChangeOfLinks(Path path, int links) {
+    private static Instant lastChangeOnTheWay(Path path, int links) {
         List<Instant> times = new ArrayList<>(List.of(Instant.EPOCH));
         for (Path step = path; step != null && links > 0; step = step.getParent()) {
             try {
                 if (Files.isSymbolicLink(step)) {
                     times.add(
                             ((FileTime) Files.getAttribute(step, "unix:ctime", LinkOption.NOFOLLOW_LINKS)).toInstant());
-                    times.add(lastChangeOfLinks(step.resolveSibling(Files.readSymbolicLink(step)), links - 1));
+                    times.add(lastChangeOnTheWay(step.resolveSibling(Files.readSymbolicLink(step)), links - 1));
+                } else if (Files.isDirectory(step)) {
+                    FileStamp folder = of(step);
+                    // A new entry sets both times, and a rename only this one.
+                    if (folder.statusChanged.compareTo(folder.modified) > 0) {
+                        times.add(folder.statusChanged.toInstant());
+                    }
                 }
             } catch (IOException | UnsupportedOperationException e) {
                 return Instant.MAX; // it may be changing right now
