@@ -143,4 +143,22 @@ class CertificateExpiryEndToEndTest {
             cluster.awaitReady(1);
         }
     }
+
+    @Test
+    void aNodeThatARotationHasForgottenIsReportedUntilItHasItsCertificate() throws IOException {
+        try (EmbeddedCluster cluster = prepare(node(), node())) {
+            cluster.startAll();
+            TestCa next = TestCa.root("next");
+            Files.writeString(folder.resolve("ca.pem"), next.pem());
+            next.leaf("weir-node").both().issue().write(folder, "own-0");
+
+            awaitIn(cluster, 0, "/v1/status", "the certificate of node-1 is no longer accepted by node-0");
+            awaitIn(cluster, 1, "/v1/status", "the certificate of node-1 is no longer accepted by node-0");
+            assertThat(cluster.get(0, "/v1/status")).doesNotContain("the certificate of node-0");
+
+            next.leaf("weir-node").both().issue().write(folder, "own-1");
+            Await.until(() -> cluster.get(0, "/v1/status"), () -> !cluster.get(0, "/v1/status")
+                    .contains("weir.cluster.tls"));
+        }
+    }
 }

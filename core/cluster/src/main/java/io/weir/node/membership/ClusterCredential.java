@@ -43,12 +43,17 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
  * A snapshot of the node's cluster certificate, key and trusted CAs. Immutable.
  *
  * @param context accepts only trusted peers that share a name with the leaf
+ * @param trust that of the context
  * @param chain leaf first
  * @param authority the trusted one that has issued a certificate of the chain; of several, the last to expire
  * @param names the leaf's alternative names, in lower case
  */
 record ClusterCredential(
-        SSLContext context, List<X509Certificate> chain, Optional<X509Certificate> authority, Set<String> names) {
+        SSLContext context,
+        NamesakesTrust trust,
+        List<X509Certificate> chain,
+        Optional<X509Certificate> authority,
+        Set<String> names) {
     private static final String FOREIGN = "is not issued by an authority in weir.cluster.tls.trust";
     private static final byte[] SAMPLE = "weir".getBytes(StandardCharsets.US_ASCII);
 
@@ -84,11 +89,12 @@ record ClusterCredential(
         PrivateKey key = key(texts.key());
         try {
             KeyManager[] keys = TlsContexts.presenting(key, chain);
-            TrustManager[] trust = TlsContexts.trusting(authorities);
             checkKeyMatches(key, chain.get(0));
             Set<String> names = names(chain.get(0));
+            NamesakesTrust trust = NamesakesTrust.of(TlsContexts.trusting(authorities), names, onServer);
             return new ClusterCredential(
-                    TlsContexts.of(NodeKeys.of(keys, chain, onServer), NamesakesTrust.of(trust, names, onServer)),
+                    TlsContexts.of(NodeKeys.of(keys, chain, onServer), new TrustManager[] {trust}),
+                    trust,
                     chain,
                     authority(chain, authorities),
                     names);

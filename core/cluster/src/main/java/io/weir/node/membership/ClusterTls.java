@@ -7,8 +7,10 @@ import io.weir.node.support.NodeClock;
 import io.weir.node.x509.ExpiryLog;
 import io.weir.node.x509.UsedCertificate;
 import io.weir.node.x509.decide.CertificateFault;
+import io.weir.node.x509.decide.CertificateRules;
 import io.weir.node.x509.decide.ExpiryLevel;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
@@ -27,6 +29,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
@@ -134,6 +137,32 @@ public final class ClusterTls implements SSLEngineProvider {
                         one.name() + ": " + one.problem(), one.fault().critical()))
                 .reduce(CertificateFault.NONE, CertificateFault::and)
                 .and(CertificateFault.warning(peerProblem.orElse("")));
+    }
+
+    /** The chain from the last reload, in PEM. */
+    public String chainPem() {
+        StringWriter text = new StringWriter();
+        try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
+            for (X509Certificate one : held.credential.chain()) {
+                writer.writeObject(one);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text.toString();
+    }
+
+    /** Why this node would reject a new connection of the node with that {@link #chainPem}. That node reports its expiry itself. */
+    public Optional<String> rejection(String chainPem) {
+        try {
+            List<X509Certificate> chain = ClusterCredential.certificates(chainPem, "certificate");
+            return CertificateRules.validityProblem(chain, NodeClock.SYSTEM.instant())
+                            .isPresent()
+                    ? Optional.empty()
+                    : held.credential.trust().rejection(chain);
+        } catch (IOException e) {
+            return Optional.of("cannot be read");
+        }
     }
 
     /** The context from the last reload. It accepts only cluster nodes. */

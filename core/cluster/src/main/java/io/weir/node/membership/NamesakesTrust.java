@@ -33,10 +33,10 @@ final class NamesakesTrust extends X509ExtendedTrustManager {
     }
 
     /** @param onServer for each node that this one connects to, gets why its certificate is rejected, or nothing */
-    static TrustManager[] of(TrustManager[] managers, Set<String> names, Consumer<Optional<String>> onServer) {
+    static NamesakesTrust of(TrustManager[] managers, Set<String> names, Consumer<Optional<String>> onServer) {
         for (TrustManager manager : managers) {
             if (manager instanceof X509ExtendedTrustManager chains) {
-                return new TrustManager[] {new NamesakesTrust(chains, names, onServer)};
+                return new NamesakesTrust(chains, names, onServer);
             }
         }
         throw new IllegalStateException("no X.509 trust manager is available");
@@ -58,6 +58,21 @@ final class NamesakesTrust extends X509ExtendedTrustManager {
                     String.join(", ", new TreeSet<>(ClusterCredential.names(chain[0]))),
                     reason(e));
             throw e;
+        }
+    }
+
+    /** Why a handshake would reject this chain. Logs nothing. */
+    Optional<String> rejection(List<X509Certificate> chain) {
+        if (Collections.disjoint(names, ClusterCredential.names(chain.get(0)))) {
+            return Optional.of("lacks a shared subject alternative name");
+        }
+        try {
+            chains.checkClientTrusted(
+                    chain.toArray(X509Certificate[]::new),
+                    chain.get(0).getPublicKey().getAlgorithm());
+            return Optional.empty();
+        } catch (CertificateException e) {
+            return Optional.of(reason(e));
         }
     }
 

@@ -163,4 +163,23 @@ class NodeCertificateTest {
                         .text())
                 .contains("is not issued by an authority");
     }
+
+    @Test
+    void aNodeReportsWhichCertificatesOfOthersItWouldReject() throws IOException {
+        ClusterTls tls = start(CA.leaf("new").both().issue());
+
+        assertThat(tls.rejection(tls.chainPem())).isEmpty();
+        assertThat(tls.rejection(CA.intermediate("issuing")
+                        .leaf("old")
+                        .hosts("old", "new")
+                        .both()
+                        .issue()
+                        .chainPem()))
+                .isEmpty();
+        assertThat(tls.rejection(CA.leaf("old").both().issue().chainPem()).orElseThrow())
+                .contains("lacks a shared");
+        assertThat(tls.rejection(TestCa.root("old").leaf("new").both().issue().chainPem())
+                        .orElseThrow())
+                .contains("is not signed by");
+    }
 }

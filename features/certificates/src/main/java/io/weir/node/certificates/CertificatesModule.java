@@ -3,6 +3,7 @@ package io.weir.node.certificates;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
+import io.weir.node.membership.ClusterTls;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.x509.UsedCertificates;
 
@@ -17,7 +18,8 @@ public final class CertificatesModule implements NodeModule {
         CertificateService own = node.provide(
                 CertificateService.class,
                 wiring.open(node.system(), node.snapshots(), node.get(HttpCalls.class), used, node.metrics()));
-        node.provide(CertificateReports.class, new ClusterCertificateReports(node.calls(), own));
+        NodeAcceptance acceptance = new NodeAcceptance(node.calls(), ClusterTls.find(node.system()), node.blocking());
+        node.provide(CertificateReports.class, new ClusterCertificateReports(node.calls(), own, acceptance));
     }
 
     @Override

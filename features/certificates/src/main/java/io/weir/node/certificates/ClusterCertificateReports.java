@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Asks all nodes about their certificates, because files differ between them. Nodes of release 0.6.0 do not reply. */
 final class ClusterCertificateReports implements CertificateReports {
@@ -19,13 +20,15 @@ final class ClusterCertificateReports implements CertificateReports {
 
     private final NodeCalls calls;
     private final CertificateService own;
+    private final NodeAcceptance acceptance;
 
     /** @param withDays a node may have thousands of certificates, so their days are sent only on request */
     record Question(boolean withDays) {}
 
-    record Reply(List<Finding> findings, Map<String, Double> daysLeft) {}
+    record Reply(List<Finding> findings, Map<String, Double> daysLeft, String nodeChain) {}
 
-    ClusterCertificateReports(NodeCalls calls, CertificateService own) {
+    ClusterCertificateReports(NodeCalls calls, CertificateService own, NodeAcceptance acceptance) {
+        this.acceptance = acceptance;
         this.calls = calls;
         this.own = own;
         calls.serve(TOPIC, this::reply);
@@ -45,7 +48,8 @@ final class ClusterCertificateReports implements CertificateReports {
                     all.stream()
                             .flatMap(one -> CertificateFindings.ofCertificate(one, now).stream())
                             .toList(),
-                    days);
+                    days,
+                    acceptance.ownChain());
         });
     }
 
@@ -64,10 +68,14 @@ final class ClusterCertificateReports implements CertificateReports {
 
     @Override
     public CompletionStage<List<Finding>> findings() {
-        return ask(new Question(false)).thenApply(replies -> {
+        return ask(new Question(false)).thenCompose(replies -> {
             Map<String, List<Finding>> byNode = new TreeMap<>();
             replies.forEach((node, reply) -> byNode.put(node, reply.findings()));
-            return CertificateFindings.ofCluster(byNode);
+            Map<String, String> chains = new TreeMap<>();
+            replies.forEach((node, reply) -> chains.put(node, reply.nodeChain()));
+            return acceptance.findings(chains).thenApply(rejected -> Stream.concat(
+                            rejected.stream(), CertificateFindings.ofCluster(byNode).stream())
+                    .toList());
         });
     }
 
