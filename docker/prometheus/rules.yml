@@ -64,14 +64,14 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.certificate }} expires in {{ $value | humanize }} days"
+          summary: "{{ $labels.certificate }} expires in {{ $value | printf `%.1f` }} days"
           description: Replace it. weir status names its nodes, and why it is not renewed.
       - alert: WeirCertificateUnusable
         expr: weir_certificate_unusable == 1
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.certificate }} on {{ $labels.instance }} does not fit its purpose, or its replacement is rejected"
+          summary: "{{ $labels.certificate }} on {{ $labels.instance }} cannot be used, or its replacement is rejected"
           description: weir status has the reason. Correct the files before the node restarts.
       - alert: WeirLimitsWithoutOwner
         expr: weir_limit_shares_awake > 0

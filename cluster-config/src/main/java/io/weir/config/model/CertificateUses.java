@@ -22,8 +22,8 @@ public record CertificateUses(
         Map<SecretRef, List<String>> trusted,
         Map<SecretRef, Revocations> revocations) {
 
-    /** @param trust the authorities of the first user, which have signed the lists */
-    public record Revocations(SecretRef trust, List<String> users) {}
+    /** @param trust the authorities of all users, which have signed the lists */
+    public record Revocations(List<SecretRef> trust, List<String> users) {}
 
     public static CertificateUses of(GatewayConfig document) {
         CertificateUses uses = new CertificateUses(
@@ -64,12 +64,14 @@ public record CertificateUses(
 
     private void add(ListenerTls.Client client, String user) {
         put(trusted, client.trust(), user);
-        client.crl()
-                .ifPresent(file -> append(
-                        revocations
-                                .computeIfAbsent(file, first -> new Revocations(client.trust(), new ArrayList<>()))
-                                .users(),
-                        user));
+        client.crl().ifPresent(file -> {
+            Revocations use =
+                    revocations.computeIfAbsent(file, first -> new Revocations(new ArrayList<>(), new ArrayList<>()));
+            if (!use.trust().contains(client.trust())) {
+                use.trust().add(client.trust());
+            }
+            append(use.users(), user);
+        });
     }
 
     private void add(Upstream upstream) {

@@ -3,6 +3,7 @@ package io.weir.node.state;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 
 /** The certificates of a {@code trust} file at one time. The JDK does not check the dates of trust anchors, so it gets only the valid ones. */
@@ -31,12 +32,16 @@ public record TrustAnchors(List<X509Certificate> all, List<X509Certificate> vali
         return of(all, now);
     }
 
-    /** For {@code weir status}. */
+    /** For {@code weir status}. One line at most, because a system's bundle has many expired roots. */
     public List<String> problems() {
-        return all.stream()
-                .filter(one -> !valid.contains(one))
+        List<X509Certificate> expired =
+                all.stream().filter(one -> !valid.contains(one)).toList();
+        String further = expired.size() < 2 ? "" : " (" + expired.size() + " in that file have expired)";
+        return expired.stream()
+                .max(Comparator.comparing(one -> one.getNotAfter().toInstant()))
                 .map(one -> "the certificate " + one.getSubjectX500Principal() + " in trust expired at "
-                        + one.getNotAfter().toInstant() + " and is ignored; replace or remove it")
+                        + one.getNotAfter().toInstant() + " and is ignored; replace or remove it" + further)
+                .stream()
                 .toList();
     }
 }

@@ -95,7 +95,7 @@ public final class CertificateManager implements CertificateService {
                 material.map(found -> held.since()),
                 material.filter(found -> found.ocsp().length > 0).isPresent(),
                 true,
-                held.fault(uses),
+                certificates.fault(held),
                 orders.of(held.declared(), material),
                 Stream.of(uses.asServer(), uses.asClient())
                         .flatMap(users -> users.getOrDefault(name, List.of()).stream())

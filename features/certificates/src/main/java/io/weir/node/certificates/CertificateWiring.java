@@ -87,7 +87,7 @@ public record CertificateWiring(
                 () -> onSchedule(used, clock.instant()));
         metrics.gauges(
                 "weir.certificate.unusable",
-                "1: the certificate does not fit its purpose, or its replacement is rejected",
+                "1: the certificate or revocation list cannot be used, or its replacement is rejected",
                 "certificate",
                 () -> unusable(used));
         metrics.counters(

@@ -84,7 +84,7 @@ record LoadedCertificate(
         }
     }
 
-    private boolean isValid(Instant now) {
+    boolean isValid(Instant now) {
         return material.isPresent()
                 && CertificateRules.validityProblem(material.get().chain(), now).isEmpty();
     }

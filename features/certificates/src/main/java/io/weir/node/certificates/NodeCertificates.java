@@ -17,9 +17,12 @@ import io.weir.node.support.NodeClock;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.PeriodicWork;
 import io.weir.node.x509.ExpiryLog;
+import io.weir.node.x509.decide.CertificateFault;
+import io.weir.node.x509.decide.CertificateHosts;
 import io.weir.node.x509.decide.CertificateRules;
 import io.weir.node.x509.decide.ExpiryLevel;
 import io.weir.policy.api.StagingException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -270,9 +273,41 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     /** By name, whether a live certificate has a critical fault. */
     Map<String, Boolean> unusable() {
         Map<String, Boolean> all = new LinkedHashMap<>();
-        CertificateUses uses = uses();
-        live().forEach(held -> all.put(held.declared().name(), held.fault(uses).critical()));
+        live().forEach(held -> all.put(held.declared().name(), fault(held).critical()));
         return all;
+    }
+
+    /** One that is not valid yet is critical, unless its listeners have valid ones for all its names. */
+    CertificateFault fault(LoadedCertificate held) {
+        CertificateUses uses = uses();
+        CertificateFault fault = held.fault(uses);
+        Instant now = clock.instant();
+        List<X509Certificate> chain =
+                held.material().map(CertificateMaterial::chain).orElse(List.of());
+        Instant start = ValidityPeriod.nextStart(chain, now);
+        if (start.equals(Instant.MAX) || held.isValid(now)) {
+            return fault;
+        }
+        String name = held.declared().name();
+        boolean presented = uses.asClient().containsKey(name)
+                || uses.asServer().getOrDefault(name, List.of()).stream()
+                        .anyMatch(listener -> !hasValidFor(listener, CertificateHosts.of(chain.get(0)), now));
+        return presented ? fault.and(CertificateFault.unfit("peers reject it until " + start)) : fault;
+    }
+
+    private boolean hasValidFor(String listener, CertificateHosts wanted, Instant now) {
+        CertificateSet live = active.live();
+        List<CertificateHosts> valid = live.all().stream()
+                .filter(one -> one.isValid(now)
+                        && live.uses()
+                                .asServer()
+                                .getOrDefault(one.declared().name(), List.of())
+                                .contains(listener))
+                .flatMap(one -> one.material().stream())
+                .map(material -> CertificateHosts.of(material.leaf()))
+                .toList();
+        return !valid.isEmpty()
+                && wanted.all().stream().allMatch(host -> valid.stream().anyMatch(one -> one.covers(host)));
     }
 
     /** Days until each live certificate's chain expires, by name; negative once expired. */

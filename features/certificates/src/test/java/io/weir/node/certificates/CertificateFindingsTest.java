@@ -128,18 +128,7 @@ class CertificateFindingsTest {
         Instant now = Instant.now();
         Files.writeString(folder.resolve("ca.pem"), clients.pem());
         Files.writeString(folder.resolve("crl.pem"), clients.crl(now, Duration.ofHours(20)));
-        CertificateUses uses = CertificateUses.of(ConfigReader.read(
-                        """
-                        weir: 1
-                        certificates: [{ name: a, uploaded: true }]
-                        listeners:
-                          - name: public
-                            address: "127.0.0.1:0"
-                            tls: { certificates: [a], client: { mode: required, trust: "file:ca.pem", crl: "file:crl.pem" } }
-                        """,
-                        "test.yaml")
-                .orThrow());
-        TrustFiles files = new TrustFiles(new LocalSecrets(folder, Map.of()), () -> TrustFiles.Entry.of(uses));
+        TrustFiles files = trustFiles(folder);
 
         UsedCertificate list = files.read(now).get(1);
         assertThat(list.name() + " " + list.usedBy()).isEqualTo("file:crl.pem [listener public]");
@@ -153,5 +142,67 @@ class CertificateFindingsTest {
         UsedCertificate kept = files.read(now).get(1);
         assertThat(kept.deadlines()).isEqualTo(list.deadlines());
         assertThat(finding(kept, now)).startsWith("critical").contains("a restart", "is not signed by it");
+    }
+
+    private static TrustFiles trustFiles(Path folder) {
+        CertificateUses uses = CertificateUses.of(ConfigReader.read(
+                        """
+                        weir: 1
+                        certificates: [{ name: a, uploaded: true }]
+                        listeners:
+                          - name: public
+                            address: "127.0.0.1:0"
+                            tls: { certificates: [a], client: { mode: required, trust: "file:ca.pem", crl: "file:crl.pem" } }
+                        """,
+                        "test.yaml")
+                .orThrow());
+        return new TrustFiles(new LocalSecrets(folder, Map.of()), () -> TrustFiles.Entry.of(uses));
+    }
+
+    /** The text of the critical fault of the lists, if they have one. */
+    private static String listFault(TrustFiles files, Path folder, String trust, String lists) throws IOException {
+        Files.writeString(folder.resolve("ca.pem"), trust);
+        Files.writeString(folder.resolve("crl.pem"), lists);
+        CertificateFault fault = files.read(Instant.now()).get(1).fault();
+        assertThat(fault.critical()).isEqualTo(!fault.text().isEmpty());
+        return fault.text();
+    }
+
+    @Test
+    void anAuthorityWithoutACurrentListIsCritical(@TempDir Path folder) throws IOException {
+        TestCa clients = TestCa.root("clients");
+        TestCa other = TestCa.root("other");
+        TrustFiles files = trustFiles(folder);
+
+        assertThat(listFault(files, folder, clients.pem(), clients.crl())).isEmpty();
+        assertThat(listFault(files, folder, clients.pem(), other.crl())).contains("no revocation list of CN=clients");
+        assertThat(listFault(files, folder, clients.pem(), other.crl())).contains("no revocation list of CN=clients");
+        assertThat(listFault(files, folder, clients.pem(), clients.crl())).isEmpty();
+        String both = clients.pem() + other.pem();
+        assertThat(listFault(files, folder, both, clients.crl()))
+                .contains("CN=other")
+                .doesNotContain("CN=clients");
+        assertThat(listFault(files, folder, both, clients.crl() + other.crl())).isEmpty();
+        String expired = other.crl(Instant.now().minus(Duration.ofDays(2)), Duration.ofDays(1));
+        assertThat(listFault(files, folder, both, clients.crl() + expired)).contains("expired");
+    }
+
+    @Test
+    void onlyTheIssuersOfClientsNeedAList(@TempDir Path folder) throws IOException {
+        TestCa root = TestCa.root("root");
+        TestCa issuing = root.intermediate("issuing");
+        TestCa retired = root.intermediate("retired");
+        TrustFiles files = trustFiles(folder);
+
+        assertThat(listFault(files, folder, root.pem(), issuing.crl())).isEmpty();
+        assertThat(listFault(files, folder, root.pem(), root.crl() + issuing.crl()))
+                .isEmpty();
+        assertThat(listFault(files, folder, root.pem(), issuing.crl())).isEmpty();
+        String all = root.pem() + issuing.pem() + retired.pem();
+        assertThat(listFault(files, folder, all, issuing.crl()))
+                .contains("CN=retired")
+                .doesNotContain("CN=root");
+        assertThat(listFault(files, folder, all, issuing.crl() + root.crl(retired.certificate())))
+                .isEmpty();
     }
 }

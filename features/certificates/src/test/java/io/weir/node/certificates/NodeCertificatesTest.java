@@ -457,6 +457,29 @@ final class NodeCertificatesTest {
     }
 
     @Test
+    void aCertificateThatIsNotValidYetIsUnusableUnlessAValidOneServesItsNames() {
+        CA.leaf("a.test").notYetValid().issue().write(folder, "early");
+        CA.leaf("b.test").issue().write(folder, "other");
+        issue().write(folder, "same");
+        Map.of("early", true, "early, other", true, "early, same", false).forEach((served, unusable) -> {
+            String text =
+                    """
+                    weir: 1
+                    certificates:
+                      - { name: early, chain: "file:early.pem", key: "file:early.key" }
+                      - { name: other, chain: "file:other.pem", key: "file:other.key" }
+                      - { name: same, chain: "file:same.pem", key: "file:same.key" }
+                    listeners: [{ name: public, address: "127.0.0.1:0", tls: { certificates: [%s] } }]
+                    """
+                            .formatted(served);
+            certificates
+                    .stage(ConfigReader.read(text, "test.yaml").orThrow(), Occasion.DECIDED)
+                    .activate();
+            assertEquals(Map.of("early", unusable, "other", false, "same", false), certificates.unusable(), served);
+        });
+    }
+
+    @Test
     void aCertificateThatNeverFitIsStillRenewed() {
         issue().write(folder, "a");
         activate(used("chain: 'file:a.pem', key: 'file:a.key'", false));

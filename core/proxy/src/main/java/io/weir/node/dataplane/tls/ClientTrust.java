@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.security.auth.x500.X500Principal;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts client certificates that chain to an unexpired CA in the trust file, permit client authentication, are within their
- * validity period and are not revoked. Immutable.
+ * validity period and are not revoked. Thread-safe.
  */
 final class ClientTrust extends RejectAllTrustManager {
     private final X509ExtendedTrustManager chains;
@@ -48,6 +49,9 @@ final class ClientTrust extends RejectAllTrustManager {
 
     /** Whether handshakes succeed with any certificate, which is then checked by {@link #ignores}. */
     private final boolean lenient;
+
+    /** The issuer of the first valid chain that had no revocation list. The files do not show intermediates that only clients send. */
+    private volatile @Nullable X500Principal unlisted;
 
     private ClientTrust(
             TrustAnchors authorities,
@@ -204,13 +208,21 @@ final class ClientTrust extends RejectAllTrustManager {
             throw new CertificateException("is revoked");
         }
         if (now.toEpochMilli() >= listEndMillis(chain)) {
+            if (unlisted == null && revoked.listsFor(chain.get(0)).isEmpty()) {
+                unlisted = chain.get(0).getIssuerX500Principal();
+            }
             throw new CertificateException("its issuer has no current certificate revocation list");
         }
     }
 
-    /** For {@code weir status}: the authorities that have expired. */
+    /** For {@code weir status}: the authorities that have expired, and an issuer of clients that has no list. */
     List<String> problems() {
-        return authorities.problems().stream().sorted().toList();
+        return Stream.concat(
+                        authorities.problems().stream(),
+                        Stream.ofNullable(unlisted)
+                                .map(issuer -> "a client certificate of " + issuer
+                                        + " was rejected, because crl has no list of that authority"))
+                .toList();
     }
 
     @Override

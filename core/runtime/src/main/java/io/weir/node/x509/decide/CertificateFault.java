@@ -13,7 +13,7 @@ public record CertificateFault(String text, boolean critical) {
         return new CertificateFault(text, false);
     }
 
-    /** The certificate in use does not fit its purpose. */
+    /** Peers reject the certificate in use, or a list rejects clients that it does not revoke. */
     public static CertificateFault unfit(String text) {
         return new CertificateFault(text, true);
     }
