@@ -108,6 +108,7 @@ public final class DryRunner {
                 Certificates.NONE,
                 Integer.MAX_VALUE,
                 Duration.ZERO);
+        traffic.loop().setVia(like.via());
     }
 
     private Run current() {
