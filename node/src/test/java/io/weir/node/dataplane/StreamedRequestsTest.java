@@ -379,9 +379,13 @@ final class StreamedRequestsTest {
                             .start())
                     .isEqualTo("413");
             assertThat(AnyWire.HTTP_1_1
-                            .ask(gateway, Message.of("POST /", "1", "content-type", type + "; charset=utf-16"))
+                            .ask(gateway, Message.of("POST /", "1", "content-type", type + "; charset=shift_jis"))
                             .start())
                     .isEqualTo("415");
+            assertThat(AnyWire.HTTP_1_1
+                            .ask(gateway, Message.of("POST /", "1\0", "content-type", type + "; charset=utf-16le"))
+                            .start())
+                    .isEqualTo("200");
             WireMessage none = client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Encoding: gzip\r\nContent-Type: "
                             + type + "\r\n" + CHUNKED + "0\r\n\r\n")
                     .answer();
