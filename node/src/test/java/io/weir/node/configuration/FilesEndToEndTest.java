@@ -65,8 +65,7 @@ class FilesEndToEndTest {
             cluster.startAgain(1);
             awaitLog(cluster, 1, "is not applied, and the stored revision 3 is in force");
             Files.writeString(file, second);
-            awaitLog(cluster, 0, file + " differs from the stored revision 3");
-            awaitLog(cluster, 1, file + " differs from the stored revision 3");
+            awaitLog(cluster, 1, file + " has not changed since it was last in force, so the later revision 3 stays");
             assertThat(body(cluster, 1)).isEqualTo("third");
         }
     }

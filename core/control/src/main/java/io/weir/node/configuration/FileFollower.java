@@ -240,8 +240,10 @@ final class FileFollower {
         log(
                 Level.WARN,
                 path + " is not applied, and the "
-                        + (revision == 0 ? "cluster has no configuration" : "stored revision stays in force") + ": "
-                        + reason);
+                        + (revision == 0
+                                ? "cluster has no configuration"
+                                : "stored revision " + revision + " is in force")
+                        + ": " + reason);
         warning = path + " cannot be applied. For the reason: weir reload --dry-run";
     }
 
