@@ -16,17 +16,17 @@ named_tests() {
 # The changed test classes, and the quick tests that protect each changed module.
 changed_tests() {
     changed=$({ git diff --name-only --no-renames HEAD; git ls-files --others --exclude-standard; } | sed 's:/pom\.xml$:/src/pom.xml:' | grep '/src/' || true)
-    for file in $(echo "$changed" | grep 'Test\.java$'); do
+    for file in $(echo "$changed" | grep '/src/test/.*Test\.java$'); do
         [ ! -f "$file" ] || echo "$file"
     done
-    for module in $(echo "$changed" | grep -v 'Test\.java$' | sed 's:/src/.*::' | sort -u); do
+    for module in $(echo "$changed" | grep -v '/src/test/.*Test\.java$' | sed 's:/src/.*::' | sort -u); do
         protecting_tests "$module"
     done
 }
 
 # protecting_tests MODULE: its quick tests, and those of its packages that lie in node because they need several features.
 protecting_tests() {
-    [ ! -d "$1/src" ] || quick_tests "$1/src"
+    [ ! -d "$1/src/test" ] || quick_tests "$1/src/test"
     [ -d "$1/src/main/java" ] || return 0
     find "$1/src/main/java" -name package-info.java | sed 's:.*/src/main/:node/src/test/:; s:/package-info.java::' | while read -r package; do
         [ ! -d "$package" ] || quick_tests "$package" -maxdepth 1
@@ -50,7 +50,7 @@ run_fast_tests() {
         done
         [ -n "$module" ] ||
             fail "there is no module '$1' with tests. Modules: $(echo */src/test core/*/src/test features/*/src/test | sed 's:/src/test::g; s:core/::g; s:features/::g')"
-        tests=$(quick_tests "$module/src")
+        tests=$(quick_tests "$module/src/test")
     fi
     if [ -z "$tests" ]; then
         echo "weir: no tests to run: no file of a module with quick tests has changed since the last commit." >&2

@@ -28,6 +28,6 @@ class FastSelectionTest {
 
         assertThat(new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .contains("/" + test + ".java")
-                .doesNotContain("EndToEndTest");
+                .doesNotContain("EndToEndTest", "/src/main/");
     }
 }
