@@ -377,7 +377,8 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         Cancellable timer = system.scheduler()
                 .scheduleOnce(
                         withTrips(LOOKUP_AFTER),
-                        () -> copies.find(key).thenAccept(copy::complete),
+                        () -> copies.find(key, endpoint -> arbiter.choose(proposal, endpoint))
+                                .thenAccept(copy::complete),
                         system.executionContext());
         CompletableFuture<SessionMessage.Assigned> first = new CompletableFuture<>();
         copy.thenAccept(found -> found.map(SessionMessage.Assigned::new).ifPresent(first::complete));

@@ -48,6 +48,11 @@ final class SessionArbiter {
         return NodeScope.clock(system).orTimeout(chosen, TIMEOUT);
     }
 
+    /** The same, with another endpoint than the proposal's. */
+    CompletionStage<String> choose(Session proposal, String endpoint) {
+        return choose(new Session(proposal.upstream(), proposal.key(), endpoint, proposal.idleMillis()));
+    }
+
     /** Gives each core node a copy of a choice, in place of the owner. */
     void announce(Session chosen) {
         agents.get().cores().forEach(core -> propose(core, chosen));

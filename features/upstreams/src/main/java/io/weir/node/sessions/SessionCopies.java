@@ -250,8 +250,13 @@ final class SessionCopies {
     /**
      * The endpoint of the newest copy that a majority of the core nodes has. An older one has missed a move. Fails if no copy is found
      * and no majority has replied, because the others may have one.
+     *
+     * <p>After a crash of all nodes, only one of them may have a copy. Another search can then miss it, and let the arbiter choose a new
+     * endpoint. So such a copy is only a proposal to the arbiter too.
+     *
+     * @param arbiter returns the choice for a proposed endpoint
      */
-    CompletionStage<Optional<String>> find(SessionKey key) {
+    CompletionStage<Optional<String>> find(SessionKey key, Function<String, CompletionStage<String>> arbiter) {
         Request request = new Request(key.upstream(), key.key());
         List<NodeCalls.Node> cores =
                 calls.nodes().stream().filter(this::keepsCopies).toList();
@@ -279,6 +284,10 @@ final class SessionCopies {
         return enough.thenCompose(done -> {
             boolean hasMajority = replies.size() * 2 > cores.size();
             Optional<String> found = newest(replies);
+            long copies = replies.stream().filter(reply -> reply.copy() != null).count();
+            if (found.isPresent() && copies < replies.size() && copies * 2 <= cores.size()) {
+                return arbiter.apply(found.get()).thenApply(Optional::of).exceptionally(failure -> found);
+            }
             return found.isPresent() || hasMajority
                     ? CompletableFuture.completedFuture(found)
                     : CompletableFuture.failedFuture(new IOException("no majority of the core nodes has replied"));

@@ -194,7 +194,7 @@ final class SessionPartition {
         var proposal = new SessionMessage.Session(key.upstream(), key.key(), assign.proposed(), assign.idleMillis());
         CompletionStage<Optional<String>> found = now - startNanos > TimeUnit.MILLISECONDS.toNanos(assign.idleMillis())
                 ? CompletableFuture.completedFuture(Optional.empty())
-                : copies.find(key);
+                : copies.find(key, endpoint -> arbiter.choose(proposal, endpoint));
         return found.thenCompose(copy -> copy.isPresent() || !copies.admit(key)
                 ? CompletableFuture.completedFuture(copy)
                 : arbiter.choose(proposal).thenApply(Optional::of));

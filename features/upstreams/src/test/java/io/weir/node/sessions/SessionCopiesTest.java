@@ -7,7 +7,9 @@ import io.weir.node.state.decide.KeyCapacity;
 import io.weir.node.testkit.LocalCalls;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +32,22 @@ class SessionCopiesTest {
 
         cached(c, "x:1", 0);
         assertThat(find(owner)).contains("x:1");
+    }
+
+    /** A search to which the last node has not replied in time has found no copy, and has asked the arbiter. */
+    @Test
+    void aCopyThatAMajorityLacksYieldsToTheChoiceOfTheArbiter() {
+        SessionCopies owner = empty(a);
+        empty(b);
+        restored(c, "x:1", 1);
+        assertThat(owner.find(KEY, proposed -> CompletableFuture.completedFuture("chosen:1")))
+                .isCompletedWithValue(Optional.of("chosen:1"));
+        assertThat(owner.find(KEY, proposed -> CompletableFuture.failedFuture(new TimeoutException())))
+                .isCompletedWithValue(Optional.of("x:1"));
+
+        restored(b, "older:1", 2);
+        assertThat(owner.find(KEY, proposed -> CompletableFuture.completedFuture("older:1")))
+                .isCompletedWithValue(Optional.of("x:1"));
     }
 
     @Test
@@ -61,7 +79,7 @@ class SessionCopiesTest {
         empty(c);
         b.reachable(false);
         c.reachable(false);
-        assertThat(owner.find(KEY)).isCompletedExceptionally();
+        assertThat(owner.find(KEY, CompletableFuture::completedFuture)).isCompletedExceptionally();
 
         c.reachable(true);
         assertThat(find(owner)).isEmpty();
@@ -140,7 +158,9 @@ class SessionCopiesTest {
     }
 
     private static Optional<String> find(SessionCopies copies) {
-        return copies.find(KEY).toCompletableFuture().join();
+        return copies.find(KEY, CompletableFuture::completedFuture)
+                .toCompletableFuture()
+                .join();
     }
 
     private SessionCopies empty(LocalCalls node) {
