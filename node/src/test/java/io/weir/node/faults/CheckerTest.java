@@ -337,6 +337,22 @@ class CheckerTest {
     }
 
     @Test
+    void anEdgeNodeLacksItsCreditAfterAStopOfAllCoreNodesOnlyUntilOneIsReady() {
+        Event stopped = fault(10, Kind.STOP.of(Host.CORES));
+        Event started = fault(12, Kind.START.of(Host.CORES));
+        Event[] listen = Host.CORES.stream()
+                .map(core -> new Event.Listening(14_000, core))
+                .toArray(Event[]::new);
+        Event used = request(15, E1, Route.CREDIT, 200, "");
+        Event failed = request(20, E1, Route.CREDIT, 503, "");
+
+        assertThat(brokenInRegions(join(listen, stopped, started, used, failed)))
+                .isEmpty();
+        assertThat(brokenInRegions(join(listen, stopped, started, used, new Event.Ready(18_000, C2), failed)))
+                .containsExactly(Promise.SERVED);
+    }
+
+    @Test
     void aCoreNodeAddsItsShareToARegionalLimitOnlyUntilItHasJoined() {
         List<Host> eu = C1.neighbours();
 

@@ -60,13 +60,18 @@ final class RegionChecks {
                 && !timeline.isStarting(request.host(), request.at());
     }
 
-    /** It has used the quota since the last start in its region. An edge node lacks the counts while its home starts in a cut. */
+    /**
+     * It has used the quota since the last start in its region. An edge node reads the counts from a core node, so it lacks them while
+     * no core node is ready, and while its home starts in a cut.
+     */
     private boolean hasCredit(Request request) {
-        if (request.host().neighbours().stream()
-                .anyMatch(host -> host.isCore()
-                        && timeline.isStarting(host, request.at())
-                        && timeline.sometime(timeline.started(host, request.at()), request.end(), state -> !state.cuts()
-                                .isEmpty()))) {
+        if (timeline.hadNoCore(request.at(), request.end())
+                || request.host().neighbours().stream()
+                        .anyMatch(host -> host.isCore()
+                                && timeline.isStarting(host, request.at())
+                                && timeline.sometime(
+                                        timeline.started(host, request.at()), request.end(), state -> !state.cuts()
+                                                .isEmpty()))) {
             return false;
         }
         long started = request.host().neighbours().stream()
