@@ -153,7 +153,9 @@ public final class Access {
         return Stream.of(
                         RuleGrants.methods(match.methods(), match.extras().strictMethods()),
                         Condition.of(Kind.LISTENER, match.listeners()),
-                        Condition.ofAddresses(match.extras().addresses()))
+                        Condition.ofAddresses(match.extras().addresses()),
+                        Condition.of(
+                                Kind.PROVISO, match.isInternal() ? List.of("a backend redirects to it") : List.of()))
                 .filter(condition -> !condition.values().isEmpty())
                 .toList();
     }

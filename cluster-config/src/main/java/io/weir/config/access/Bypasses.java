@@ -72,6 +72,7 @@ public final class Bypasses {
         }
         Bypasses bypasses = new Bypasses(new Access(config, false));
         return routes.stream()
+                .filter(route -> !route.match().isInternal())
                 .flatMap(route -> Stream.ofNullable(bypasses.byName.get(route.name())))
                 .flatMap(own -> Stream.concat(bypasses.ofGuards(own).stream(), ofPathRules(own)))
                 .toList();

@@ -109,7 +109,8 @@ final class RouteGains {
                         extras.sites(),
                         extras.scheme(),
                         extras.uri(),
-                        extras.not())
+                        extras.not(),
+                        extras.internal())
                 .toString();
     }
 

@@ -74,7 +74,8 @@ final class RoutePaths {
     }
 
     static boolean mayOverlap(Match one, Match other) {
-        return mayOverlap(pattern(one), pattern(other))
+        return one.isInternal() == other.isInternal()
+                && mayOverlap(pattern(one), pattern(other))
                 && overlap(one.methods(), other.methods())
                 && overlap(one.listeners(), other.listeners())
                 && haveCommonHosts(one.possibleHosts(), other.possibleHosts());

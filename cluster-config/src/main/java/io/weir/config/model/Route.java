@@ -270,6 +270,7 @@ public record Route(
          * @param addresses networks of the client
          * @param uri for path and query
          * @param not none of them may match
+         * @param internal it matches the redirects of backends, in place of the requests of clients
          */
         public record Extras(
                 int rank,
@@ -278,9 +279,22 @@ public record Route(
                 List<String> addresses,
                 Optional<String> scheme,
                 Optional<Pattern> uri,
-                List<Match> not) {
+                List<Match> not,
+                boolean internal) {
             public static final Extras NONE =
                     new Extras(0, false, List.of(), List.of(), Optional.empty(), Optional.empty(), List.of());
+
+            /** For the requests of clients. */
+            public Extras(
+                    int rank,
+                    boolean strictMethods,
+                    List<String> sites,
+                    List<String> addresses,
+                    Optional<String> scheme,
+                    Optional<Pattern> uri,
+                    List<Match> not) {
+                this(rank, strictMethods, sites, addresses, scheme, uri, not, false);
+            }
 
             int conditionCount() {
                 return (addresses.isEmpty() ? 0 : 1)
@@ -311,6 +325,11 @@ public record Route(
         /** A quick test before {@link #addressLists}. */
         public boolean mayHaveAddressLists() {
             return !extras.addresses().isEmpty() || !extras.not().isEmpty();
+        }
+
+        /** See {@link Extras}. */
+        public boolean isInternal() {
+            return extras.internal;
         }
 
         /** Whether it names listeners or sites. */

@@ -174,7 +174,8 @@ final class AmbiguousRoutes {
 
     /** Whether some request satisfies both. */
     private static boolean meet(Match a, Match b) {
-        if (!overlap(methods(a), methods(b))
+        if (a.isInternal() != b.isInternal()
+                || !overlap(methods(a), methods(b))
                 || !overlap(a.listeners(), b.listeners())
                 || !overlap(a.extras().sites(), b.extras().sites())) {
             return false;

@@ -47,7 +47,10 @@ final class RouteReader {
                         + " path](reference/routes.md#which-route-is-used). Unlike each"
                         + " further value of `priority`, it adds no lookup to requests.")
                 .integer("rank", 0, 0, MAX_RANK);
-        Match match = matching.map(conditions -> match(conditions, priority, rank, 0))
+        boolean internal = fields.about("The route matches no request of a client, only the [redirects of"
+                        + " backends](reference/policies/accel-redirect.md).")
+                .flag("internal", false);
+        Match match = matching.map(conditions -> match(conditions, priority, rank, internal, 0))
                 .orElseGet(() -> new Match(
                         List.of(),
                         EVERYTHING,
@@ -59,7 +62,14 @@ final class RouteReader {
                         Optional.empty(),
                         priority,
                         new Match.Extras(
-                                rank, false, List.of(), List.of(), Optional.empty(), Optional.empty(), List.of())));
+                                rank,
+                                false,
+                                List.of(),
+                                List.of(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                List.of(),
+                                internal)));
         List<String> policies = policies(
                 fields.about("The names of the route's [policies](reference/policies/README.md), in any order."));
         for (PolicyKind<?> kind : PolicyKind.where(true)) {
@@ -132,7 +142,7 @@ final class RouteReader {
         match.extras().not().forEach(negated -> registerReused(names, negated));
     }
 
-    private static Match match(MappingReader fields, int priority, int rank, int negations) {
+    private static Match match(MappingReader fields, int priority, int rank, boolean internal, int negations) {
         List<String> hosts = hostsOrRegex(fields);
         Optional<MappingReader> form = fields.about(
                                         "The path: `/exact`, `/prefix/**` (which includes `/prefix`), or"
@@ -176,7 +186,7 @@ final class RouteReader {
                         ValueTypes.COOKIE),
                 regex,
                 priority,
-                fields.reading().names().once(extras(fields, rank, negations)));
+                fields.reading().names().once(extras(fields, rank, internal, negations)));
         List<String> groups = match.groups();
         if (Set.copyOf(groups).size() < groups.size()) {
             fields.mistakes().add(fields.place(), "has two groups of the same name", "each name once");
@@ -185,7 +195,7 @@ final class RouteReader {
         return match;
     }
 
-    private static Match.Extras extras(MappingReader fields, int rank, int negations) {
+    private static Match.Extras extras(MappingReader fields, int rank, boolean internal, int negations) {
         Match.Extras extras = new Match.Extras(
                 rank,
                 fields.about("`GET` does not include `HEAD`, and requests with other methods get 404.")
@@ -211,7 +221,8 @@ final class RouteReader {
                                 + " query as it was sent. Its groups are not available to templates.")
                         .child("uri", "a mapping such as { regex: '^/a[?]b' }")
                         .flatMap(RegexReader::only),
-                negations == MAX_NEGATIONS ? List.of() : negations(fields, negations + 1));
+                negations == MAX_NEGATIONS ? List.of() : negations(fields, internal, negations + 1),
+                internal);
         extras.sites()
                 .forEach(name -> fields.reading().names().use(NameRegistry.Kind.SITE, name, fields.place("sites")));
         if (extras.strictMethods() && !fields.has("methods")) {
@@ -225,7 +236,7 @@ final class RouteReader {
     }
 
     /** One match, or a list of them. */
-    private static List<Match> negations(MappingReader fields, int depth) {
+    private static List<Match> negations(MappingReader fields, boolean internal, int depth) {
         String expected = "a mapping of conditions, such as { methods: [GET] }";
         List<MappingReader> all = fields.about("Excludes the requests that match these conditions, or one of several."
                                         + " It may contain one more `not`, for a second condition on the same"
@@ -237,7 +248,7 @@ final class RouteReader {
                 : fields.child("not", expected).stream().toList();
         all.stream().filter(MappingReader::isEmpty).forEach(one -> one.mistakes()
                 .add(one.place(), "excludes every request", expected));
-        return all.stream().map(one -> match(one, 0, 0, depth)).toList();
+        return all.stream().map(one -> match(one, 0, 0, internal, depth)).toList();
     }
 
     /** {@code { exact }} or {@code { prefix }} as a pattern; empty if it has neither. */

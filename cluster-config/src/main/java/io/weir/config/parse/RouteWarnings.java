@@ -73,6 +73,7 @@ final class RouteWarnings {
                         && match.query().isEmpty()
                         && match.cookies().isEmpty())
                 && match.extras().addresses().isEmpty()
+                && !match.isInternal()
                 && !match.methods().equals(List.of("OPTIONS"))
                 && route.forwards();
     }

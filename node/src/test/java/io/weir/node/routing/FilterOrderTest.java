@@ -56,6 +56,8 @@ class FilterOrderTest {
               - { name: authenticate, authenticate: { any-of: [{ api-key: { query: key } }] } }
               - { name: csrf, csrf: {} }
               - { name: websocket, websocket: {} }
+              - { name: upgrade, upgrade: { protocols: [tcp] } }
+              - { name: accel-redirect, accel-redirect: {} }
               - { name: request-limits, request-limits: { body: 1MiB } }
               - { name: address, address: { allow: [10.0.0.0/8] } }
               - { name: hsts, hsts: {} }
@@ -130,10 +132,10 @@ class FilterOrderTest {
         assertThat(filters(document, "GET /"))
                 .isEqualTo(
                         "RequestIdFilter ErrorPagesFilter ModelErrors ModelErrors AddHeadersFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter BanFilter StripIdentityHeadersFilter RefererFilter NginxHeadersFilter"
-                                + " AddressFilter RequestLimitsFilter WebSocketFilter CsrfFilter McpOriginFilter AuthenticateFilter DecompressFilter McpFilter AuthorizeFilter ExtAuthzFilter GrantFilter"
+                                + " AddressFilter RequestLimitsFilter WebSocketFilter UpgradeFilter CsrfFilter McpOriginFilter AuthenticateFilter DecompressFilter McpFilter AuthorizeFilter ExtAuthzFilter GrantFilter"
                                 + " ConcurrencyFilter RateLimitFilter RateLimitFilter WafFilter FingerprintFilter JsonValidationFilter GraphqlFilter CacheFilter"
                                 + " CompressFilter WebBodyFilter EntityTagFilter WafResponseFilter TransformFilter RewriteFilter TranscodeFilter"
-                                + " FaultFilter IdempotencyFilter ModelsFilter ModelListFilter BudgetFilter QuestionFilter ToolListFilter StickyFilter");
+                                + " UpgradeBodyFilter AccelRedirectFilter FaultFilter IdempotencyFilter ModelsFilter ModelListFilter BudgetFilter QuestionFilter ToolListFilter StickyFilter");
         assertThat(filters(document, "GET /other"))
                 .as("beside it")
                 .isEqualTo("StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter StickyFilter");

@@ -59,6 +59,11 @@ public interface FilterContext {
     /** Whether the request is a valid WebSocket handshake on a route that forwards. */
     boolean isWebSocket();
 
+    /** Whether the backend may switch the connection to another protocol, which may be WebSocket. No filter sees its data. */
+    default boolean isUpgrade() {
+        return isWebSocket();
+    }
+
     /** Null until the client is authenticated. */
     @Nullable
     Identity identity();

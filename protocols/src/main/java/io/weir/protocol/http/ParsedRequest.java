@@ -13,6 +13,7 @@ public final class ParsedRequest implements RequestHead {
     private String site = "";
     private boolean overTls;
     private boolean fromProxy;
+    private boolean internal;
     private static final byte[] NO_ADDRESS = new byte[4];
 
     final HeaderTable headers = new HeaderTable();
@@ -77,6 +78,7 @@ public final class ParsedRequest implements RequestHead {
         queryEnd = 0;
         http10 = false;
         hidesParent = false;
+        internal = false;
         sentLength = 0;
         clientAddress = NO_ADDRESS;
     }
@@ -119,6 +121,16 @@ public final class ParsedRequest implements RequestHead {
     public void over(boolean tls, boolean proxy) {
         overTls = tls;
         fromProxy = proxy;
+    }
+
+    /** Until the next head is parsed. */
+    public void markInternal() {
+        internal = true;
+    }
+
+    @Override
+    public boolean isInternal() {
+        return internal;
     }
 
     public void setSite(String name) {

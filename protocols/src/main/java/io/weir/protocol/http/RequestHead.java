@@ -116,6 +116,11 @@ public interface RequestHead {
         return false;
     }
 
+    /** Whether a backend has redirected the request to an internal route. */
+    default boolean isInternal() {
+        return false;
+    }
+
     /** Index of the first header called {@code name} at or after {@code from}, or -1. */
     default int indexOf(HeaderName name, int from) {
         byte[] buffer = buffer();

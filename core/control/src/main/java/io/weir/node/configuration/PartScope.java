@@ -55,7 +55,7 @@ final class PartScope {
             words(
                     "name add-headers address authenticate authorize budget cache compress concurrency cors csrf decompress errors"
                             + " ext-authz fault graphql grpc-web headers hsts https-redirect idempotency maintenance mcp models nginx-headers"
-                            + " rate-limit request-id request-limits rewrite security-headers transcode transform validate websocket"),
+                            + " rate-limit request-id request-limits rewrite security-headers transcode transform upgrade validate websocket"),
             "consumers",
             words("name groups plan api-keys basic signature-keys disabled"),
             "alerts",

@@ -19,6 +19,7 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -62,7 +63,10 @@ public final class RouteResource implements AdminExtension {
                 match.priority(),
                 match.extras().rank(),
                 match.listeners(),
-                conditions(match.extras(), secrets),
+                Stream.concat(
+                                Stream.of("internal").filter(any -> match.isInternal()),
+                                conditions(match.extras(), secrets).stream())
+                        .toList(),
                 route.policies(),
                 route.describe(),
                 "",

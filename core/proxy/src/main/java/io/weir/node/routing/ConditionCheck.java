@@ -40,6 +40,9 @@ final class ConditionCheck {
     /** The reason for each condition that the request misses. */
     List<String> failures(Match match) {
         Set<String> reasons = new LinkedHashSet<>();
+        if (match.isInternal()) {
+            return List.of("it is internal");
+        }
         if (missesHost(match)) {
             reasons.add("the host is not " + String.join(" or ", match.hosts()));
         }

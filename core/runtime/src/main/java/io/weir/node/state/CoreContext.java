@@ -56,7 +56,15 @@ public interface CoreContext extends FilterContext {
     /** Sets the sticky cookie of the response. A retry replaces it. */
     void setSessionCookie(String headerValue);
 
-    /** Sets the timeouts of a WebSocket; a lifetime of zero is unlimited. */
+    /** Passes an upgrade to one of these protocols on to the backend. Returns whether the request asks for one. */
+    default boolean allowUpgrade(List<String> protocols) {
+        return false;
+    }
+
+    /** Follows {@code X-Accel-Redirect} in the response of this route's upstream. */
+    default void allowInternalRedirect() {}
+
+    /** Sets the timeouts of an upgraded connection; a lifetime of zero is unlimited. */
     void limitTunnel(Duration idle, Duration lifetime);
 
     /**

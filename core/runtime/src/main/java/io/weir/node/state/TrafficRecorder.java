@@ -27,7 +27,7 @@ public interface TrafficRecorder {
 
     default void upstreamConnectionExpired(EndpointPlan endpoint) {}
 
-    /** A WebSocket has opened; its exchange ends when it closes. */
+    /** A WebSocket or another upgraded connection has opened; its exchange ends when it closes. */
     default void tunnelOpened(RoutePlan route) {}
 
     /** Bytes have passed through a WebSocket. */

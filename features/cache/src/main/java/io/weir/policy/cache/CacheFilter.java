@@ -60,7 +60,7 @@ public final class CacheFilter implements Filter {
             Invalidation.watch(stores, same, exchange);
             return pass(exchange, "method", "");
         }
-        if (exchange.isWebSocket() || exchange.body().length() != 0) {
+        if (exchange.isUpgrade() || exchange.body().length() != 0) {
             return Outcome.CONTINUE;
         }
         if (bypass != null && bypass.applies(exchange.current())) {
@@ -78,7 +78,7 @@ public final class CacheFilter implements Filter {
     public Outcome explain(FilterContext exchange, Consumer<String> note) {
         Method method = exchange.head().method();
         if (method != Method.GET && method != Method.HEAD
-                || exchange.isWebSocket()
+                || exchange.isUpgrade()
                 || exchange.body().length() != 0) {
             note.accept("bypass: only GET and HEAD without a body are cached");
             return Outcome.CONTINUE;

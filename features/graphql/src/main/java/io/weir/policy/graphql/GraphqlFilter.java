@@ -67,7 +67,7 @@ public final class GraphqlFilter implements Filter {
     public Outcome onRequest(FilterContext exchange) {
         RequestHead head = exchange.head();
         try {
-            if (exchange.isWebSocket()) {
+            if (exchange.isUpgrade()) {
                 throw new GraphqlRejection(GraphqlProblems.WEBSOCKET);
             }
             QueryMembers members = new QueryMembers(head.text(head.queryStart(), head.queryEnd()), json);

@@ -64,7 +64,7 @@ public final class FilesFilter implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         Method method = exchange.head().method();
-        if (method != Method.GET && method != Method.HEAD || exchange.isWebSocket()) {
+        if (method != Method.GET && method != Method.HEAD || exchange.isUpgrade()) {
             if (missing == null) {
                 return Outcome.CONTINUE;
             }

@@ -56,7 +56,7 @@ final class McpFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
-        if (exchange.isWebSocket()) {
+        if (exchange.isUpgrade()) {
             return exchange.deny(WEBSOCKET); // its messages would pass unread
         }
         switch (exchange.head().method()) {

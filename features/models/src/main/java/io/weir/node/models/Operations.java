@@ -69,7 +69,7 @@ public record Operations(List<String> patterns) {
         String method = exchange.request().method();
         boolean lists = (method.equals("GET") || method.equals("HEAD"))
                 && ModelApi.withoutTrailingSlash(exchange.request().path()).endsWith("/models");
-        return (lists || method.equals("OPTIONS")) && !exchange.isWebSocket();
+        return (lists || method.equals("OPTIONS")) && !exchange.isUpgrade();
     }
 
     private static boolean matches(String pattern, String method, String path) {

@@ -170,7 +170,10 @@ final class Catalog {
         if (!entry.plans.isEmpty() || entry.described().isPresent()) {
             entries.add(entry);
         }
-        if (version.isEmpty() && match.headers().isEmpty() && match.query().isEmpty()) {
+        if (version.isEmpty()
+                && !match.isInternal()
+                && match.headers().isEmpty()
+                && match.query().isEmpty()) {
             plainRoutes.add(entry);
         }
     }

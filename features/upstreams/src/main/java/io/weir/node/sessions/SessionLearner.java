@@ -101,7 +101,7 @@ final class SessionLearner implements ResponseTranslation, Supplier<ResponseTran
     }
 
     void watch() {
-        if (exchange.isWebSocket()) {
+        if (exchange.isUpgrade()) {
             exchange.onUpstreamHead(this::onHandshake);
         }
         exchange.response().translate(this);

@@ -260,6 +260,13 @@ final class BufferedRequestBody implements RequestBody {
         }
     }
 
+    /** Continues without a body. What the client still sends is not read. */
+    void drop() {
+        clear();
+        begin();
+        replacement = BodyCollector.NOTHING;
+    }
+
     /** Releases all buffers. */
     void clear() {
         collector.clear();

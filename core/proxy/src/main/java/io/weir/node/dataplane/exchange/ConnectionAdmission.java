@@ -86,7 +86,7 @@ public final class ConnectionAdmission {
 
     /** When a WebSocket on a draining connection is closed. */
     long tunnelEndNanos() {
-        return drainStartNanos + WebSocketTunnel.closeAfterNanos(graceNanos, all.random());
+        return drainStartNanos + Tunnel.closeAfterNanos(graceNanos, all.random());
     }
 
     /** Why a new request is not served; null if it is. */

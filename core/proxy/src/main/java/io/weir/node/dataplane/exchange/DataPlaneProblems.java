@@ -27,6 +27,8 @@ final class DataPlaneProblems {
     static final Problem BAD_HANDSHAKE = Problem.of(400, "bad-request", "The request is malformed");
     static final Problem NO_WEBSOCKET =
             Problem.of(502, "websocket-unsupported", "The upstream does not support WebSockets over HTTP/2");
+    static final Problem NO_UPGRADE =
+            Problem.of(502, "upgrade-unsupported", "The upstream uses HTTP/2, which has no such upgrades");
     static final Problem WEBSOCKET_VERSION = Problem.of(426, "websocket-version", "Unsupported WebSocket version");
     static final Problem UNAUTHENTICATED = Problem.of(401, "unauthenticated", "Authentication required");
     static final Problem CLIENT_CERTIFICATE =
@@ -42,6 +44,11 @@ final class DataPlaneProblems {
             .withDetail("This listener supports only HTTP/2");
     static final Problem LOOP = Problem.of(508, "loop-detected", "The request is forwarded in a loop")
             .withDetail("It has already passed this gateway " + Via.MAX_PASSES + " times");
+    static final Problem BAD_REDIRECT = Problem.of(502, "bad-redirect", "The upstream's internal redirect has failed")
+            .withDetail("Its target is not one path, or has the segment ..");
+    static final Problem NO_INTERNAL_ROUTE = BAD_REDIRECT.withDetail("No internal route matches its target");
+    static final Problem TOO_MANY_REDIRECTS = BAD_REDIRECT.withDetail(
+            "The request has already been redirected " + InternalRedirect.MAX_REDIRECTS + " times");
     static final Problem INTERNAL = Problem.of(500, "internal-error", "Internal error");
     static final Problem TOO_MANY_CONNECTIONS = Problem.of(503, "too-many-connections", "Too many connections");
     static final Problem NO_ENDPOINT = Problem.of(503, "no-endpoint", "No healthy upstream endpoint");

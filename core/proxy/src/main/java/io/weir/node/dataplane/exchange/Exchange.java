@@ -40,9 +40,12 @@ import io.weir.protocol.http.HeadFault;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedRequest;
+import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestParser;
+import io.weir.protocol.http.UpgradeOffer;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -98,6 +101,15 @@ public final class Exchange {
     PreparedRoute preparedRoute;
 
     boolean webSocket;
+
+    /** The other protocols that the backend is offered; after its 101, the one that it has chosen. */
+    @Nullable
+    UpgradeOffer upgrade;
+
+    /** Null unless a backend has handed the request over to an internal route. */
+    @Nullable
+    InternalRedirect redirect;
+
     final RouteMatch match = new RouteMatch();
     private final LoopExchanges traffic;
     private final RequestParser parser;
@@ -137,6 +149,8 @@ public final class Exchange {
         snapshot = Snapshot.EMPTY;
         preparedRoute = null;
         webSocket = false;
+        upgrade = null;
+        redirect = null;
         progress.clear();
         setWeight(1);
         enter(Phase.READ_HEAD);
@@ -360,13 +374,10 @@ public final class Exchange {
             respondWithProblem(problem == null ? RequestChecks.noRoute(match, this) : problem);
             return;
         }
-        plan = snapshot.routing().branchOfSession(plan, context);
-        record.route = plan;
-        preparedRoute = traffic.preparedRoutes.of(plan);
+        Problem handshake = enterRoute(plan);
         if (record.trace != null) {
-            record.trace.sample(plan.name());
+            record.trace.sample(route().name());
         }
-        Problem handshake = fields.upgrade() < 0 ? null : RequestChecks.checkUpgrade(this, plan);
         boolean behind = loop.isBehind(record.startNanos);
         if (handshake != null) {
             respondWithProblem(handshake);
@@ -380,6 +391,14 @@ public final class Exchange {
             progress.accepted = true;
             runFilters();
         }
+    }
+
+    /** Returns what is wrong with a WebSocket handshake, or null. */
+    private @Nullable Problem enterRoute(RoutePlan matched) {
+        RoutePlan plan = snapshot.routing().branchOfSession(matched, context);
+        record.route = plan;
+        preparedRoute = traffic.preparedRoutes.of(plan);
+        return request.headers().upgrade() < 0 ? null : RequestChecks.checkUpgrade(this, plan);
     }
 
     /** The request while it waits for a loop that is behind. */
@@ -697,6 +716,62 @@ public final class Exchange {
         continueWith(this::runFilters);
     }
 
+    /** Follows the {@code X-Accel-Redirect} of this response, which the forwarder has left. */
+    void redirectInternally(ParsedResponse head) {
+        InternalRedirect kept = redirect == null ? new InternalRedirect(request, route()) : redirect;
+        Optional<byte[]> target = kept.take(head, response);
+        redirect = kept;
+        leaveRoute();
+        if (client() instanceof DiscardingClientStream) {
+            client().abort();
+        } else if (kept.isExhausted()) {
+            respondWithProblem(DataPlaneProblems.TOO_MANY_REDIRECTS);
+        } else if (target.isEmpty() || !kept.load(target.get(), parser, request)) {
+            kept.restore(parser, request);
+            respondWithProblem(DataPlaneProblems.BAD_REDIRECT);
+        } else {
+            continueWith(this::enterInternalRoute);
+        }
+    }
+
+    /** The caller stays known, and the request has no body from here on. */
+    private void leaveRoute() {
+        enter(Phase.DECIDE);
+        context.slots.release(record, body.data());
+        context.leaveRoute();
+        forwarding.clear();
+        response.endWatch();
+        response.clear();
+        held.drop();
+        changes.clear();
+        changes.removeClientHeader(requestId.header().name());
+        tellClientCertificate();
+        progress.nextFilter = 0;
+        progress.admitted = false;
+        progress.mirrored = false;
+        record.cache = null;
+        webSocket = false;
+        upgrade = null;
+    }
+
+    /** The request's own revision has been released, so the current one decides. */
+    private void enterInternalRoute() {
+        snapshot = loop.snapshots().current();
+        request.markInternal();
+        useDatabases();
+        RoutePlan plan = snapshot.routing().match(request, match);
+        if (plan == null) {
+            respondWithProblem(DataPlaneProblems.NO_INTERNAL_ROUTE);
+            return;
+        }
+        Problem handshake = enterRoute(plan);
+        if (handshake == null) {
+            runFilters();
+        } else {
+            respondWithProblem(handshake);
+        }
+    }
+
     /** Whether the problem is one of the upstream, and another is to be tried. */
     private boolean failsOver(Problem problem) {
         return context.failover != null
@@ -853,6 +928,10 @@ public final class Exchange {
 
     private void record() {
         response.endWatch();
+        if (redirect != null) {
+            redirect.restore(parser, request);
+            record.route = redirect.route;
+        }
         context.end();
         context.slots.release(record, progress.decided ? body.data() : 0);
         if (progress.background) {
@@ -1024,6 +1103,9 @@ public final class Exchange {
         snapshot = first.snapshot;
         request.from(first.request);
         request.locateAs(first.request);
+        if (first.request.isInternal()) {
+            request.markInternal();
+        }
         requestId.make(loop, first.requestId.header());
         RoutePlan plan = read ? snapshot.routing().match(request, match) : null;
         enter(Phase.DECIDE);

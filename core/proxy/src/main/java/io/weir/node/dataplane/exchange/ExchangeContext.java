@@ -29,6 +29,7 @@ import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.UpgradeOffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -99,6 +100,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     private @Nullable Runnable atEnd;
     private int timesSentElsewhere;
     private boolean once;
+    private boolean followsRedirect;
     private @Nullable Future<?> delay;
 
     ExchangeContext(Exchange exchange, LoopExchanges traffic) {
@@ -112,6 +114,12 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
         identity = null;
         token = null;
         callerPlace = null;
+        timesSent = 0;
+        leaveRoute();
+    }
+
+    /** Forgets what the filters have decided, except who the caller is. */
+    void leaveRoute() {
         denied = null;
         plugin = null;
         headListener = null;
@@ -120,9 +128,9 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
         elsewhere = false;
         stuckTo = null;
         failover = null;
-        timesSentElsewhere = 0;
-        timesSent = 0;
+        timesSentElsewhere = timesSent;
         once = false;
+        followsRedirect = false;
         extraWaitNanos = 0;
         tunnelIdleNanos = TUNNEL_IDLE.toNanos();
         tunnelLifetimeNanos = 0;
@@ -339,6 +347,27 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Override
     public boolean isWebSocket() {
         return exchange.webSocket;
+    }
+
+    @Override
+    public boolean isUpgrade() {
+        return exchange.webSocket || exchange.upgrade != null;
+    }
+
+    @Override
+    public boolean allowUpgrade(List<String> protocols) {
+        exchange.upgrade = exchange.webSocket ? null : UpgradeOffer.of(exchange.request, protocols);
+        return exchange.upgrade != null;
+    }
+
+    @Override
+    public void allowInternalRedirect() {
+        followsRedirect = true;
+    }
+
+    /** Whether this head of the upstream hands the request over to an internal route. */
+    boolean isRedirectedBy(ParsedResponse head) {
+        return followsRedirect && InternalRedirect.isRequested(head);
     }
 
     @Override

@@ -27,6 +27,7 @@ import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.UpgradeOffer;
 import io.weir.protocol.http.WebSocketHandshake;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -72,7 +73,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
     /** What was waiting for the client when the response last moved. */
     private long unsentBytes;
 
-    private @Nullable WebSocketTunnel tunnel;
+    private @Nullable Tunnel tunnel;
 
     Forwarder(Exchange exchange, LoopExchanges traffic) {
         this.exchange = exchange;
@@ -303,7 +304,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         deadlines.onConnected();
         use.onConnected();
         taken.begin(hedge == null ? sink(taken) : hedge.watch(taken, sink(taken)), isHead());
-        if (exchange.webSocket && !taken.requestTunnel(exchange.request)) {
+        if (exchange.context.isUpgrade() && !taken.requestTunnel(exchange.request, exchange.webSocket)) {
             connection = null;
             onNoTunnel();
             return;
@@ -336,7 +337,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
     /** Nothing was sent, so asking the same endpoint for another connection is no retry. */
     private void onNoTunnel() {
         if (needsHttp1 || use.endpoint().protocol() != UpstreamProtocol.AUTO) {
-            giveUp(DataPlaneProblems.NO_WEBSOCKET);
+            giveUp(exchange.webSocket ? DataPlaneProblems.NO_WEBSOCKET : DataPlaneProblems.NO_UPGRADE);
             return;
         }
         needsHttp1 = true;
@@ -514,7 +515,10 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
 
     @Override
     public boolean acceptsTunnel(ParsedResponse head) {
-        return exchange.webSocket && WebSocketHandshake.isAccepted(exchange.request, head);
+        UpgradeOffer offer = exchange.upgrade;
+        return offer == null
+                ? exchange.webSocket && WebSocketHandshake.isAccepted(exchange.request, head)
+                : offer.choice(head).isPresent();
     }
 
     @Override
@@ -554,6 +558,11 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         }
         if (exchange.context.headListener != null) {
             exchange.context.headListener.accept(head);
+        }
+        if (translated == null && exchange.context.isRedirectedBy(head)) {
+            replaced(head.status(), ended);
+            exchange.redirectInternally(head);
+            return;
         }
         WatchedResponse watch = exchange.response.watched;
         if (watch != null && bound) { // personal, although the request has no credentials
@@ -605,17 +614,20 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
         exchange.enter(Phase.TUNNEL);
         exchange.releaseRevision();
         exchange.record.status = head.status();
+        if (exchange.upgrade != null) {
+            exchange.upgrade = exchange.upgrade.choice(head).orElseThrow();
+        }
         exchange.context.slots.onResponseHead(
                 exchange.record, exchange.bodyReader().data());
         exchange.client().sendHead(head, BodyReader.Framing.FRAMES, in, start, 0, false);
-        WebSocketTunnel begun = new WebSocketTunnel(exchange, this, taken);
+        Tunnel begun = new Tunnel(exchange, this, taken);
         tunnel = begun;
         begun.begin(in, start, length);
         exchange.onDrain();
     }
 
-    WebSocketTunnel tunnel() {
-        WebSocketTunnel known = tunnel;
+    Tunnel tunnel() {
+        Tunnel known = tunnel;
         if (known == null) {
             throw new IllegalStateException("the exchange is not a tunnel");
         }
@@ -635,7 +647,7 @@ final class Forwarder implements ConnectionRequester, ResponseSink {
     }
 
     private void closeTunnel() {
-        WebSocketTunnel known = tunnel;
+        Tunnel known = tunnel;
         if (known != null) {
             known.detach();
             tunnel = null;

@@ -54,7 +54,7 @@ final class HedgedRequest implements ConnectionRequester {
     /** Null if this request must not be sent twice. */
     static @Nullable HedgedRequest of(Exchange exchange, Forwarder forwarder, LoopExchanges traffic, Hedge hedge) {
         if (!hedge.idempotent() && !exchange.changes.retriedMethod().isIdempotent()
-                || exchange.webSocket
+                || exchange.context.isUpgrade()
                 || exchange.context.isSentOnce()
                 || exchange.isOwnTraffic()
                 || BoundConnections.hasCredentials(exchange.request)) {

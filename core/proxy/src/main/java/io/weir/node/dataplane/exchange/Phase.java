@@ -8,7 +8,7 @@ enum Phase {
     CONNECT,
     FORWARD,
     RESPOND,
-    /** A WebSocket: bytes in both directions. */
+    /** After an upgrade, such as a WebSocket: bytes in both directions. */
     TUNNEL,
     /** The response is sent; the rest of the request body is discarded. */
     DRAIN,

@@ -118,7 +118,7 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
     void start() {
         replay.sendAgain(stream);
         TranslatedRequestBody translation = translated;
-        if (translation == null ? exchange.bodyReader().ended() : translation.isDelivered()) {
+        if (translation == null ? isEmpty() || exchange.bodyReader().ended() : translation.isDelivered()) {
             end();
         } else {
             forwarding.deadlines.set(

@@ -52,7 +52,7 @@ final class RequestCopies {
             }
         }
         if (copies != null) {
-            if (exchange.webSocket || BoundConnections.hasCredentials(exchange.request)) {
+            if (exchange.context.isUpgrade() || BoundConnections.hasCredentials(exchange.request)) {
                 copies.skipAll(MirrorSkip.UNSUPPORTED);
             }
             copies.skipSmallerThan(exchange.held.length());

@@ -74,6 +74,8 @@ final class RequestHeadWriter {
         }
         if (exchange.webSocket) {
             out.add(UPGRADE);
+        } else if (exchange.upgrade != null) {
+            out.add(exchange.upgrade.lines());
         }
         if (http2 && (exchange.call.needsTrailers() || asksForTrailers(request))) {
             out.add(TE);

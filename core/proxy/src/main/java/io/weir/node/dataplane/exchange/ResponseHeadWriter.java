@@ -25,7 +25,6 @@ public final class ResponseHeadWriter {
     private static final byte[] CHUNKED = Octets.ascii("Transfer-Encoding: chunked\r\n");
     private static final byte[] CLOSE = Octets.ascii("Connection: close\r\n");
     private static final byte[] KEEP_ALIVE = Octets.ascii("Connection: keep-alive\r\n");
-    private static final byte[] UPGRADE = Octets.ascii(WebSocketHandshake.UPGRADE_LINES);
     private static final byte[] VIA = Octets.ascii("Via: 1.1 weir\r\n");
     private static final byte[] CONTENT_TYPE = Octets.ascii("Content-Type: ");
     private static final byte[] CONTENT_LENGTH = Octets.ascii("Content-Length: ");
@@ -46,12 +45,15 @@ public final class ResponseHeadWriter {
         /** To an HTTP/1.0 client that asked for it. */
         KEEP_ALIVE,
         CLOSE,
-        /** The connection becomes a WebSocket. */
+        /** The connection switches to another protocol. */
         UPGRADE
     }
 
     /** Writes an upstream head; {@code chunked} if the body is forwarded in chunks. */
-    public static void write(HeadBuffer out, ParsedResponse head, boolean chunked, Exchange exchange) {
+    public static void write(HeadBuffer out, ParsedResponse received, boolean chunked, Exchange exchange) {
+        ParsedResponse head = exchange.redirect == null
+                ? received
+                : exchange.redirect.amend(received, exchange.progress.admitted || exchange.record.cache != null);
         PreparedRoute preparedRoute = exchange.preparedRoute;
         byte[] buffer = head.buffer();
         HeaderTable fields = head.headers();
@@ -172,13 +174,17 @@ public final class ResponseHeadWriter {
             out.add(lines.apply(Objects.requireNonNullElse(exchange.record.cache, "")));
         }
         out.add(edits);
+        if (exchange.redirect != null) {
+            exchange.redirect.addLines(out);
+        }
         if (exchange.client().settings().http3() && !exchange.isOwnTraffic()) {
             advertiseHttp3(out, exchange.request);
         }
         switch (exchange.persistence()) {
             case CLOSE -> out.add(CLOSE);
             case KEEP_ALIVE -> out.add(KEEP_ALIVE);
-            case UPGRADE -> out.add(UPGRADE);
+            case UPGRADE ->
+                out.add(exchange.upgrade == null ? WebSocketHandshake.UPGRADE_LINES : exchange.upgrade.lines());
             case USUAL -> {}
         }
         out.line();

@@ -77,6 +77,10 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
             ParsedResponse received, BodyReader.Framing framing, ByteBuf in, int start, int length, boolean ended) {
         responded = true;
         ParsedResponse response = to.relocated(received);
+        if (!untouched && exchange.context.isRedirectedBy(response)) {
+            untouched = true;
+            to.withoutTranslation();
+        }
         if (untouched) {
             to.onHead(response, framing, in, start, length, ended);
             return;

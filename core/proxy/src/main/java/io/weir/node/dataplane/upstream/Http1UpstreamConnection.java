@@ -182,7 +182,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     }
 
     @Override
-    public boolean requestTunnel(ParsedRequest request) {
+    public boolean requestTunnel(ParsedRequest request, boolean webSocket) {
         return true;
     }
 

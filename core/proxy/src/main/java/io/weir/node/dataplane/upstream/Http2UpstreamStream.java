@@ -81,8 +81,8 @@ final class Http2UpstreamStream implements UpstreamStream {
     }
 
     @Override
-    public boolean requestTunnel(ParsedRequest request) {
-        if (connection.takesTunnels()) {
+    public boolean requestTunnel(ParsedRequest request, boolean webSocket) {
+        if (webSocket && connection.takesTunnels()) {
             accept = WebSocketHandshake.accept(request);
             return true;
         }

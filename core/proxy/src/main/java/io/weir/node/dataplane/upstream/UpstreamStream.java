@@ -34,8 +34,10 @@ public interface UpstreamStream {
     /**
      * Marks the next head as a tunnel request, whose acceptance is reported as an HTTP/1.1 101. Returns false if the
      * endpoint does not support tunnels; nothing may then be sent.
+     *
+     * @param webSocket false for another protocol
      */
-    boolean requestTunnel(ParsedRequest request);
+    boolean requestTunnel(ParsedRequest request, boolean webSocket);
 
     /** {@code ended}: the request has no body. */
     void sendHead(HeadBuffer lines, boolean ended);

@@ -43,6 +43,7 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
     private final int rank;
     private final int conditionCount;
     private final boolean local;
+    private final boolean internal;
     private final boolean strictMethods;
 
     /** @param value null to test only for presence */
@@ -75,6 +76,7 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
         rank = match.extras().rank();
         conditionCount = match.fieldCount();
         local = match.isLocal();
+        internal = match.isInternal();
         extras = ExtraConditions.of(match);
         otherMethods = match.methods().isEmpty()
                 ? NO_TEXTS
@@ -128,7 +130,8 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
     /** Chooses the route if all conditions hold. If only the method differs, records the allowed ones in {@code captures}. */
     @Override
     public int choose(byte[] path, int end, RequestHead head, Captures captures) {
-        if (!onListener(head)
+        if (internal != head.isInternal()
+                || !onListener(head)
                 || !hasHeaders(head)
                 || !hasQuery(head)
                 || !hasCookies(head)

@@ -21,13 +21,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("wire")
-final class WebSocketTunnelTest {
+final class TunnelClosingTest {
     @ParameterizedTest
     @CsvSource({"0, 0, 0", "10000, 5000, 7500", "60000, 30000, 55000"})
     void closesAreSpreadOverTheSecondHalfOfTheGraceTime(long graceMillis, long first, long last) {
         LongSummaryStatistics closes = new Random(1)
                 .longs(10_000)
-                .map(random -> WebSocketTunnel.closeAfterNanos(TimeUnit.MILLISECONDS.toNanos(graceMillis), random))
+                .map(random -> Tunnel.closeAfterNanos(TimeUnit.MILLISECONDS.toNanos(graceMillis), random))
                 .map(TimeUnit.NANOSECONDS::toMillis)
                 .summaryStatistics();
         assertThat(closes.getMin()).isBetween(first, first + 100);

@@ -8,11 +8,12 @@ import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.node.state.TrafficRecorder;
 
 /**
- * Relays WebSocket bytes unchanged after a 101 until both sides have ended. The gateway only inserts a Close, at a
- * frame boundary: 1001 (going away) on drain or timeout, 1008 (policy violation) when the client's credential becomes
- * invalid. Confined to its loop.
+ * Relays bytes unchanged after a 101 until both sides have ended. Confined to its loop.
+ *
+ * <p>The gateway ends a WebSocket with a Close at a frame boundary: 1001 (going away) on drain or timeout, 1008 (policy violation) when
+ * the client's credential becomes invalid. It does not know other protocols, and resets their connections.
  */
-final class WebSocketTunnel {
+final class Tunnel {
     /** Time allowed for the closing handshake, once either side or the gateway starts it. */
     private static final long CLOSING_NANOS = 5_000_000_000L;
 
@@ -43,7 +44,7 @@ final class WebSocketTunnel {
         boolean ended;
     }
 
-    WebSocketTunnel(Exchange exchange, Forwarder forwarding, UpstreamStream backend) {
+    Tunnel(Exchange exchange, Forwarder forwarding, UpstreamStream backend) {
         this.exchange = exchange;
         this.forwarding = forwarding;
         this.backend = backend;
@@ -70,7 +71,9 @@ final class WebSocketTunnel {
 
     private void touch() {
         if (!leaving) {
-            long patience = toBackend.ended || toClient.ended ? Math.min(idleNanos, CLOSING_NANOS) : idleNanos;
+            // Other protocols go on after one direction has ended, as docker exec does after the end of its input.
+            boolean closes = exchange.webSocket && (toBackend.ended || toClient.ended);
+            long patience = closes ? Math.min(idleNanos, CLOSING_NANOS) : idleNanos;
             exchange.client().setDeadline(Math.min(System.nanoTime() + patience, lastNanos));
         }
     }
@@ -118,6 +121,9 @@ final class WebSocketTunnel {
 
     /** Scans all the bytes and returns how many to forward. */
     private int pass(Direction way, ByteBuf in, int start, int end) {
+        if (!exchange.webSocket) {
+            return end - start;
+        }
         WebSocketFrameScanner frames = way.frames;
         if (!leaving || way.cut || frames.closed()) {
             frames.follow(in, start, end);
@@ -180,6 +186,10 @@ final class WebSocketTunnel {
             return;
         }
         leaving = true;
+        if (!exchange.webSocket) {
+            exchange.client().abort();
+            return;
+        }
         exchange.client().setDeadline(System.nanoTime() + CLOSING_NANOS);
         if (isBetweenFrames(toClient)) {
             sendCloseToClient();
@@ -213,7 +223,7 @@ final class WebSocketTunnel {
 
     /** Handles the idle, lifetime and closing timeouts. */
     void onDeadline() {
-        if (leaving || toBackend.ended || toClient.ended) {
+        if (leaving || toClient.ended || toBackend.ended && exchange.webSocket) {
             finish();
         } else {
             startClose();
