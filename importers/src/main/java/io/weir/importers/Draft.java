@@ -154,7 +154,7 @@ final class Draft {
     }
 
     static void block(Map<String, Object> route) {
-        route.keySet().retainAll(Set.of("name", "match", "priority", "rank"));
+        route.keySet().retainAll(Set.of("name", "internal", "match", "priority", "rank"));
         route.put("respond", NOT_IMPORTED);
     }
 
@@ -167,7 +167,8 @@ final class Draft {
         defaults.put("paths", map("case", "sensitive", "trailing-slash", "significant"));
         origin.differs(
                 "Weir always sets X-Forwarded-For, -Proto and -Host, and drops those of untrusted clients; it routes and forwards paths in normal form (paths.md)");
-        origin.differs("of all upgrades, it passes on WebSockets and no others, on every route");
+        origin.differs(
+                "it passes on WebSockets on every route, and other upgrades only if a policy upgrade names them");
         origin.differs("it adds and removes some headers of its own (import.md)");
     }
 

@@ -2,7 +2,6 @@ package io.weir.importers;
 
 import io.weir.importers.RequestTest.Kind;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -22,10 +21,7 @@ final class HaproxyCondition {
     private static final Pattern WITHOUT_PORT =
             Pattern.compile(",(host_only|(field|word)\\(1,:\\)|regsub\\(:[^,]*,\\))");
 
-    /** What HAProxy still knows of a request when its response arrives, and what it has forgotten. */
-    private static final Pattern LASTING = Pattern.compile(
-            "always_\\w+|ssl_fc(_sni\\w*)?|dst_port|src|method|env\\(\\w+\\)|var\\((txn|sess)\\.[\\w.]+\\)");
-
+    /** What HAProxy has forgotten of a request when its response arrives. */
     private static final Pattern FORGOTTEN =
             Pattern.compile("(path|pathq|base|url)(_(beg|end|reg|sub|dom|dir))?(,.*)?|req\\.f?hdr\\(.*");
 
@@ -131,11 +127,7 @@ final class HaproxyCondition {
                     method = words.get(++at);
                 } else if (flag.equals("-f") && at + 1 < words.size()) {
                     try {
-                        Conversion.read(Path.of(words.get(++at)))
-                                .lines()
-                                .map(String::strip)
-                                .filter(line -> !line.matches("|#.*"))
-                                .forEach(values::add);
+                        values.addAll(HaproxyParser.entries(words.get(++at)));
                     } catch (IOException e) {
                         return Optional.empty();
                     }
@@ -194,7 +186,8 @@ final class HaproxyCondition {
         if (moment != Moment.REQUEST && expression.equals("status")) {
             return status(words.subList(1, words.size()));
         }
-        if (moment != Moment.REQUEST && !LASTING.matcher(expression).matches()) {
+        if (moment != Moment.REQUEST
+                && !HaproxyState.LASTING.matcher(expression).matches()) {
             if (moment == Moment.OWN_RESPONSE || !FORGOTTEN.matcher(expression).matches()) {
                 return Condition.UNKNOWN;
             }

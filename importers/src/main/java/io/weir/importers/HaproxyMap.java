@@ -1,8 +1,6 @@
 package io.weir.importers;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -39,32 +38,26 @@ record HaproxyMap(List<Entry> entries, String otherwise) {
         String method = Objects.requireNonNullElse(lookup.group("method"), "str");
         Map<String, String> values = new LinkedHashMap<>();
         try {
-            Conversion.read(Path.of(lookup.group("file")))
-                    .lines()
-                    .map(String::strip)
-                    .filter(line -> !line.matches("|#.*"))
+            HaproxyParser.entries(lookup.group("file")).stream()
                     .map(line -> line.split("[ \t]+", 2))
                     .filter(pair -> method.equals("reg") || !sample.contains(",lower") || isLowerCase(pair[0]))
                     .forEach(pair -> values.putIfAbsent(pair[0], pair.length > 1 ? pair[1] : ""));
         } catch (IOException unreadable) {
             return Optional.empty();
         }
-        List<String> keys = values.keySet().stream()
-                .sorted(Comparator.comparing(key -> method.equals("str") ? values.get(key) : "", String::compareTo))
+        // Whole texts with one value share a route. Regexes stay apart, because their groups may have equal names.
+        Map<String, List<String>> groups = values.keySet().stream()
                 .sorted(Comparator.comparingInt(key -> -specificity(method, key)))
+                .collect(Collectors.groupingBy(
+                        key -> method.equals("str") ? values.getOrDefault(key, "") : key,
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        List<Entry> entries = groups.values().stream()
+                .map(keys -> new Entry(
+                        Stream.concat(Stream.of(sample, "-m", method, "--"), keys.stream())
+                                .toList(),
+                        lookup.group("before") + values.get(keys.get(0)) + lookup.group("after")))
                 .toList();
-        List<Entry> entries = new ArrayList<>();
-        for (int first = 0, next = 0; first < keys.size(); first = next) {
-            String value = values.get(keys.get(first));
-            // Equal keys with one value share a route. Regexes stay apart, because their groups may have equal names.
-            do {
-                next++;
-            } while (method.equals("str") && next < keys.size() && Objects.equals(values.get(keys.get(next)), value));
-            entries.add(new Entry(
-                    Stream.concat(Stream.of(sample, "-m", method, "--"), keys.subList(first, next).stream())
-                            .toList(),
-                    lookup.group("before") + value + lookup.group("after")));
-        }
         return Optional.of(new HaproxyMap(
                 entries,
                 lookup.group("before")

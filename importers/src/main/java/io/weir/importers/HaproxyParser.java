@@ -71,6 +71,15 @@ final class HaproxyParser {
         return parser.root;
     }
 
+    /** The lines of a map or of a file of patterns, without comments. */
+    static List<String> entries(String file) throws IOException {
+        return Conversion.read(Path.of(file))
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.matches("|#.*"))
+                .toList();
+    }
+
     /** Quotes can begin and end within a word. Only double quotes have variables. */
     private List<String> words(String line) {
         List<String> words = new ArrayList<>();

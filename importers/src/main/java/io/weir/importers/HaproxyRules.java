@@ -5,7 +5,6 @@ import static io.weir.importers.HaproxyImport.after;
 
 import io.weir.importers.RequestTest.Kind;
 import io.weir.importers.RouteList.Leaf;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -107,24 +106,13 @@ final class HaproxyRules {
                     state.requests, choice, "its backend is neither a fixed name nor in a map that can be read here"));
         }
         choice.differs("the entries of the map become routes, so later changes of the map have no effect");
-        List<Leaf> leaves = new ArrayList<>();
-        Optional<Requests> rest = Optional.of(state.requests);
-        for (HaproxyMap.Entry entry : map.get().entries()) {
-            if (rest.isEmpty()) {
-                break;
-            }
-            Requests.Split split = rest.get().split(HaproxyCondition.ofEntry(entry, choice, frontend, state));
-            for (Requests matched : split.matched()) {
-                leaves.addAll(
-                        matched.exact()
-                                ? named(state.copy(matched), entry.text())
-                                : List.of(Leaf.blocked(matched, choice, "routes cannot test an entry of its map")));
-            }
-            rest = split.rest();
-        }
-        rest.ifPresent(
-                others -> leaves.addAll(named(state.copy(others), map.get().otherwise())));
-        return leaves;
+        return state.requests.first(
+                map.get().entries(),
+                entry -> HaproxyCondition.ofEntry(entry, choice, frontend, state),
+                (entry, matched) -> matched.exact()
+                        ? named(state.copy(matched), entry.text())
+                        : List.of(Leaf.blocked(matched, choice, "routes cannot test an entry of its map")),
+                others -> named(state.copy(others), map.get().otherwise()));
     }
 
     /** For a name that no backend has, HAProxy uses the default backend, and tries no further rule. */
@@ -414,6 +402,7 @@ final class HaproxyRules {
                     "respond", map("status", status(words, words.contains("status") ? "status" : "deny_status", 403)));
         } else if (rule.name.equals("monitor-uri")) {
             frontend.all("monitor").forEach(line -> line.impossible("the path always gets 200"));
+            rule.differs("the response has no body");
             action.put("respond", map("status", 200));
         } else if (rule.name.endsWith("use-service") && rule.value().equals("prometheus-exporter")) {
             rule.differs("it gets 404: metrics are on Weir's admin port");

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  * database. So a backend whose checks Weir cannot repeat is not imported. Single use.
  */
 final class HaproxyServers {
+    private static final long MAX_PROBES = 100;
+
     private static final Pattern CONVERTED = Pattern.compile(
             "(?<!\\S)((weight|inter|rise|fall|cookie|verify|verifyhost|ca-file|proto|maxconn|maxqueue|resolvers|init-addr|port|check-sni) \\S+"
                     + "|sni str\\(\\S+|on-marked-down shutdown-sessions|(no-)?(check|check-ssl|backup|ssl)|disabled|enabled|send-proxy(-v2\\S*)?) ");
@@ -225,9 +227,9 @@ final class HaproxyServers {
                 "timeout",
                 interval,
                 "rise",
-                Draft.number(after(words, "rise")),
+                probes(server, after(words, "rise")),
                 "fall",
-                Draft.number(after(words, "fall").replaceFirst("^$", "3"))));
+                probes(server, after(words, "fall").replaceFirst("^$", "3"))));
         // HAProxy never uses a server that is down, and takes none down for failed requests unless it observes them.
         return map(
                 "active",
@@ -238,6 +240,15 @@ final class HaproxyServers {
                 words.contains("observe") ? "" : map("consecutive-failures", 0),
                 "close-connections",
                 after(words, "on-marked-down").equals("shutdown-sessions") ? (Object) true : "");
+    }
+
+    /** The number of {@code rise} or {@code fall}. */
+    private static Object probes(Statement server, String text) {
+        if (Draft.number(text) instanceof Long number && number > MAX_PROBES) {
+            server.differs("rise and fall are at most " + MAX_PROBES);
+            return MAX_PROBES;
+        }
+        return Draft.number(text);
     }
 
     /** An empty statement if there is none. */

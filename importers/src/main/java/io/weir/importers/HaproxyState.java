@@ -32,8 +32,8 @@ final class HaproxyState {
     private static final Pattern RESPONSE_HEADER = Pattern.compile("res\\.fhdr\\(([\\w-]+)\\)");
 
     /** The samples of a request that HAProxy keeps until the response. */
-    private static final Pattern LASTING = Pattern.compile(
-            "%%|src|%ci|dst_port|%fp|ssl_fc.*|capture\\.req\\.uri|%HU|method|%HM|unique-id|%ID|env\\(.*|var\\((txn|sess)\\..*");
+    static final Pattern LASTING = Pattern.compile(
+            "%%|always_\\w+|src|%ci|dst_port|%fp|ssl_fc.*|capture\\.req\\.uri|%HU|method|%HM|unique-id|%ID|env\\(.*|var\\((txn|sess)\\..*");
 
     final List<Port> ports;
     final HaproxyEnvironment environment;

@@ -70,7 +70,10 @@ final class NginxAccess {
                 }
             }
         }
-        scope.all("limit_req").forEach(this::limit);
+        // nginx counts a request once, and its first location has inherited the server's limits or replaced them.
+        if (!route.state.isHandedOver || scope.server().all("limit_req").isEmpty()) {
+            scope.all("limit_req").forEach(this::limit);
+        }
         boolean authenticates = scope.enabled("auth_basic").isPresent()
                 || scope.enabled("auth_request").isPresent();
         boolean any = scope.value("satisfy").equals("any") && authenticates;
@@ -135,8 +138,11 @@ final class NginxAccess {
         scope.enabled("auth_basic").ifPresent(basic -> {
             basic.differs("the file must have bcrypt or apr1 hashes, not {SHA}, crypt or plain text");
             basic.differs("routes that need no password do not forward those of its users");
-            credentials.add(
-                    map("basic", map("realm", basic.value(), "users", "file:" + scope.value("auth_basic_user_file"))));
+            String realm = basic.value().replaceAll("[^ -~]|[\"\\\\]", "?");
+            if (!realm.equals(basic.value())) {
+                basic.differs("the realm becomes " + realm + ", because it must be ASCII without quotes");
+            }
+            credentials.add(map("basic", map("realm", realm, "users", "file:" + scope.value("auth_basic_user_file"))));
         });
         Optional<Statement> subrequest = scope.enabled("auth_request");
         if (subrequest.isPresent()) {
@@ -211,11 +217,7 @@ final class NginxAccess {
                 + ", with Weir's X-Real-IP, X-Original-URL, -URI and -Method, and X-Forwarded-Uri, -Host, -Proto, -Method and -For"
                 + ", and its own address as Host";
         subrequest.differs("a denial reaches the client with the server's body and cookies");
-        boolean tls = "https".equals(url.group(1));
-        boolean verifies = tls && target.enabled("proxy_ssl_verify").isPresent();
-        if (tls && !verifies) {
-            pass.differs(NginxProxy.UNVERIFIED);
-        }
+        Map<String, Object> tls = "https".equals(url.group(1)) ? NginxProxy.verification(target, pass) : Map.of();
         target.own().all("proxy_set_header").forEach(line -> line.differs(sent));
         if (!allHeaders) {
             subrequest.differs(sent);
@@ -257,9 +259,9 @@ final class NginxAccess {
                         "url",
                         url.group(1) + "://" + address + asked,
                         "verify",
-                        tls && !verifies ? (Object) false : "",
+                        tls.getOrDefault("verify", ""),
                         "trust",
-                        verifies ? NginxProxy.trust(target) : "",
+                        tls.getOrDefault("trust", ""),
                         "timeout",
                         timeout(target),
                         "original-url",

@@ -5,6 +5,7 @@ import io.weir.importers.RouteList.Leaf;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -313,28 +314,22 @@ final class NginxConditions {
         if (NginxCountries.isTemplate(state.expand(table.value()))) {
             entries = NginxCountries.joined(entries);
         }
-        List<Test> tests =
-                entries.stream().map(entry -> entry(table, entry, state)).toList();
-        if (!tests.stream().allMatch(test -> test.condition.isExact())
+        List<Map.Entry<Test, String>> values = entries.stream()
+                .map(entry -> Map.entry(entry(table, entry, state), entry.value()))
+                .toList();
+        if (!values.stream().allMatch(value -> value.getKey().condition.isExact())
                 || (long) state.branches * (entries.size() + 1) > MAX_BRANCHES) {
             table.takenWhole().impossible("routes cannot test its source, or it has too many entries");
             return then.apply(state);
         }
         table.takenWhole();
         state.branches *= entries.size() + 1;
-        List<Leaf> leaves = new ArrayList<>();
-        Optional<Requests> rest = Optional.of(state.requests);
-        for (int i = 0; i < entries.size() && rest.isPresent(); i++) {
-            Requests.Split split = rest.get().split(tests.get(i).condition);
-            for (Requests matched : split.matched()) {
-                leaves.addAll(assign(
-                        tests.get(i).enter(state, matched), name, entries.get(i).value(), then));
-            }
-            rest = split.rest();
-        }
-        rest.ifPresent(others -> leaves.addAll(
-                assign(state.copy(others), name, table.child("default").value(), then)));
-        return leaves;
+        return state.requests.first(
+                values,
+                value -> value.getKey().condition,
+                (value, matched) -> assign(value.getKey().enter(state, matched), name, value.getValue(), then),
+                others ->
+                        assign(state.copy(others), name, table.child("default").value(), then));
     }
 
     /** Longer networks come first; names come before longer wildcards, shorter ones and regexes. */

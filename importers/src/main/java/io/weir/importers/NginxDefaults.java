@@ -33,7 +33,7 @@ final class NginxDefaults {
             } else if (CONVERTED.matcher(child.name).matches()) {
                 child.notNeeded("no route depends on it");
             } else if (child.name.matches("(proxy|grpc)_ignore_headers")) {
-                child.notNeeded("Weir ignores X-Accel headers, and the others matter only to a cache");
+                child.notNeeded("no route depends on it");
             } else if (child.name.equals("modsecurity_transaction_id")) {
                 child.differs("matches are in the access log, with Weir's request id");
             } else if (child.name.equals("slice")) {

@@ -280,7 +280,7 @@ final class NginxFiles {
         for (String folder : served) {
             NginxScope other = NginxLocations.of(folder + name, state);
             boolean sameRoot = roots(other).equals(roots(scope));
-            if (sameRoot && headers(other).equals(headers(scope))) {
+            if (sameRoot && NginxResponses.headers(other).equals(NginxResponses.headers(scope))) {
                 continue;
             }
             if (other.own().value().startsWith("=") && state.path.isUnchanged()) {
@@ -307,19 +307,14 @@ final class NginxFiles {
                 .toList();
     }
 
-    private static List<Statement> headers(NginxScope location) {
-        return Stream.concat(location.all("add_header").stream(), location.all("expires").stream())
-                .toList();
-    }
-
     private static boolean isAboutCaching(Statement line) {
         return line.name.equals("expires") || line.value().matches("(?i)Cache-Control|Pragma|Expires");
     }
 
     /** A route sends all its files with the same headers. */
     private void reportHeaders(NginxScope other, String file) {
-        for (Statement line : headers(other)) {
-            if (headers(scope).stream().anyMatch(own -> own.arguments.equals(line.arguments))) {
+        for (Statement line : NginxResponses.headers(other)) {
+            if (NginxResponses.headers(scope).stream().anyMatch(own -> own.arguments.equals(line.arguments))) {
                 continue;
             }
             if (isAboutCaching(line)) {
@@ -328,8 +323,9 @@ final class NginxFiles {
                 line.impossible(file + " is sent without this header, unless the location that names it adds it too");
             }
         }
-        headers(scope).stream()
-                .filter(own -> headers(other).stream().noneMatch(line -> own.arguments.equals(line.arguments)))
+        NginxResponses.headers(scope).stream()
+                .filter(own ->
+                        NginxResponses.headers(other).stream().noneMatch(line -> own.arguments.equals(line.arguments)))
                 .forEach(own -> own.differs("it also applies to " + file));
     }
 
@@ -381,7 +377,7 @@ final class NginxFiles {
                 .filter(name -> name.startsWith(root));
         file.ifPresent(name -> {
             files.put("fallback", name.substring(root.length() - 1));
-            headers(scope).stream()
+            NginxResponses.headers(scope).stream()
                     .filter(NginxFiles::isAboutCaching)
                     .forEach(line -> line.differs("the fallback of try_files has Cache-Control: no-cache"));
             reportHeaders(

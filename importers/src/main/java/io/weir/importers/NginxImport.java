@@ -91,12 +91,19 @@ final class NginxImport {
                     "listeners", (socket.tls ? "https-" : "http-") + socket.port(), socket.origin, socket.fields);
         }
         RouteList routes = new RouteList();
+        RouteList internal = new RouteList();
         servers.stream()
                 .flatMap(this::sites)
                 .sorted(Comparator.comparingInt(Site::order))
-                .forEach(site -> add(site, routes));
+                .forEach(site -> add(site, routes, internal));
         routes.write(draft, names(sockets.values().stream()));
-        servers.stream().findFirst().ifPresent(first -> draft.comparePathsExactly(first.own()));
+        internal.write(draft, names(sockets.values().stream()));
+        servers.stream().findFirst().ifPresent(first -> {
+            draft.comparePathsExactly(first.own());
+            first.own()
+                    .differs(
+                            "X-Accel-Redirect of a backend leads only to internal locations that no directive names, and drops the request's body; other X-Accel headers have no effect");
+        });
         new NginxStream(draft, root.child("stream")).convert();
         NginxDefaults.judgeRest(root);
     }
@@ -256,7 +263,7 @@ final class NginxImport {
         return sites.stream().filter(site -> !site.sockets.isEmpty());
     }
 
-    private void add(Site site, RouteList routes) {
+    private void add(Site site, RouteList routes, RouteList internal) {
         Requests requests = Requests.ALL
                 .with(RequestTest.oneOf(RequestTest.LISTENERS, names(site.sockets.stream())))
                 .flatMap(some -> site.hosts.isEmpty() ? Optional.of(some) : some.with(site.hosts.get()))
@@ -278,7 +285,9 @@ final class NginxImport {
                             site.server.own(),
                             "the client certificates of the first server apply to the whole listener")));
         } else {
-            routes.add(label, new NginxPhases(draft, firewall).server(state));
+            NginxPhases phases = new NginxPhases(draft, firewall, site.server);
+            routes.add(label, phases.server(state.copy(requests)));
+            internal.add("internal-" + label, phases.handedOver(state));
         }
     }
 }

@@ -93,32 +93,23 @@ final class NginxLocations {
                 .filter(one -> !early.contains(one))
                 .forEach(one -> choices.add(
                         new Choice(one.own(), prefix(state, one.path()), next -> then.apply(next.in(one)))));
-        return first(choices, state, then);
+        return state.requests.first(
+                choices,
+                choice -> choice.test.condition(),
+                (choice, matched) -> enter(choice, matched, state),
+                others -> then.apply(state.copy(others)));
     }
 
-    private static List<Leaf> first(
-            List<Choice> choices, NginxState state, Function<NginxState, List<Leaf>> otherwise) {
-        List<Leaf> leaves = new ArrayList<>();
-        Optional<Requests> rest = Optional.of(state.requests);
-        for (int i = 0; i < choices.size() && rest.isPresent(); i++) {
-            Choice choice = choices.get(i);
-            Requests.Split split = rest.get().split(choice.test.condition());
-            for (Requests matched : split.matched()) {
-                choice.origin.taken();
-                leaves.addAll(
-                        matched.exact()
-                                ? choice.then.apply(choice.test.enter(state, matched))
-                                : List.of(Leaf.blocked(
-                                        matched,
-                                        choice.origin,
-                                        state.path.isUnchanged()
-                                                ? "RE2 has no look-around and no back-references"
-                                                : "routes cannot test whether a rewritten path belongs to it")));
-            }
-            rest = split.rest();
-        }
-        rest.ifPresent(others -> leaves.addAll(otherwise.apply(state.copy(others))));
-        return leaves;
+    private static List<Leaf> enter(Choice choice, Requests matched, NginxState state) {
+        choice.origin.taken();
+        return matched.exact()
+                ? choice.then.apply(choice.test.enter(state, matched))
+                : List.of(Leaf.blocked(
+                        matched,
+                        choice.origin,
+                        state.path.isUnchanged()
+                                ? "RE2 has no look-around and no back-references"
+                                : "routes cannot test whether a rewritten path belongs to it"));
     }
 
     /** Of an exact and a prefix location with the same path, the exact one applies to the redirect. */

@@ -21,14 +21,31 @@ final class NginxPhases {
 
     private final Draft draft;
     private final NginxFirewall firewall;
+    private final NginxAccel accel;
 
-    NginxPhases(Draft draft, NginxFirewall firewall) {
+    NginxPhases(Draft draft, NginxFirewall firewall, NginxScope server) {
+        this.accel = new NginxAccel(server);
         this.firewall = firewall;
         this.draft = draft;
     }
 
     List<Leaf> server(NginxState state) {
-        return run(state, steps(state.scope.own()), this::locate, stopped -> {
+        return server(state, steps(state.scope.own()));
+    }
+
+    /** The internal routes, for the redirects of the backends that {@link #server} has found. */
+    List<Leaf> handedOver(NginxState client) {
+        if (!accel.isFollowed()) {
+            return List.of();
+        }
+        List<Statement> steps = steps(client.scope.own()).stream()
+                .filter(step -> !NginxAccel.responds(step))
+                .toList();
+        return accel.internalRoutes(server(NginxAccel.afterRedirect(client), steps), client.requests);
+    }
+
+    private List<Leaf> server(NginxState state, List<Statement> steps) {
+        return run(state, steps, this::locate, stopped -> {
             NginxState next = stopped.copy(stopped.requests);
             next.pathIsFinal = stopped.rewritten;
             return locate(next);
@@ -39,16 +56,19 @@ final class NginxPhases {
         return block.all("set", "if", "return", "rewrite", "break");
     }
 
-    /** Whether a directive can redirect internally to the path. */
-    private static boolean isNamedIn(Statement block, String path) {
-        return block.children.stream()
-                .anyMatch(line -> isNamedIn(line, path)
-                        || line.name.matches("auth_request|error_page|rewrite|try_files|mirror|index")
-                                && line.arguments.stream().anyMatch(word -> word.startsWith(path)));
+    private List<Leaf> locate(NginxState state) {
+        return new NginxLocations(next -> enterFirst(next, this::location), next -> enterFirst(next, this::addSlash))
+                .select(state);
     }
 
-    private List<Leaf> locate(NginxState state) {
-        return new NginxLocations(this::location, this::addSlash).select(state);
+    /** The first location after the redirect of a backend must be one for such redirects. */
+    private List<Leaf> enterFirst(NginxState state, Function<NginxState, List<Leaf>> location) {
+        if (!state.isHandedOver || state.isInTarget) {
+            return location.apply(state);
+        }
+        NginxState inside = state.copy(state.requests);
+        inside.isInTarget = true;
+        return accel.isTarget(state.scope) ? location.apply(inside) : List.of(accel.notFollowed(state));
     }
 
     private List<Leaf> addSlash(NginxState before) {
@@ -74,14 +94,7 @@ final class NginxPhases {
         if (state.redirects > MAX_REDIRECTS) {
             return List.of(Leaf.blocked(state.requests, block, "it redirects internally too often"));
         }
-        Optional<Statement> internal = state.scope.first("internal");
-        if (state.redirects == 0 && internal.isPresent()) {
-            boolean hasContent = state.scope.handler().isPresent()
-                    || !state.scope.all("root", "alias").isEmpty();
-            if (hasContent && !isNamedIn(state.scope.server().own(), state.scope.path())) {
-                internal.get()
-                        .impossible("only X-Accel-Redirect of a backend can lead here, which Weir does not follow");
-            }
+        if (state.scope.first("internal").isPresent() && state.redirects == 0) {
             return NginxResponses.error(draft, state, 404, block);
         }
         Statement except = block.child("limit_except");
@@ -192,11 +205,16 @@ final class NginxPhases {
                 others -> no.apply(state.copy(others)));
     }
 
+    static boolean redirectsClient(Statement rewrite) {
+        return rewrite.argument(2).matches("permanent|redirect")
+                || rewrite.argument(1).matches("(https?://|\\$scheme).*");
+    }
+
     private List<Leaf> rewrite(NginxState state, Statement rewrite, Function<NginxState, List<Leaf>> then) {
         String text = rewrite.argument(1);
         boolean keepsQuery = !text.endsWith("?");
         String target = state.expand(text.replaceFirst("\\?$", ""));
-        if (rewrite.argument(2).matches("permanent|redirect") || text.matches("(https?://|\\$scheme).*")) {
+        if (redirectsClient(rewrite)) {
             boolean appends = keepsQuery && !target.matches(".*\\{request\\.(uri|query)}.*");
             return List.of(redirect(
                     state,
@@ -334,6 +352,7 @@ final class NginxPhases {
                     .location()
                     .all("try_files")
                     .forEach(line -> line.impossible("requests are forwarded without a look at the files"));
+            accel.allow(route, pass);
             return List.of(NginxProxy.forward(route, pass.taken()));
         }
         if (pass.name.equals("stub_status")) {

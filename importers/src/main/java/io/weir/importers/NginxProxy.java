@@ -20,9 +20,6 @@ final class NginxProxy {
     /** Scheme, server and path. */
     static final Pattern URL = Pattern.compile("(?:(https?|grpcs?)://)?(unix:[^:{]+|[^/{?]+):?([/{?].*)?");
 
-    static final String UNVERIFIED =
-            "as in nginx, the server's certificate is not verified; remove verify: false if it is valid";
-
     /** The variables that Weir's cache key covers by itself. */
     private static final Pattern KEYED = Pattern.compile(
             "scheme|(http_|proxy_)?host|proxy_port|slice_range|server_name|request_method|(request_|document_)?uri|(is_)?args|query_string|arg_\\w+");
@@ -135,21 +132,18 @@ final class NginxProxy {
 
     private Map<String, Object> tls() {
         String name = state.expand(scope.value("proxy_ssl_name"));
-        boolean verifies = scope.enabled("proxy_ssl_verify").isPresent();
-        if (!verifies) {
-            pass.differs(UNVERIFIED);
-        }
-        return map(
-                "verify",
-                verifies ? "" : false,
-                "trust",
-                verifies ? trust(scope) : "",
-                "server-name",
-                name.contains("{") ? "" : name);
+        Map<String, Object> tls = verification(scope, pass);
+        tls.putAll(map("server-name", name.contains("{") ? "" : name));
+        return tls;
     }
 
-    static String trust(NginxScope scope) {
-        return scope.value("proxy_ssl_trusted_certificate").replaceFirst("^.", "file:$0");
+    /** The fields {@code verify} and {@code trust} for a server with TLS. */
+    static Map<String, Object> verification(NginxScope scope, Statement pass) {
+        if (scope.enabled("proxy_ssl_verify").isPresent()) {
+            return map("trust", scope.value("proxy_ssl_trusted_certificate").replaceFirst("^.", "file:$0"));
+        }
+        pass.differs("as in nginx, the server's certificate is not verified; remove verify: false if it is valid");
+        return map("verify", false);
     }
 
     private void host(String server, Map<String, Object> upstream) {

@@ -22,11 +22,15 @@ final class NginxResponses {
 
     private NginxResponses() {}
 
+    /** The directives that add headers. */
+    static List<Statement> headers(NginxScope scope) {
+        return Stream.concat(scope.all("add_header").stream(), scope.all("expires").stream())
+                .toList();
+    }
+
     /** The texts in which variables can stand. */
     static List<String> texts(NginxScope scope) {
-        return Stream.concat(scope.all("add_header").stream(), scope.all("expires").stream())
-                .flatMap(line -> line.arguments.stream())
-                .toList();
+        return headers(scope).stream().flatMap(line -> line.arguments.stream()).toList();
     }
 
     static Optional<Statement> errorPage(NginxScope scope, String status) {

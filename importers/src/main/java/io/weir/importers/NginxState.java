@@ -53,6 +53,12 @@ final class NginxState {
     /** The internal redirects so far. */
     int redirects;
 
+    /** A backend has redirected the request with {@code X-Accel-Redirect}. */
+    boolean isHandedOver;
+
+    /** Since then, it has entered an internal location. */
+    boolean isInTarget;
+
     /** Into how many branches the rules so far have divided the requests, at most. */
     int branches = 1;
 
@@ -72,6 +78,8 @@ final class NginxState {
         copy.rewritten = rewritten;
         copy.pathIsFinal = pathIsFinal;
         copy.redirects = redirects;
+        copy.isHandedOver = isHandedOver;
+        copy.isInTarget = isInTarget;
         copy.branches = branches;
         return copy;
     }

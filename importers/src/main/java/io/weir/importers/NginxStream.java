@@ -2,6 +2,7 @@ package io.weir.importers;
 
 import static io.weir.importers.Draft.map;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -16,16 +17,20 @@ record NginxStream(Draft draft, Statement stream) {
     }
 
     private void server(NginxScope scope) {
-        Set<String> addresses = new HashSet<>();
+        List<Statement> plain = new ArrayList<>();
         for (Statement listen : scope.own().all("listen")) {
             if (!listen.arguments.stream()
                             .skip(1)
                             .allMatch(word -> word.matches("reuseport|backlog=.*|so_keepalive=.*|ipv6only=on"))
                     || !scope.all("allow", "deny").isEmpty()) {
                 listen.impossible("only TCP without options and access rules is imported; " + Draft.NO_LISTENER);
-                continue;
+            } else {
+                plain.add(listen);
             }
-            Optional<Map<String, Object>> target = target(scope);
+        }
+        Optional<Map<String, Object>> target = plain.isEmpty() ? Optional.empty() : target(scope);
+        Set<String> addresses = new HashSet<>();
+        for (Statement listen : plain) {
             String address = NginxImport.address(listen.taken());
             if (target.isEmpty()) {
                 listen.impossible(

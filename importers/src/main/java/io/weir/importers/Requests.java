@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -75,6 +76,24 @@ record Requests(
             }
         }
         return new Split(matched, rest);
+    }
+
+    /** Divides them among choices, of which the first that holds wins. */
+    <C, T> List<T> first(
+            List<C> choices,
+            Function<C, Condition> condition,
+            BiFunction<C, Requests, List<T>> chosen,
+            Function<Requests, List<T>> otherwise) {
+        List<T> all = new ArrayList<>();
+        Optional<Requests> rest = Optional.of(this);
+        for (int i = 0; i < choices.size() && rest.isPresent(); i++) {
+            C choice = choices.get(i);
+            Split split = rest.get().split(condition.apply(choice));
+            split.matched().forEach(matched -> all.addAll(chosen.apply(choice, matched)));
+            rest = split.rest();
+        }
+        rest.ifPresent(others -> all.addAll(otherwise.apply(others)));
+        return all;
     }
 
     /** The values that a part of the request can have; empty if they are not known. */

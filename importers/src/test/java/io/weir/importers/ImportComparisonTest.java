@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends the same requests to the real nginx or HAProxy and to Weir with the imported configuration. */
 @Tag("process")
@@ -133,6 +134,35 @@ class ImportComparisonTest {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "location ~ ^/internal/(.*) { internal; try_files /$1 =404; }",
+                "location /internal/ { internal; alias ROOT/; add_header X-Out inside; }",
+                "location /internal/ { internal; proxy_set_header X-Test a; proxy_pass http://ONE/new/; }",
+                "location /internal/ { internal; rewrite ^/internal/(.*) /public/$1 last; } location /public/ { alias ROOT/; }",
+                "location /internal/ { internal; return 302 https://b.test$uri; }",
+                "location /internal/ { internal; deny all; }"
+            })
+    void backendsHandRequestsOverToInternalLocations(String location) throws Exception {
+        int port = Ports.lasting(1).get(0);
+        Path root = Files.createDirectory(folder.resolve("root"));
+        Files.writeString(root.resolve("x.css"), "file=x.css");
+        List<String> requests = Stream.of(RandomProxyConfigs.DOWNLOAD, "/internal/x.css")
+                .flatMap(path -> Stream.of(
+                        "GET " + path + "?q=1 HTTP/1.1\r\nHost: a.test\r\n\r\n",
+                        "POST " + path + " HTTP/1.1\r\nHost: a.test\r\nContent-Length: 2\r\n\r\nab"))
+                .toList();
+        try (TestBackend one = backend("one")) {
+            String source = "server { listen 127.0.0.1:" + port + "; root ROOT; add_header X-Out outside always;"
+                    + " if ($http_x_old) { return 301 https://b.test$request_uri; }"
+                    + " location / { proxy_pass http://ONE; } " + location + " }";
+            source = source.replace("ROOT", root.toString()).replace("ONE", one.address());
+            assertThat(compare(Format.NGINX, source, port, requests)).isEmpty();
+        }
+        assertThat(blocked).isZero();
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '#',
             textBlock =
@@ -215,7 +245,8 @@ class ImportComparisonTest {
                 if ("501".equals(actual.get("status"))
                         && result.outcome(List.of()).contains("respond with 501")) {
                     blocked++;
-                } else if (!agree(request, expected, actual, result.report().toString())) {
+                } else if (!agree(
+                        source, request, expected, actual, result.report().toString())) {
                     differences.add(
                             request.replace("\r\n", " ") + "\n" + format + ": " + expected + "\nWeir: " + actual);
                 }
@@ -227,7 +258,7 @@ class ImportComparisonTest {
     }
 
     private static boolean agree(
-            String request, Map<String, String> original, Map<String, String> weir, String report) {
+            String source, String request, Map<String, String> original, Map<String, String> weir, String report) {
         if (request.startsWith("POST")
                 && Stream.of(original, weir).anyMatch(side -> "405".equals(side.get("status")))
                 && (!original.containsKey("backend") || report.contains("paths without a file get 501"))) {
@@ -236,12 +267,14 @@ class ImportComparisonTest {
         if ("500".equals(original.get("status"))) {
             return true; // nginx rejects some of the generated combinations only when a request meets them
         }
-        if (weir.getOrDefault("path", "").contains(RandomProxyConfigs.DOWNLOAD)) {
-            // The manual says that the header is not followed. The report must say so where files depend on it.
-            return !original.containsKey("file") || report.contains("X-Accel-Redirect of a backend");
+        if (request.contains(RandomProxyConfigs.DOWNLOAD) && "502".equals(weir.get("status"))) {
+            return report.contains("leads only to internal locations") && source.contains("location ^~ / ");
         }
         Map<String, String> expected = new HashMap<>(original);
         Map<String, String> actual = new HashMap<>(weir);
+        if (request.contains(RandomProxyConfigs.DOWNLOAD) && report.contains("drops the request's body")) {
+            expected.computeIfPresent("body", (part, body) -> "");
+        }
         if (explainsResponseHeader(original, report)) {
             expected.remove("X-Out");
             actual.remove("X-Out");

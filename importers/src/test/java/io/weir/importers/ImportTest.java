@@ -147,7 +147,6 @@ class ImportTest {
             proxy_set_body             # 501 # location / { proxy_set_body a; PASS }
             proxy_method               # 501 # location / { proxy_method GET; PASS }
             add_header                 # 404 # root /srv; location / { try_files $uri /a.html; } location /b { return 404; } location = /a.html { add_header X-Frame-Options DENY; }
-            internal                   # 404 # root /srv; location / { PASS } location ~ ^/p/(.*) { internal; try_files /$1 =404; }
             """)
     void whatNginxWithholdsOrDoesInternallyIsReported(String directive, int status, String rules) throws IOException {
         Conversion result = convert(
@@ -499,7 +498,8 @@ class ImportTest {
             textBlock =
                     """
         server { sendfile on; return 204; } | The site will work.
-        server { location /files/ { internal; root /srv; } } | The site will work only if it can do without the line that was not possible.
+        server { location /files/ { internal; root /srv; } location / { proxy_pass http://a; } } | The site will work.
+        server { location /files/ { autoindex on; root /srv; } } | The site will work only if it can do without the line that was not possible.
         server { location / { auth_ldap a; } location = /a { return 204; } } | The site will not work yet: 1 of 2 routes respond with 501.
         stream { server { listen 53 udp; proxy_pass 10.0.0.1:53; } } | The site will not work yet: a listener is left out.
         events {} | The site will not work yet: the result has no route and no listener.
