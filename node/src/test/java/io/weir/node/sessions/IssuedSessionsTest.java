@@ -55,6 +55,9 @@ final class IssuedSessionsTest {
     @CsvSource({
         "header:Mcp-Session-Id, 'Mcp-Session-Id: %s',           'mcp-session-id: %s'",
         "cookie:sid,            'Set-Cookie: sid=%s; HttpOnly', 'Cookie: a=b; sid=%s'",
+        "cookie:sid,            'Set-Cookie: sid=%s',           'Cookie: $Version=\"1\"; sid=\"%s\";$Path=\"/\"'",
+        "cookie:sid,            'Set-Cookie: sid=\"%s\"',       'Cookie: sid=\"%s\"'",
+        "cookie:sid,            'Set-Cookie: sid=\"%s\"',       'Cookie: $Version=\"1\"; sid=\"%s\"'",
     })
     void theNextRequestFindsItsServerThroughAnotherNode(String key, String issue, String use, @TempDir Path directory) {
         try (InProcessCluster cluster = InProcessCluster.of(2, directory);

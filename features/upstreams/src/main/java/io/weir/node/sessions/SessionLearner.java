@@ -143,7 +143,16 @@ final class SessionLearner implements ResponseTranslation, Supplier<ResponseTran
 
     private void learn(String key, Runnable then) {
         EndpointPlan endpoint = Objects.requireNonNull(exchange.endpoint());
-        sessions.learn(endpoint.upstream(), key, endpoint.id(), exchange.loop(), then);
+        // Some clients send a quoted cookie back without its quotes.
+        String bare = issued.cookie == null ? key : StickyFilter.unquoted(key);
+        sessions.learn(
+                endpoint.upstream(),
+                key,
+                endpoint.id(),
+                exchange.loop(),
+                bare.equals(key)
+                        ? then
+                        : () -> sessions.learn(endpoint.upstream(), bare, endpoint.id(), exchange.loop(), then));
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.http.value.Cookies;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -160,7 +161,19 @@ public final class StickyFilter implements Filter {
     private @Nullable String sessionKey(CoreContext exchange, UpstreamPlan upstream) {
         Sticky.Learned learned = learned(upstream);
         KeyReader reader = learned == null ? null : readers.get(learned);
-        return reader == null ? null : text(reader, exchange);
+        String key = reader == null ? null : text(reader, exchange);
+        return key != null && key.startsWith("\"") && quotesCookies(exchange) ? unquoted(key) : key;
+    }
+
+    /** Clients that follow RFC 2965, such as Java's, add quotes to a cookie that has {@code Max-Age}. */
+    private static boolean quotesCookies(CoreContext exchange) {
+        return Cookies.value(exchange.head(), "$Version") != null;
+    }
+
+    static String unquoted(String key) {
+        return key.length() > 2 && key.startsWith("\"") && key.endsWith("\"")
+                ? key.substring(1, key.length() - 1)
+                : key;
     }
 
     @Override
@@ -205,7 +218,9 @@ public final class StickyFilter implements Filter {
     private static @Nullable String text(KeyReader reader, CoreContext exchange) {
         byte[] array = reader.array(exchange);
         long range = reader.range(exchange, array);
-        return range == KeyReader.NONE ? null : text(array, KeyReader.start(range), KeyReader.end(range));
+        return range == KeyReader.NONE || KeyReader.start(range) == KeyReader.end(range)
+                ? null
+                : text(array, KeyReader.start(range), KeyReader.end(range));
     }
 
     static String text(byte[] array, int start, int end) {
