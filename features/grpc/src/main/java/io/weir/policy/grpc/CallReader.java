@@ -14,6 +14,7 @@ import io.weir.policy.grpc.decide.HttpRuleTemplate;
 import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryParameter;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -149,6 +150,11 @@ final class CallReader {
             return DynamicMessage.newBuilder(field.getMessageType())
                     .setField(inner, Scalars.ofText(inner, text, at))
                     .build();
+        }
+        if (kind == WellKnownType.FIELD_MASK && text.indexOf('_') >= 0) {
+            // Like the name of a parameter, a mask may use the names of the .proto file.
+            String camelCase = WellKnownType.MaskText.text(List.of(text));
+            return messages.read(field.getMessageType(), TextNode.valueOf(camelCase == null ? text : camelCase), at);
         }
         if (!kind.isText()) {
             throw new InvalidFieldException(at, "is not a single value");

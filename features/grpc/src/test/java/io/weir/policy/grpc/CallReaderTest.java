@@ -68,6 +68,7 @@ final class CallReaderTest {
         GET    | /v1/books/a?colors=RED&colors=2&numbers=1&numbers=-2 | | GetBook {"name":"a","colors":["RED","GREEN"],"numbers":[1,-2]} | repeated
         GET    | /v1/books/a?wrapped=true&since=2026-11-25T13:00:00Z&fields=title,author.firstName | | GetBook {"name":"a","fields":"title,author.firstName","wrapped":true,"since":"2026-11-25T13:00:00Z"} | well-known types
         GET    | /v1/books/a?token=-_8%3D&color=BLUE | | GetBook {"name":"a","token":"+/8=","color":"BLUE"} | bytes and constants
+        GET    | /v1/books/a?fields=title,author.first_name | | GetBook {"name":"a","fields":"title,author.firstName"} | a mask with the names of the .proto file
         GET    | /v1/books/a?by_number=0        | | GetBook {"name":"a","byNumber":0} | one of those that exclude each other
         GET    | /v1/books/a?&                  | | GetBook {"name":"a"}        | nothing in the query
         GET    | /v1/books/a?page.page_token    | | GetBook {"name":"a","page":{}} | an empty value
