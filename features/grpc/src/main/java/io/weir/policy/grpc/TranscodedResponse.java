@@ -26,6 +26,7 @@ final class TranscodedResponse implements ResponseTranslation {
     private static final int SMALL = 32 * 1024;
 
     private static final int OK = 200;
+    private static final String BYTES = "application/octet-stream";
     private static final Problem BAD_RESPONSE = Problem.of(502, "bad-answer", "Invalid upstream response");
 
     private final MethodBinding binding;
@@ -113,9 +114,16 @@ final class TranscodedResponse implements ResponseTranslation {
             return false;
         }
         if (streams()) {
-            byte[] line = form.message(json(parsed(frames.message())));
-            begin(to);
-            to.body(line);
+            Message message = parsed(frames.message());
+            if (binding.returnsRaw()) {
+                RawBody part = raw(message);
+                begin(part.contentType(), to);
+                to.body(part.data());
+            } else {
+                byte[] line = form.message(json(message));
+                begin(form.contentType(), to);
+                to.body(line);
+            }
             return true;
         }
         if (only != null) {
@@ -126,10 +134,10 @@ final class TranscodedResponse implements ResponseTranslation {
         return true;
     }
 
-    private void begin(Response to) {
+    private void begin(String contentType, Response to) {
         if (!begun) {
             begun = true;
-            to.head(OK, lines(form.contentType(), -1, "Cache-Control: no-cache\r\nVary: Accept\r\n"));
+            to.head(OK, lines(contentType, -1, "Cache-Control: no-cache\r\nVary: Accept\r\n"));
         }
     }
 
@@ -161,7 +169,7 @@ final class TranscodedResponse implements ResponseTranslation {
         } else if (!frames.isEmpty()) {
             bad("The response ends within a message", to);
         } else if (streams()) {
-            begin(to);
+            begin(binding.returnsRaw() ? BYTES : form.contentType(), to);
             to.end();
         } else if (only == null) {
             bad("The response has no message", to);
@@ -171,6 +179,10 @@ final class TranscodedResponse implements ResponseTranslation {
     }
 
     private void failed(CallProblem problem, Response to) {
+        if (begun && binding.returnsRaw()) {
+            to.abort(); // the client would take an error message for a part of the file
+            return;
+        }
         byte[] json = problem.json();
         if (begun) {
             to.body(form.error(json));
@@ -198,7 +210,8 @@ final class TranscodedResponse implements ResponseTranslation {
         try {
             Message message = parsed(bytes);
             if (binding.returnsRaw()) {
-                return raw(message);
+                RawBody body = raw(message);
+                return to -> whole(body.contentType(), body.data(), to);
             }
             byte[] json = json(message);
             return to -> whole("application/json", json, to);
@@ -212,15 +225,16 @@ final class TranscodedResponse implements ResponseTranslation {
         }
     }
 
+    private record RawBody(String contentType, byte[] data) {}
+
     /** {@code google.api.HttpBody}: {@code content_type} is 1, {@code data} 2. */
-    private Deferred<Response> raw(Message message) {
+    private RawBody raw(Message message) {
         Message body = binding.response().isPresent()
                 ? (Message) message.getField(binding.response().get())
                 : message;
         String type = (String) body.getField(body.getDescriptorForType().findFieldByNumber(1));
         ByteString data = (ByteString) body.getField(body.getDescriptorForType().findFieldByNumber(2));
-        String contentType = isFieldValue(type) ? type : "application/octet-stream";
-        return to -> whole(contentType, data.toByteArray(), to);
+        return new RawBody(isFieldValue(type) ? type : BYTES, data.toByteArray());
     }
 
     private static boolean isFieldValue(String text) {

@@ -2,7 +2,14 @@ package io.weir.policy.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.api.HttpBody;
+import com.google.api.HttpBodyProto;
 import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.MethodDescriptorProto;
+import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
+import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Duration;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
@@ -17,6 +24,7 @@ import io.weir.policy.grpc.decide.BindingTable.Found;
 import io.weir.protocol.grpc.GrpcFrames;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +50,10 @@ final class TranscodedResponseTest {
     }
 
     private static TranscodedResponse answer(String path) {
-        MethodBinding binding = ((Found<MethodBinding>) BINDINGS.find("GET", path)).value();
+        return answer(((Found<MethodBinding>) BINDINGS.find("GET", path)).value());
+    }
+
+    private static TranscodedResponse answer(MethodBinding binding) {
         return new TranscodedResponse(
                 binding,
                 new MessageWriter(Library.TYPES, false),
@@ -183,6 +194,44 @@ final class TranscodedResponseTest {
         System.arraycopy(one, 0, both, 0, one.length);
         System.arraycopy(one, 0, both, one.length, one.length);
         return both;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "13, true"})
+    void aStreamOfHttpBodiesIsOneBody(int code, boolean cut) throws Exception {
+        var method = MethodDescriptorProto.newBuilder()
+                .setName("Download")
+                .setInputType(".google.api.HttpBody")
+                .setOutputType(".google.api.HttpBody")
+                .setServerStreaming(true);
+        FileDescriptorProto file = FileDescriptorProto.newBuilder()
+                .setName("files.proto")
+                .addDependency("google/api/httpbody.proto")
+                .addService(ServiceDescriptorProto.newBuilder().setName("Files").addMethod(method))
+                .build();
+        MethodBinding binding = new MethodBinding(
+                FileDescriptor.buildFrom(file, new FileDescriptor[] {HttpBodyProto.getDescriptor()})
+                        .getServices()
+                        .get(0)
+                        .getMethods()
+                        .get(0),
+                List.of(),
+                false,
+                Optional.empty(),
+                Optional.empty());
+        TranscodedResponse response = answer(binding);
+        response.onHead(Collected.head(200, GRPC), collected);
+        for (String type : List.of("text/csv", "")) {
+            HttpBody part = HttpBody.newBuilder()
+                    .setContentType(type)
+                    .setData(ByteString.copyFromUtf8("a,b\n"))
+                    .build();
+            response.onData(GrpcFrames.frame(0, part.toByteArray()), collected);
+        }
+        response.onEnd(Collected.trailers("grpc-status: " + code), collected);
+        assertThat(collected.lines()).startsWith("Content-Type: text/csv\r\n");
+        assertThat(collected.text()).isEqualTo("a,b\na,b\n");
+        assertThat(collected.isCut()).isEqualTo(cut);
     }
 
     @Test
