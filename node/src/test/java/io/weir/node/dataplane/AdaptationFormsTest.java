@@ -103,11 +103,12 @@ final class AdaptationFormsTest {
             WireMessage got = client.get("/orders/7", "Accept: application/vnd.a.v1+json\r\n");
             assertThat(got.field("Content-Type")).contains("application/vnd.a.v1+json");
         }
-        String located = "HTTP/1.1 201 Made\r\nLocation: http://a/orders/7?x=1&v=v2#f\r\nContent-Length: 0\r\n\r\n";
+        String located =
+                "HTTP/1.1 201 Made\r\nLocation: http://example.com/orders/7?x=1&v=v2#f\r\nContent-Length: 0\r\n\r\n";
         try (TestBackend backend = TestBackend.answering(request -> located);
                 TestGateway gateway = TestGateway.start(document(backend.address(), "query:v", "", ""));
                 WireClient client = gateway.client()) {
-            assertThat(client.get("/orders?v=v1").field("Location")).contains("http://a/orders/7?x=1&v=v1#f");
+            assertThat(client.get("/orders?v=v1").field("Location")).contains("http://example.com/orders/7?x=1&v=v1#f");
         }
     }
 

@@ -6,11 +6,20 @@ import io.weir.config.model.Route.Rewrite;
 import io.weir.node.state.decide.LocationRewriter;
 import io.weir.node.state.decide.MediaVersions;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Translates version references between client and backend. Immutable. */
 final class VersionNaming {
+    /** The scheme and the authority of a URL. The group is the host without its port. */
+    private static final Pattern ORIGIN = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*://([^/?#]*?)(?::\\d*)?(?=[/?#]|$)");
+
+    private static final Pattern PORT = Pattern.compile(":\\d*$");
+
+    private final List<String> hosts;
     private final Api.Versioning versioning;
     private final String begin;
     private final String clientVersion;
@@ -25,6 +34,7 @@ final class VersionNaming {
      * @param other the backend's version
      */
     VersionNaming(Api api, Api.Version own, Api.Version other) {
+        this.hosts = api.hosts();
         this.versioning = api.versioning();
         String path = api.path();
         this.begin = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
@@ -115,12 +125,13 @@ final class VersionNaming {
      * @param host as sent by the client
      */
     String location(String url, String host) {
-        String address = withClientPath(url, host);
-        int authority = address.startsWith("/") ? -1 : address.indexOf("://");
-        int start = authority < 0 ? 0 : address.indexOf('/', authority + 3);
-        if (start < 0) {
-            return address;
+        Matcher origin = ORIGIN.matcher(url);
+        boolean absolute = origin.lookingAt();
+        if (absolute && !isOwn(origin.group(1), host)) {
+            return url;
         }
+        int start = absolute ? origin.end() : 0;
+        String address = withClientPath(url, start);
         int end = address.length();
         for (int i = start; i < end; i++) {
             if (address.charAt(i) == '?' || address.charAt(i) == '#') {
@@ -152,21 +163,27 @@ final class VersionNaming {
         };
     }
 
-    /** Reverses the {@code path} rules in a URL of the backend's version on this host. */
-    private String withClientPath(String address, String host) {
+    /** Whether the API is served under this name. Other sites have versions of their own. */
+    private boolean isOwn(String name, String requested) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        return name.equalsIgnoreCase(PORT.matcher(requested).replaceFirst(""))
+                || hosts.stream()
+                        .anyMatch(own -> own.startsWith("*.") ? lower.endsWith(own.substring(1)) : lower.equals(own));
+    }
+
+    /** Reverses the {@code path} rules in a URL of the backend's version, whose path begins at {@code from}. */
+    private String withClientPath(String address, int from) {
         String root = versioning.by() == Api.By.PATH ? begin + "/" + backendVersion : begin;
-        for (String origin : List.of("", "http://" + host, "https://" + host)) {
-            if (address.startsWith(origin + root + "/") && !address.startsWith("//")) {
-                int start = origin.length() + root.length();
-                int end = start;
-                while (end < address.length() && "?#".indexOf(address.charAt(end)) < 0) {
-                    end++;
-                }
-                return origin
-                        + LocationRewriter.absolute(root + paths.forLink(address.substring(start, end)))
-                        + address.substring(end);
-            }
+        if (!address.startsWith(root + "/", from) || address.startsWith("//")) {
+            return address;
         }
-        return address;
+        int start = from + root.length();
+        int end = start;
+        while (end < address.length() && "?#".indexOf(address.charAt(end)) < 0) {
+            end++;
+        }
+        return address.substring(0, from)
+                + LocationRewriter.absolute(root + paths.forLink(address.substring(start, end)))
+                + address.substring(end);
     }
 }

@@ -134,6 +134,21 @@ final class AdaptationOnTheWireTest {
 
     @ParameterizedTest
     @CsvSource({
+        "http://a/orders/v2/7, http://a/orders/v1/7",
+        "https://A:8443/orders/v2/7?x, https://A:8443/orders/v1/7?x",
+        "https://eu.shop.example/orders/v2/7, https://eu.shop.example/orders/v1/7",
+        "https://pay.example/orders/v2/7, https://pay.example/orders/v2/7",
+        "login?next=http://a/orders/v2/7, login?next=http://a/orders/v2/7"
+    })
+    void onlyUrlsOfTheApiGetTheClientsVersion(String sent, String received) {
+        String document = ORDERS.replace("path: /orders", "path: /orders\n    hosts: [a, \"*.shop.example\"]");
+        try (Scene scene = Scene.of(document, request -> answer(303, "Location: " + sent + "\r\n", ""))) {
+            assertThat(scene.postJson("/orders/v1/7", "{}").field("Location")).contains(received);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "application/json, items 0-0/7, 206, items 0-0/7, false",
         "application/json, bytes 0-10/11, 206, bytes 0-1/2, false",
         "application/json, bytes 0-10/12, 502, , false",
