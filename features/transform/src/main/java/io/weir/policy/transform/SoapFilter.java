@@ -140,8 +140,10 @@ final class SoapFilter implements Filter {
                 boolean readable = format == BodyFormat.JSON || head.status() >= 400 || head.status() == 204;
                 return readable ? conversions.toResponse(type == null ? "" : type.charset(), changes) : null;
             }
-            return type != null && format == BodyFormat.XML
-                    ? conversions.fromResponse(type.charset(), changes, ids)
+            // A success has to be an envelope whatever its type says. Errors may come from a server in front of the
+            // service.
+            return format == BodyFormat.XML || head.status() < 300
+                    ? conversions.fromResponse(type == null ? "" : type.charset(), changes, ids)
                     : null;
         }
 
@@ -224,6 +226,12 @@ final class SoapFilter implements Filter {
         /** Converts a SOAP response to JSON, and a fault to a problem. */
         Conversion fromResponse(String charset, List<BodyEdit> edits, RequestIds ids) {
             return new SoapConversion(JSON, edits) {
+                /** A one-way operation has no envelope in its response (WS-I Basic Profile 1.1, R2714). */
+                @Override
+                public boolean acceptsEmptyBody() {
+                    return false;
+                }
+
                 @Override
                 public Converted convert(byte[] body, int status, boolean onLoop) throws BodyFault {
                     SoapMessage message = SoapMessage.read(body, charset, soap.version(), form, depth);

@@ -124,6 +124,8 @@ final class SoapOnTheWireTest {
         <e:Envelope xmlns:e="http://www.w3.org/2003/05/soap-envelope"><e:Body/></e:Envelope> | text/xml | 502 | another version
         <e:Envelope xmlns:e="http://schemas.xmlsoap.org/soap/envelope/"><e:Body><b/></e:Body></e:Envelope> | text/xml | 502 | another answer
         <!DOCTYPE a><a/>                                                       | text/xml | 502 | a document type
+        <p>Sign in                                                             | text/html | 502 | a page
+        --b                                                                    | multipart/related | 502 | attachments
         """)
     void aResponseThatIsNotTheOperationsIsABadGateway(String body, String type, int status, String reason) {
         try (TestBackend backend = TestBackend.answering(request -> answer(200, type, body));
@@ -147,6 +149,17 @@ final class SoapOnTheWireTest {
             assertThat(asked).contains(qualified ? "<GetPrice " : "<m:GetPrice ");
             assertThat(asked).contains((qualified ? "xmlns" : "xmlns:m") + "=\"urn:shop\"");
             assertThat(asked).doesNotContain("</a>", "<b").endsWith("</soap:Body></soap:Envelope>");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"202, text/xml", "200, text/xml", "202, text/plain"})
+    void aOneWayOperationHasNoEnvelopeInItsResponse(int status, String type) {
+        try (TestBackend backend = TestBackend.answering(request -> answer(status, type, ""));
+                TestGateway gateway = gateway(backend, "", "")) {
+            WireMessage response = post(gateway, "application/json", "{}", "");
+            assertThat(response.status()).isEqualTo(status);
+            assertThat(response.body()).isEmpty();
         }
     }
 
