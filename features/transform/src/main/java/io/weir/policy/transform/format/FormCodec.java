@@ -331,15 +331,17 @@ public final class FormCodec implements Codec {
                         ? node.values.get(0)
                         : JsonNodeFactory.instance.arrayNode().addAll(node.values);
             }
-            int next = 0;
-            for (String name : node.below.keySet()) {
-                if (!name.equals(String.valueOf(next))) {
+            // The indexes may come in any order: encoders that sort names write 10 before 2.
+            List<Node> indexed = new ArrayList<>();
+            for (int i = 0; i < node.below.size(); i++) {
+                Node item = node.below.get(String.valueOf(i));
+                if (item == null) {
                     return object(node);
                 }
-                next++;
+                indexed.add(item);
             }
             ArrayNode items = JsonNodeFactory.instance.arrayNode();
-            node.below.values().forEach(item -> items.add(value(item)));
+            indexed.forEach(item -> items.add(value(item)));
             return items;
         }
 

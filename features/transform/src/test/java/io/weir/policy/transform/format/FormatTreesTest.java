@@ -130,6 +130,13 @@ final class FormatTreesTest {
     }
 
     @Test
+    void theIndexesOfAFormMayComeInAnyOrder() throws Exception {
+        byte[] form = "l[1]=b&l[2]=c&l[0]=a&gap[2]=c&gap[0]=a".getBytes(StandardCharsets.UTF_8);
+        assertThat(new FormCodec(Types.TEXT, DEPTH).read(form, "").toString())
+                .isEqualTo("{\"l\":[\"a\",\"b\",\"c\"],\"gap\":{\"2\":\"c\",\"0\":\"a\"}}");
+    }
+
+    @Test
     void recordsOfTextsComeBackFromCsv() throws Exception {
         for (long seed = 0; seed < ROUNDS; seed++) {
             Random random = new Random(seed);
