@@ -223,7 +223,9 @@ final class ContractPaths {
                     return rank;
                 }
             }
-            return one.shape().compareTo(other.shape());
+            // The longer text is more specific: {id}.meta.json before {id}.json.
+            int length = Integer.compare(other.shape().length(), one.shape().length());
+            return length != 0 ? length : one.shape().compareTo(other.shape());
         }
     }
 }

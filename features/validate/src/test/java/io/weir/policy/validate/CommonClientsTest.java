@@ -10,6 +10,7 @@ import io.weir.node.testkit.WireClient;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +33,8 @@ final class CommonClientsTest {
                 components: { schemas: { City: { type: object, properties: { city: { type: string, enum: [Bonn, Köln] } } } } }
                 paths:
                   /api/cancel: { post: {} }
+                  /api/{id}.json: { put: {} }
+                  /api/{id}.meta.json: { get: {} }
                   /api/optional: { post: { requestBody: { content: { application/json: {} } } } }
                   /api/cities:
                     post:
@@ -99,6 +102,12 @@ final class CommonClientsTest {
         assertThat(client.answer().status()).isEqualTo(status);
         assertThat(backend.requests())
                 .allSatisfy(request -> assertThat(request.body()).isEqualTo(body));
+    }
+
+    @Test
+    void theLongerTextOfASegmentDecides() {
+        assertThat(client.get("/api/1.meta.json").status()).isEqualTo(200);
+        assertThat(client.get("/api/1.json").status()).isEqualTo(405);
     }
 
     @ParameterizedTest
