@@ -21,6 +21,8 @@ final class CombinedSchemas {
     private static final int MAX_DEPTH = 10;
 
     private final ContractTree tree;
+    /** The members that allow null only because their own schema does not require them. */
+    private final Set<JsonNode> nullAsAbsent = Collections.newSetFromMap(new IdentityHashMap<>());
 
     CombinedSchemas(ContractTree tree) {
         this.tree = tree;
@@ -101,6 +103,56 @@ final class CombinedSchemas {
                 makeOptional(object, names, depth + 1);
             }
         }
+    }
+
+    void allowNullAsAbsent(ObjectNode member) {
+        if (!declaresNull(member)) {
+            nullAsAbsent.add(member);
+        }
+        member.put("x-nullable", true);
+    }
+
+    private boolean declaresNull(ObjectNode schema) {
+        return !nullAsAbsent.contains(schema)
+                && (schema.path("nullable").asBoolean()
+                        || schema.path("x-nullable").asBoolean()
+                        || SchemaTypes.isNullable(schema)
+                        || schema.path("type").valueStream().anyMatch(type -> type.asText()
+                                .equals("null")));
+    }
+
+    /** Takes back {@link #allowNullAsAbsent} where one part declares a member and another one requires it. Idempotent. */
+    void rejectNullInRequiredMembers(ObjectNode schema) {
+        if (!schema.path("allOf").isArray()) {
+            return;
+        }
+        List<ObjectNode> parts = parts(schema);
+        for (String name : required(parts)) {
+            String type = type(member(parts, name));
+            boolean isChecked = parts.stream()
+                    .map(List::of)
+                    .anyMatch(part -> required(part).contains(name)
+                            && !type(member(part, name)).isEmpty());
+            if (!type.isEmpty() && !isChecked && member(parts, name).noneMatch(this::declaresNull)) {
+                ObjectNode rule = schema.withArray("allOf").addObject();
+                rule.putArray("required").add(name);
+                rule.putObject("properties").putObject(name).put("type", type);
+            }
+        }
+    }
+
+    /** The first type that these schemas declare, without the null that may have been added to it; empty if there is none. */
+    private static String type(Stream<ObjectNode> schemas) {
+        return schemas.map(schema -> schema.path("type"))
+                .map(type -> type.isArray()
+                                && type.size() == 2
+                                && type.get(1).asText().equals("null")
+                        ? type.get(0)
+                        : type)
+                .filter(JsonNode::isTextual)
+                .map(JsonNode::asText)
+                .findFirst()
+                .orElse("");
     }
 
     private boolean staysRequired(JsonNode schema, Set<String> names) {

@@ -26,6 +26,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads an operation's request body description. */
@@ -37,7 +39,7 @@ final class ContentReader {
      *
      * @param schema its pointer; null if such bodies are not inspected
      */
-    private record MediaKind(String type, Form form, @Nullable String schema) {}
+    private record MediaKind(String type, Map<String, String> parameters, Form form, @Nullable String schema) {}
 
     private enum Form {
         JSON,
@@ -48,7 +50,7 @@ final class ContentReader {
     /** A request body description before its schemas are compiled. */
     record Draft(boolean required, List<MediaKind> kinds) {
         /** Accepts every body, and none. */
-        static final Draft ANY = new Draft(false, List.of(new MediaKind("*/*", Form.ANY, null)));
+        static final Draft ANY = new Draft(false, List.of(new MediaKind("*/*", Map.of(), Form.ANY, null)));
 
         List<String> schemas() {
             List<String> schemas = new ArrayList<>();
@@ -61,7 +63,7 @@ final class ContentReader {
         }
 
         BodyContent compile(JsonNode document, SchemaCompiler compiler, JsonLimits limits, ContractErrors faults) {
-            FormReader forms = new FormReader(document);
+
             List<BodyContent.Kind> compiled = new ArrayList<>();
             for (MediaKind kind : kinds) {
                 String at = kind.schema();
@@ -70,14 +72,14 @@ final class ContentReader {
                 if (kind.form() == Form.JSON) {
                     check = new JsonCheck(limits, schema);
                 } else if (kind.form() == Form.FORM && at != null && schema != null) {
-                    Map<String, FormCheck.Member> members = new HashMap<>();
-                    if (faults.tolerate(() -> forms.collect(at, members))) {
-                        check = new FormCheck(members, schema, limits, StandardCharsets.UTF_8);
+                    FormReader form = new FormReader(document);
+                    if (faults.tolerate(() -> form.read(at))) {
+                        check = new FormCheck(form.members, form.undeclared, schema, limits, StandardCharsets.UTF_8);
                     } else {
                         faults.unchecked(at, "is a form with such a field");
                     }
                 }
-                compiled.add(new BodyContent.Kind(kind.type(), check));
+                compiled.add(new BodyContent.Kind(kind.type(), kind.parameters(), check));
             }
             return new BodyContent(required, compiled);
         }
@@ -109,7 +111,7 @@ final class ContentReader {
         List<MediaKind> all = new ArrayList<>(kinds);
         kinds.stream()
                 .filter(kind -> kind.form() == Form.ANY && kind.schema() != null)
-                .forEach(range -> all.add(new MediaKind("application/json", Form.JSON, range.schema())));
+                .forEach(range -> all.add(new MediaKind("application/json", Map.of(), Form.JSON, range.schema())));
         return all;
     }
 
@@ -123,25 +125,43 @@ final class ContentReader {
         ContractTree.Place place = tree.follow(pointer);
         JsonNode schema = place.node().get("schema");
         String at = Pointers.child(place.pointer(), "schema");
-        MediaKind any = new MediaKind(type.essence(), Form.ANY, null);
+        Map<String, String> parameters = Objects.requireNonNullElse(parameters(name), Map.of());
+        MediaKind any = new MediaKind(type.essence(), parameters, Form.ANY, null);
         if (unchecked.contains(type.essence())) {
             return any;
         }
         if (type.isJson() && !type.essence().endsWith("/*")) {
-            return new MediaKind(type.essence(), Form.JSON, schema == null ? null : at);
+            return new MediaKind(type.essence(), parameters, Form.JSON, schema == null ? null : at);
         }
         if (schema == null || !type.isForm() && acceptsAnyBytes(schema)) {
             return any;
         }
         if (type.isForm() && place.node().path("encoding").isEmpty()) {
-            return new MediaKind(type.essence(), Form.FORM, at);
+            return new MediaKind(type.essence(), parameters, Form.FORM, at);
         }
         if (type.essence().matches("(\\*|application)/\\*")) {
             faults.warn(at, "is checked only for application/json");
-            return new MediaKind(type.essence(), Form.ANY, at);
+            return new MediaKind(type.essence(), parameters, Form.ANY, at);
         }
         faults.unchecked(at, type.isForm() ? "is a form with an encoding" : "describes " + type.essence());
         return any;
+    }
+
+    /** The parameters of a media type in lower case, without the charset, which chooses no schema. Null if one has two values. */
+    private static @Nullable Map<String, String> parameters(String type) {
+        Map<String, String> parameters = new HashMap<>();
+        for (String part : type.toLowerCase(Locale.ROOT).split(";", -1)) {
+            int equals = part.indexOf('=');
+            if (equals > 0) {
+                String value = part.substring(equals + 1).strip().replace("\"", "");
+                String other = parameters.put(part.substring(0, equals).strip(), value);
+                if (other != null && !other.equals(value)) {
+                    return null;
+                }
+            }
+        }
+        parameters.remove("charset");
+        return parameters;
     }
 
     /** Whether the schema accepts any bytes: OpenAPI describes raw content as an unconstrained {@code type: string}. */
@@ -169,12 +189,17 @@ final class ContentReader {
         return true;
     }
 
-    /** Determines the types of form fields. Runs after {@link SchemaChecker}. */
+    /** Determines the types of form fields. Runs after {@link SchemaChecker}. Single use. */
     private static final class FormReader {
         private static final Set<String> PLAIN = Set.of("string", "number", "integer", "boolean");
 
         private final JsonNode document;
         private final SchemaTypes types;
+        private final Map<String, FormCheck.Member> members = new HashMap<>();
+        /** The members that only branches of {@code anyOf} and {@code oneOf} declare. */
+        private final Map<String, FormCheck.Member> ofBranches = new HashMap<>();
+
+        private FormCheck.Member undeclared = FormCheck.TEXT;
 
         FormReader(JsonNode document) {
             this.document = document;
@@ -182,23 +207,57 @@ final class ContentReader {
         }
 
         /** @throws SchemaException at a member that a form cannot have */
-        void collect(String pointer, Map<String, FormCheck.Member> members) throws SchemaException {
+        void read(String pointer) throws SchemaException {
+            List<String> branches = new ArrayList<>();
+            collect(pointer, false, branches);
+            for (int i = 0; i < branches.size(); i++) {
+                collect(branches.get(i), true, branches);
+            }
+            members.putAll(ofBranches);
+        }
+
+        /** @param branches receives the schemas that apply to only some forms */
+        private void collect(String pointer, boolean inBranch, List<String> branches) throws SchemaException {
             if (!(Pointers.find(document, pointer) instanceof ObjectNode schema)) {
                 return;
             }
             if (schema.has("$ref")) {
-                collect(schema.get("$ref").asText().substring(1), members);
+                collect(schema.get("$ref").asText().substring(1), inBranch, branches);
             }
             if (SchemaTypes.isNullable(schema)) {
-                collect(Pointers.child(pointer, "else"), members);
+                collect(Pointers.child(pointer, "else"), inBranch, branches);
+            } else {
+                Stream.of("then", "else")
+                        .filter(schema::has)
+                        .forEach(keyword -> branches.add(Pointers.child(pointer, keyword)));
+            }
+            for (String keyword : List.of("anyOf", "oneOf")) {
+                for (int i = 0; i < schema.path(keyword).size(); i++) {
+                    branches.add(Pointers.child(Pointers.child(pointer, keyword), i));
+                }
+            }
+            String additional = Pointers.child(pointer, "additionalProperties");
+            Set<String> others = inBranch || schema.has("patternProperties") ? null : types.find(additional);
+            if (others != null && others.size() == 1 && PLAIN.containsAll(others)) {
+                undeclared = member(additional);
             }
             for (int i = 0; i < schema.path("allOf").size(); i++) {
-                collect(Pointers.child(Pointers.child(pointer, "allOf"), i), members);
+                collect(Pointers.child(Pointers.child(pointer, "allOf"), i), inBranch, branches);
             }
             String properties = Pointers.child(pointer, "properties");
             for (Iterator<String> names = schema.path("properties").fieldNames(); names.hasNext(); ) {
                 String name = names.next();
-                members.put(name, member(Pointers.child(properties, name)));
+                String at = Pointers.child(properties, name);
+                if (!inBranch) {
+                    members.put(name, member(at));
+                } else if (!members.containsKey(name) && types.find(at) != null) {
+                    FormCheck.Member own = member(at);
+                    FormCheck.Member other = ofBranches.put(name, own);
+                    if (other != null && !other.isReadLike(own)) {
+                        throw new SchemaException(
+                                at, "has another type in another branch, which is not supported for form fields");
+                    }
+                }
             }
         }
 
@@ -218,9 +277,11 @@ final class ContentReader {
     /**
      * Validates a form ({@code application/x-www-form-urlencoded}) as an object of typed members.
      *
-     * @param members by name; undeclared fields are strings
+     * @param members by name
+     * @param undeclared the type of all other fields
      */
-    private record FormCheck(Map<String, Member> members, BodySchema schema, JsonLimits limits, Charset charset)
+    private record FormCheck(
+            Map<String, Member> members, Member undeclared, BodySchema schema, JsonLimits limits, Charset charset)
             implements BodyCheck {
         private static final Member TEXT = new Member(false, Set.of("string"));
         private static final Problem BROKEN =
@@ -234,13 +295,26 @@ final class ContentReader {
          * @param array whether it may repeat
          * @param types of its value or items
          */
-        record Member(boolean array, Set<String> types) {}
+        record Member(boolean array, Set<String> types) {
+            private static final Set<String> NUMBERS = Set.of("number", "integer");
+
+            boolean isReadLike(Member other) {
+                return array == other.array
+                        && (types.equals(other.types)
+                                || NUMBERS.containsAll(types) && NUMBERS.containsAll(other.types));
+            }
+        }
 
         @Override
         public BodyCheck inCharsetOf(MediaType type) {
             return type.isUtf8()
                     ? this
-                    : new FormCheck(members, schema, limits, Objects.requireNonNull(Charsets.ofForm(type.charset())));
+                    : new FormCheck(
+                            members,
+                            undeclared,
+                            schema,
+                            limits,
+                            Objects.requireNonNull(Charsets.ofForm(type.charset())));
         }
 
         @Override
@@ -269,7 +343,7 @@ final class ContentReader {
             if (large || form.size() >= limits.members() && !form.has(name)) {
                 return TOO_LARGE;
             }
-            Member member = members.getOrDefault(name, TEXT);
+            Member member = members.getOrDefault(name, undeclared);
             List<JsonNode> candidates = TextValue.candidates(value, member.types());
             return put(form, name, candidates.get(0), member.array());
         }
@@ -305,7 +379,12 @@ final class ContentReader {
          * @param type {@code type/subtype}, {@code type/*} or {@code *}{@code /*}
          * @param check null if such bodies are not inspected
          */
-        record Kind(String type, @Nullable BodyCheck check) {
+        record Kind(String type, Map<String, String> parameters, @Nullable BodyCheck check) {
+            /** Grows with the number of its parameters; 0 if one of them was not sent. */
+            private int fit(Map<String, String> sent) {
+                return sent.entrySet().containsAll(parameters.entrySet()) ? 1 + parameters.size() : 0;
+            }
+
             /** The specificity of the match; 0 if it does not match. */
             private int fit(String essence) {
                 if (type.equals(essence)) {
@@ -322,9 +401,13 @@ final class ContentReader {
             }
         }
 
-        /** Null if the type is not accepted. */
+        /**
+         * The most specific kind, where parameters decide among those of the same type. Null if the type is not accepted.
+         *
+         * @param header the {@code Content-Type} that {@code type} was read from
+         */
         @Nullable
-        Kind kind(MediaType type) {
+        Kind kind(MediaType type, Supplier<String> header) {
             Kind best = null;
             int fit = 0;
             for (Kind kind : kinds) {
@@ -332,6 +415,12 @@ final class ContentReader {
                 if (one > fit) {
                     best = kind;
                     fit = one;
+                } else if (best != null && one == fit && !kind.parameters().equals(best.parameters())) {
+                    Map<String, String> sent = parameters(header.get());
+                    if (sent == null) {
+                        return null;
+                    }
+                    best = kind.fit(sent) > best.fit(sent) ? kind : best;
                 }
             }
             return best;

@@ -16,11 +16,14 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Validates requests against an OpenAPI description: path and method, then parameters, then the body. */
 final class OpenApiFilter implements Filter {
+    private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
+
     private final ContractPaths paths;
     private final BodyCheckRunner checks;
 
@@ -60,7 +63,8 @@ final class OpenApiFilter implements Filter {
                     exchange, required, ValidationProblems.ENCODED, "Accept-Encoding", "identity");
         }
         MediaType type = MediaType.of(head);
-        BodyContent.Kind kind = type == null ? null : content.kind(type);
+        BodyContent.Kind kind =
+                type == null ? null : content.kind(type, () -> Objects.requireNonNull(head.header(CONTENT_TYPE)));
         if (type == null || kind == null || kind.check() != null && !type.isJson() && !type.isForm()) {
             return BodyCheckRunner.unreadable(
                     exchange, required, ValidationProblems.WRONG_TYPE, "Accept", content.accepted());

@@ -261,8 +261,11 @@ final class OpenApiSchemas {
             if (tree.isSwagger()
                     && !needed.contains(member.getKey())
                     && member.getValue() instanceof ObjectNode optional) {
-                optional.put("x-nullable", true);
+                combined.allowNullAsAbsent(optional);
             }
+        }
+        if (tree.isSwagger()) {
+            combined.rejectNullInRequiredMembers(schema);
         }
     }
 }

@@ -81,6 +81,8 @@ final class SchemaCompiler {
     static final class SafePattern implements RegularExpression {
         private static final int MAX_LENGTH = 1_000;
         private static final int MAX_SIZE = 10_000;
+        /** Of two Unicode escapes. */
+        private static final int PAIR_LENGTH = 12;
 
         /**
          * The ranges of {@code \s} and {@code \S} (ECMA-262 §22.2.2.9); the engine's are ASCII. They begin and end with a class, so that a
@@ -126,7 +128,11 @@ final class SchemaCompiler {
             for (int i = 0; i < text.length(); i++) {
                 char c = text.charAt(i);
                 boolean escape = c == '\\' && i + 1 < text.length();
-                if (escape && text.charAt(i + 1) == 'u' && isHex(text, i + 2)) {
+                int pairs = escape ? surrogatePairs(text, i, members >= 0) : 0;
+                if (pairs > 0) {
+                    out.append(codePoint(text, i)).append(pairs == 1 ? "" : "-" + codePoint(text, i + PAIR_LENGTH + 1));
+                    i += pairs * (PAIR_LENGTH + 1) - 2;
+                } else if (escape && text.charAt(i + 1) == 'u' && isHex(text, i + 2)) {
                     out.append("\\x{").append(text, i + 2, i + 6).append('}');
                     i += 5;
                 } else if (escape && "sS".indexOf(text.charAt(i + 1)) >= 0) {
@@ -148,6 +154,32 @@ final class SchemaCompiler {
                 }
             }
             return out.toString();
+        }
+
+        /** 1 for an escaped surrogate pair, 2 for a range of two, otherwise 0. In a class, half of a pair may be the bound of a range. */
+        private static int surrogatePairs(String text, int at, boolean inClass) {
+            if (!isPair(text, at) || inClass && text.charAt(at - 1) == '-') {
+                return 0;
+            }
+            if (!inClass || !text.startsWith("-", at + PAIR_LENGTH)) {
+                return 1;
+            }
+            return isPair(text, at + PAIR_LENGTH + 1) ? 2 : 0;
+        }
+
+        private static boolean isPair(String text, int at) {
+            return Character.isSurrogatePair(escaped(text, at), escaped(text, at + PAIR_LENGTH / 2));
+        }
+
+        private static String codePoint(String text, int at) {
+            return Character.toString(Character.toCodePoint(escaped(text, at), escaped(text, at + PAIR_LENGTH / 2)));
+        }
+
+        /** The character of the Unicode escape at this place; 0 if there is none. */
+        private static char escaped(String text, int at) {
+            return text.startsWith("\\u", at) && isHex(text, at + 2)
+                    ? (char) Integer.parseInt(text, at + 2, at + 6, 16)
+                    : 0;
         }
 
         private static boolean isHex(String text, int from) {

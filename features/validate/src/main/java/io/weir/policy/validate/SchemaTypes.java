@@ -69,7 +69,9 @@ final class SchemaTypes {
         return schema.path("if").path("type").asText().equals("null");
     }
 
-    private @Nullable Set<String> find(String pointer) {
+    /** Null if it declares none. */
+    @Nullable
+    Set<String> find(String pointer) {
         if (!(Pointers.find(document, pointer) instanceof ObjectNode schema)) {
             return null;
         }

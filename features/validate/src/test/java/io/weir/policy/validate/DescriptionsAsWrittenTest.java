@@ -24,6 +24,7 @@ final class DescriptionsAsWrittenTest {
               Id: { type: integer, readOnly: true }
               Base: { properties: { id: { $ref: "#/definitions/Id" } } }
               Whole: { required: [id, title] }
+              Named: { properties: { name: { type: string }, note: { type: string, x-nullable: true } } }
               Kind: { required: [kind], properties: { kind: { enum: [a, b] } } }
               Pet: { oneOf: [{ $ref: "#/definitions/Cat" }, { $ref: "#/definitions/Dog" }] }
               Cat: { allOf: [{ $ref: "#/definitions/Pet" }], required: [claws] }
@@ -41,7 +42,7 @@ final class DescriptionsAsWrittenTest {
     }
 
     private static boolean passes(BodyContent content, String type, String body) {
-        BodyContent.Kind kind = content.kind(Objects.requireNonNull(MediaType.parse(type)));
+        BodyContent.Kind kind = content.kind(Objects.requireNonNull(MediaType.parse(type)), () -> type);
         BodyCheck check = kind == null ? null : kind.check();
         return kind != null && (check == null || check.check(body.getBytes(StandardCharsets.UTF_8), 10_000) == null);
     }
@@ -81,6 +82,9 @@ final class DescriptionsAsWrittenTest {
             3.0.3 | { pattern: '^[\\w\\s-]+$' }                                          | "a\\u00a0-\\u3000" | "a." | ``
             3.0.3 | { pattern: '^\\S+$' }                                                | "é😀"      | "a\\u00a0" | ``
             3.0.3 | { pattern: '^[^\\S\\n]\\s[[:digit:]\\S]$' }                          | "\\u2003\\ufeffx" | "\\n x" | ``
+            3.0.3 | { pattern: '^\\ud83d\\udc32+[\\ud83d\\ude00-\\ud83d\\ude4f]$' }      | "🐲🐲😁"   | "🐲a"      | ``
+            2.0   | { allOf: [{ $ref: "#/definitions/Named" }, { required: [name, note] }] } | {"name":"","note":null} | {"name":null,"note":""} | ``
+            2.0   | { properties: { old: { $ref: "#/definitions/Named" }, list: { items: { items: { allOf: [{ $ref: "#/definitions/Named" }], required: [name] } } } } } | {"old":{"name":null},"list":[[{"name":""}]]} | {"list":[[{"name":null}]]} | ``
             3.0.3 | { type: string, maxlength: 1 }                                       | "ab"       | 1          | /maxlength: is not a keyword
             3.0.3 | { type: strong, maxLength: 1 }                                       | 1          | "ab"       | /type: is not valid
             3.0.3 | { properties: { a: { type: string, required: true }, b: text } }     | {"b":1}    | {"a":1}    | /a/required: is not valid
@@ -115,6 +119,14 @@ final class DescriptionsAsWrittenTest {
             3.0.3 | requestBody: { content: { application/xml: { schema: { type: object } } } }     | application/json | {}   | false | describes application/xml
             3.0.3 | requestBody: { content: { "*/*": { schema: { type: object } } } }               | application/json | 1    | false | only for application/json
             3.0.3 | requestBody: { content: { "application/*+json": { schema: { type: object } } } } | application/a+json | {} | true | ``
+            3.0.3 | requestBody: { content: { "a/b+json; v=1": { schema: false }, "a/b+json;V=2": {} } } | a/b+json; charset=utf-8; v="2" | 1 | true | ``
+            3.0.3 | requestBody: { content: { a/b+json: {}, "a/b+json; v=2": { schema: false } } }  | a/b+json; v=2    | 1    | false | ``
+            3.0.3 | requestBody: { content: { "a/b+json; v=2": { schema: false }, a/b+json: {} } }  | a/b+json; v=3    | 1    | true  | ``
+            3.0.3 | requestBody: { content: { "a/b+json; v=1": {}, "a/b+json; v=2": {} } }          | a/b+json;v=1;v=2 | 1    | false | ``
+            3.0.3 | requestBody: { content: { FORM: { schema: { oneOf: [{ properties: { a: { type: integer } } }, { required: [b], properties: { a: {} } }] } } } } | FORM | a=1 | true | ``
+            3.0.3 | requestBody: { content: { FORM: { schema: { anyOf: [{ properties: { a: { type: integer } } }, { properties: { a: { enum: [1] } } }] } } } } | FORM | a=b | false | ``
+            3.0.3 | requestBody: { content: { FORM: { schema: { anyOf: [{ properties: { a: { type: integer } } }, { properties: { a: { type: boolean } } }] } } } } | FORM | a=1 | true | another type in another branch
+            3.0.3 | requestBody: { content: { FORM: { schema: { additionalProperties: { type: integer } } } } } | FORM | a=1  | true  | ``
             3.0.3 | requestBody: { $ref: other.yaml }                                               | text/plain       | a    | true  | is an external reference
             3.0.3 | requestBody: { content: { FORM: { schema: { properties: { a: { type: object } } } } } } | FORM     | a=1  | true  | not supported for form fields
             3.0.3 | requestBody: { content: { FORM: { schema: { required: [b] }, encoding: { a: {} } } } }  | FORM     | a=1  | true  | with an encoding
