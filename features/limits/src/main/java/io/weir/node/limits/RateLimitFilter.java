@@ -43,7 +43,10 @@ public final class RateLimitFilter implements Filter {
     public static final Problem EXCEEDED = Problem.of(429, "quota-exceeded", "The quota is used up");
     private static final Problem UNDECIDED = Problem.of(503, "undecided", "The quota could not be checked")
             .withDetail("The request could not be counted in its quota.");
-    private static final Pattern COST = Pattern.compile("[0-9]{1,30}(?:\\.[0-9]{1,30})?");
+    /** Most languages print large and small floating-point numbers with an exponent. */
+    private static final Pattern COST =
+            Pattern.compile("\\+?(?:[0-9]++(?:\\.[0-9]*+)?|\\.[0-9]++)(?:[eE][+-]?[0-9]++)?");
+
     private static final ThreadLocal<Scratch> SCRATCH = ThreadLocal.withInitial(Scratch::new);
 
     private final KeyReader[] keys;

@@ -120,7 +120,7 @@ final class LimitPoliciesOverThreeNodesTest {
             assertThat(retryAfter(nodes.get("/"))).as("two more tokens").isBetween(17_000L, 17_280L);
 
             Policy.RateLimit reported = nodes.useRate("reported", "rate: 24/d, cost: { response-header: X-Cost }");
-            for (String cost : List.of("/10", "/-5", "/22.5")) {
+            for (String cost : List.of("/1.0E1", "/-5", "/22.5")) {
                 assertThat(nodes.get(cost).status()).isEqualTo(200);
             }
             Await.until(
@@ -228,7 +228,7 @@ final class LimitPoliciesOverThreeNodesTest {
             Policy.RateLimit reported = nodes.use(
                     "reported",
                     "key: header:X-A, quota: { requests: 50, per: day }, cost: { response-header: X-Cost }");
-            assertThat(nodes.get("/60").status()).isEqualTo(200);
+            assertThat(nodes.get("/6e+01").status()).isEqualTo(200);
             Await.until(() -> "the cost is counted", () -> used(nodes.view(reported)) == 60);
             assertThat(nodes.admitted(3)).isZero();
         }
