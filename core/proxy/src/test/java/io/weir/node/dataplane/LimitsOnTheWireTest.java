@@ -133,13 +133,14 @@ final class LimitsOnTheWireTest {
                         4,
                         FakePorts.NO_LIMITS,
                         Documents.to(backend)
-                                .upstream("limits: { connections: 1 }, timeouts: { connect: 20s }")
+                                .upstream("limits: { connections: 1, pending: 0 }, timeouts: { connect: 20s }")
                                 .toString())) {
             // Each connection lands on a loop of its own by chance; the one to the backend is on one of them.
             for (int i = 0; i < 20; i++) {
                 try (WireClient client = gateway.client()) {
                     assertThat(client.get("/").body()).isEqualTo("ok");
                 }
+                Await.until(() -> gateway.inFlight() + " in flight", () -> gateway.inFlight() == 0);
             }
             Await.until(() -> backend.open() + " open", () -> backend.open() <= 1);
         }

@@ -63,6 +63,15 @@ final class EndpointConnectionLimit {
         }
     }
 
+    /** Of all loops, over HTTP/1.1. */
+    int idleConnections() {
+        int sum = 0;
+        for (EndpointPool pool : pools) {
+            sum += pool.idleConnections();
+        }
+        return sum;
+    }
+
     boolean tryWait(int max) {
         if (waiting.incrementAndGet() <= max) {
             return true;

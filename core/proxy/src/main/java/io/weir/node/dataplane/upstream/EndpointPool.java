@@ -22,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +70,7 @@ final class EndpointPool {
             update(EndpointSettings.of(upstream, target, onlyHttp1));
         }
         updateTls();
+        boolean hadIdle = idle.count() > 0;
         Http1UpstreamConnection connection = taker.isRepeatable() ? idle.take() : takeSafe();
         if (connection != null && taker.needsNewConnection()) {
             connection.close(); // a new one takes its place
@@ -80,7 +82,7 @@ final class EndpointPool {
         } else if (roomy != null) {
             taker.onConnection(roomy.take());
         } else {
-            request(new PendingAcquire(taker, ticket));
+            request(new PendingAcquire(taker, ticket), hadIdle);
         }
     }
 
@@ -150,15 +152,29 @@ final class EndpointPool {
         return generation;
     }
 
-    /** Called when no connection is immediately available. */
-    private void request(PendingAcquire wait) {
+    /**
+     * Called when no connection is immediately available.
+     *
+     * @param replaces whether an idle connection was just closed for it, which still counts against the limit
+     */
+    private void request(PendingAcquire wait, boolean replaces) {
         if (sharing && shared.willHaveRoom()) {
             shared.await(wait);
         } else if (!shared.allowsNoStreams() && gate.tryOpen(settings().maxConnections())) {
             connect(wait);
-        } else if (!waiting.join(wait, settings().maxWaiting(), open == 0)) {
+        } else if (!waiting.join(wait, maxWaiting(replaces), open == 0)) {
             wait.fail(UpstreamFailure.OVERLOADED);
         }
+    }
+
+    /** A request that only waits for an idle connection to be closed is no sign of overload. */
+    private int maxWaiting(boolean replaces) {
+        return settings().maxWaiting() + gate.idleConnections() + (replaces ? 1 : 0);
+    }
+
+    /** Any thread. */
+    int idleConnections() {
+        return idle.count();
     }
 
     private void requestAgain(List<PendingAcquire> waits) {
@@ -170,7 +186,7 @@ final class EndpointPool {
             if (roomy != null) {
                 wait.taker().onConnection(roomy.take());
             } else {
-                request(wait);
+                request(wait, false);
             }
         }
     }
@@ -483,9 +499,16 @@ final class EndpointPool {
 
         private final LoopTimer timer;
         private final ArrayDeque<Http1UpstreamConnection> idle = new ArrayDeque<>();
+        /** The size, for other loops. Opaque access needs no fence. */
+        private final AtomicInteger count = new AtomicInteger();
 
         IdleConnections(LoopTimer timer) {
             this.timer = timer;
+        }
+
+        /** Any thread. */
+        int count() {
+            return count.getOpaque();
         }
 
         /** Null if none is still open. */
@@ -495,6 +518,7 @@ final class EndpointPool {
             while (connection != null && !connection.isOpen()) {
                 connection = idle.pollLast();
             }
+            count.setOpaque(idle.size());
             if (connection != null) {
                 timer.clear(connection.idle());
             }
@@ -504,6 +528,7 @@ final class EndpointPool {
         /** @param nanos the idle timeout */
         void add(Http1UpstreamConnection connection, long nanos) {
             idle.addLast(connection);
+            count.setOpaque(idle.size());
             connection.idleSinceNanos = System.nanoTime();
             timer.set(connection.idle(), connection.idleSinceNanos + nanos);
         }
@@ -519,6 +544,7 @@ final class EndpointPool {
         /** False: there is none. */
         boolean closeOldest() {
             Http1UpstreamConnection oldest = idle.pollFirst();
+            count.setOpaque(idle.size());
             if (oldest != null) {
                 oldest.close();
             }
@@ -533,7 +559,9 @@ final class EndpointPool {
         /** Returns whether it was idle. */
         boolean closed(Http1UpstreamConnection connection) {
             timer.remove(connection.idle());
-            return idle.removeFirstOccurrence(connection);
+            boolean wasIdle = idle.removeFirstOccurrence(connection);
+            count.setOpaque(idle.size());
+            return wasIdle;
         }
     }
 }
