@@ -10,7 +10,9 @@ import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestGateway;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -40,19 +42,48 @@ final class ProbesOnTheWireTest {
     private static Probes.Result probe(String document) {
         try (TestGateway gateway = TestGateway.single(document)) {
             CompletableFuture<Probes.Result> result = new CompletableFuture<>();
-            gateway.plane()
-                    .probe(
-                            gateway.endpoint("backend", 0),
-                            gateway.snapshots()
-                                    .current()
-                                    .document()
-                                    .upstreams()
-                                    .get(0)
-                                    .health()
-                                    .active()
-                                    .orElseThrow(),
-                            result::complete);
+            start(gateway, result);
             return result.join();
+        }
+    }
+
+    private static void start(TestGateway gateway, CompletableFuture<Probes.Result> result) {
+        gateway.plane()
+                .probe(
+                        gateway.endpoint("backend", 0),
+                        gateway.snapshots()
+                                .current()
+                                .document()
+                                .upstreams()
+                                .get(0)
+                                .health()
+                                .active()
+                                .orElseThrow(),
+                        result::complete);
+    }
+
+    @Test
+    void letsTheBackendCompleteItsResponse() {
+        CompletableFuture<Probes.Result> result = new CompletableFuture<>();
+        CompletableFuture<Boolean> wasOpen = new CompletableFuture<>();
+        try (TestBackend backend = TestBackend.playing(connection -> {
+                    connection.request();
+                    connection.write("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n");
+                    result.join();
+                    connection.socket().setSoTimeout(50);
+                    try {
+                        wasOpen.complete(connection.socket().getInputStream().read() >= 0);
+                    } catch (SocketTimeoutException stillOpen) {
+                        wasOpen.complete(true);
+                    }
+                    connection.socket().setSoTimeout(0);
+                    connection.write("up").waitForTheEnd();
+                });
+                TestGateway gateway = TestGateway.single(document(backend.address(), "", "path: /"))) {
+            start(gateway, result);
+            assertThat(result.join()).isEqualTo(HEALTHY);
+            assertThat(wasOpen.join()).isTrue();
+            Await.until(() -> "the probe closes its connection", () -> backend.open() == 0);
         }
     }
 

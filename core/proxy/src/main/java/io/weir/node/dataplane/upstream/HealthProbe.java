@@ -59,6 +59,9 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
     private byte[] response = new byte[USUAL_HEAD_LENGTH];
     private int length;
     private boolean done;
+    /** Whether a final head has been read, and its body has not ended. */
+    private boolean inBody;
+
     private @Nullable Channel channel;
 
     /** Set once the head has passed and the body decides. */
@@ -200,11 +203,11 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
         try {
-            while (!done && body == null && in.isReadable()) {
+            while (!done && !inBody && in.isReadable()) {
                 readHead(in);
             }
-            if (!done && body != null) {
-                readBody(in, body);
+            if (inBody) {
+                readBody(in);
             }
         } finally {
             in.release();
@@ -250,25 +253,37 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
         if (status < 200 && status != 101 && (status < http.statusFrom() || http.statusTo() >= 200)) {
             return;
         }
+        if (status >= 200) {
+            framing.beginResponse(
+                    head.headers(),
+                    status == 204 || status == 304 || http.method().equals("HEAD"));
+            inBody = true;
+        }
         if (status < http.statusFrom() || status > http.statusTo()) {
             finish(false, "status " + status);
         } else if (http.body().isEmpty()) {
             finish(true, "");
         } else {
-            framing.beginResponse(head.headers(), status == 204 || status == 304);
             body = new ProbeBody(http.body(), this::finish);
+            if (!inBody) {
+                body.add(Unpooled.EMPTY_BUFFER, true);
+            }
         }
     }
 
-    private void readBody(ByteBuf in, ProbeBody search) {
+    private void readBody(ByteBuf in) {
         ByteBuf chunks = Unpooled.buffer(0);
         int start = in.readerIndex();
         framing.read(in, chunks);
         boolean chunked = framing.framing() == BodyReader.Framing.CHUNKED;
-        search.add(chunked ? chunks : in.slice(start, in.readerIndex() - start), framing.ended());
+        if (!done && body != null) {
+            body.add(chunked ? chunks : in.slice(start, in.readerIndex() - start), framing.ended());
+        }
         chunks.release();
         if (framing.isMalformed()) {
-            finish(false, "the chunks of the body are malformed");
+            abort("the chunks of the body are malformed");
+        } else if (done && (framing.ended() || framing.data() > ProbeBody.MAX_LENGTH)) {
+            close();
         }
     }
 
@@ -277,27 +292,46 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
         if (body != null && framing.framing() == BodyReader.Framing.CLOSE) {
             body.add(Unpooled.EMPTY_BUFFER, true);
         }
-        finish(false, "connection closed");
+        abort("connection closed");
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        finish(false, reason(cause));
+        abort(reason(cause));
     }
 
     private void onTimeout() {
-        finish(false, "no response in time");
+        abort("no response in time");
     }
 
+    /** Fails the probe unless it has a result. */
+    private void abort(String reason) {
+        inBody = false;
+        if (done) {
+            close();
+        } else {
+            finish(false, reason);
+        }
+    }
+
+    /** The rest of a body is still read, because servers log an error for each response that they cannot complete. */
     private void finish(boolean healthy, String reason) {
         if (done) {
             return;
         }
         done = true;
+        // A simple responder that sends no length may wait for the client to close.
+        if (!inBody || framing.framing() == BodyReader.Framing.CLOSE) {
+            close();
+        }
+        then.accept(new Probes.Result(healthy, reason));
+    }
+
+    private void close() {
+        inBody = false;
         loop.timer().remove(clock);
         if (channel != null) {
             channel.close();
         }
-        then.accept(new Probes.Result(healthy, reason));
     }
 }
