@@ -22,6 +22,11 @@ public interface Balancer {
             return 0;
         }
 
+        /** The same, but it also falls with time while requests are in flight. */
+        default long decayedLatencyNanos(int endpoint) {
+            return latencyNanos(endpoint);
+        }
+
         /**
          * A hash of the endpoint and of the request's key: equal on all nodes, and for requests with the same key. Random where
          * there is no key.

@@ -21,8 +21,12 @@ public final class PeakEwma implements Balancer {
         long oneLatency = request.latencyNanos(one);
         long otherLatency = request.latencyNanos(other);
         if (oneLatency > 0 && otherLatency > 0) {
-            oneCost *= oneLatency;
-            otherCost *= otherLatency;
+            // An open stream yields no new sample, so the slower estimate must decay. An endpoint that hangs looks
+            // the same, so it decays only to that of the other, and the loads decide from there.
+            oneCost *=
+                    oneLatency > otherLatency ? Math.max(otherLatency, request.decayedLatencyNanos(one)) : oneLatency;
+            otherCost *=
+                    otherLatency > oneLatency ? Math.max(oneLatency, request.decayedLatencyNanos(other)) : otherLatency;
         }
         return oneCost > otherCost * TOLERANCE ? other : one;
     }

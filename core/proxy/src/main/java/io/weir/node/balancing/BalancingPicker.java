@@ -218,6 +218,11 @@ public final class BalancingPicker implements Balancer.Request {
     }
 
     @Override
+    public long decayedLatencyNanos(int endpoint) {
+        return endpoints[endpoint].status().latency().nanos(now, false);
+    }
+
+    @Override
     public long random() {
         return random;
     }

@@ -242,6 +242,8 @@ final class BalancingPickerTest {
         assertThat(counts(upstream, PLAIN, 20)).hasSize(2);
         upstream.endpoints()[0].status().setRemoteInFlight(1);
         assertThat(counts(upstream, PLAIN, 20)).as("it has not responded").containsOnlyKeys(TestUpstream.id(2));
+        upstream.endpoints()[1].status().setRemoteInFlight(1);
+        assertThat(counts(upstream, PLAIN, 20)).as("both have a stream open").hasSize(2);
     }
 
     /** Turns are of one upstream; another one between, or a new revision, must not disturb them. */

@@ -93,7 +93,7 @@ public final class Shares {
             // The estimate decays while the endpoint is avoided.
             if (median > 0
                     && status.latency().nanos(now, true) > SLOW_FACTOR * median + MIN_SLOW_NANOS
-                    && status.latency().nanos(now, status.inFlight() > 0) > PeakEwma.TOLERANCE * median) {
+                    && status.latency().nanos(now, false) > PeakEwma.TOLERANCE * median) {
                 reasons.add("slow: " + millis(status.latency().nanos(now, true)) + ", the median is " + millis(median));
             }
             if (balance.maxLoadPercent() > 0
