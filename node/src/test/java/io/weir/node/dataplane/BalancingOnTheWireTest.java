@@ -16,10 +16,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.ServerSocket;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which endpoint an exchange goes to. */
 @ExtendWith(NoLeaks.class)
@@ -99,6 +103,50 @@ final class BalancingOnTheWireTest {
                 assertThat(next.body()).isEqualTo(first.body());
                 assertThat(next.values("Set-Cookie")).isEmpty();
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 200", "3, 503", "4, 503"})
+    void aSessionStaysUnlessAnotherEndpointServesIt(int failures, int status) {
+        AtomicInteger left = new AtomicInteger();
+        Function<WireMessage, String> script = request ->
+                left.getAndDecrement() > 0 ? "HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\n" : TestBackend.ok("ok");
+        String retry = "retry: { on: [503], same-endpoint: true, attempts: " + Math.max(2, failures - 1) + " }";
+        try (TestBackend one = TestBackend.answering(script);
+                TestBackend two = TestBackend.answering(script);
+                TestGateway gateway = TestGateway.single(Documents.to(one, two)
+                        .upstream("sticky: { cookie: s }, " + retry)
+                        .toString());
+                WireClient client = gateway.client()) {
+            String cookie = cookie(client.get("/"));
+            left.set(failures);
+            WireMessage response = client.get("/", cookie);
+            assertThat(response.status()).isEqualTo(status);
+            assertThat(response.values("Set-Cookie")).isEmpty();
+        }
+    }
+
+    @Test
+    void aSessionStaysWhenItsEndpointHasNoFreeConnection() {
+        TestBackend.Script answersOnce = connection -> {
+            connection.head();
+            connection.write("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n");
+            connection.waitForTheEnd();
+        };
+        try (TestBackend one = TestBackend.playing(answersOnce);
+                TestBackend two = TestBackend.playing(answersOnce);
+                TestGateway gateway = TestGateway.single(Documents.to(one, two)
+                        .upstream("sticky: { cookie: s }, limits: { connections: 1, pending: 0 }")
+                        .toString());
+                WireClient holder = gateway.client();
+                WireClient client = gateway.client()) {
+            String cookie = cookie(holder.get("/"));
+            holder.send("GET / HTTP/1.1\r\nHost: a\r\n" + cookie + "\r\n");
+            Await.until(() -> gateway.inFlight() + " in flight", () -> gateway.inFlight() == 1);
+            WireMessage response = client.get("/", cookie);
+            assertThat(response.problem()).isEqualTo("overloaded");
+            assertThat(response.values("Set-Cookie")).isEmpty();
         }
     }
 

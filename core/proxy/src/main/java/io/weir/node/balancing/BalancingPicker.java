@@ -111,6 +111,12 @@ public final class BalancingPicker implements Balancer.Request {
         return session != null && endpoint.isCalled(session);
     }
 
+    /** Whether the request has a session whose endpoint would get its next request. */
+    public boolean hasUsableSession(UpstreamPlan upstream, CoreContext exchange) {
+        String session = session(upstream, exchange);
+        return session != null && Eligibility.keepsSession(upstream, session);
+    }
+
     /** Sets the cookie for this endpoint, if the upstream has session cookies. */
     public void beginSession(UpstreamPlan upstream, EndpointPlan endpoint, CoreContext exchange) {
         if (upstream.model().sticky().orElse(null) instanceof Sticky.Cookie cookie) {

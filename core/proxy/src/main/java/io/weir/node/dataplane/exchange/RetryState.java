@@ -103,7 +103,11 @@ final class RetryState {
         late = false;
         sent = false;
         reused = false;
-        return known == null ? pick(rules().plan) : known;
+        EndpointPlan endpoint = known == null ? pick(rules().plan) : known;
+        if (endpoint != null && exchange.record.retries > 0 && hasSessionAt(endpoint)) {
+            exchange.response.sessionCookie = null; // an earlier attempt had moved the session
+        }
+        return endpoint;
     }
 
     /**
@@ -119,6 +123,17 @@ final class RetryState {
         return endpoint;
     }
 
+    private boolean hasSessionAt(EndpointPlan endpoint) {
+        return loop.picker().hasSessionAt(rules().plan, endpoint, exchange.context);
+    }
+
+    /** No endpoint has served the request, so its session has no reason to move to the last one that was tried. */
+    private void keepSession() {
+        if (exchange.response.sessionCookie != null && loop.picker().hasUsableSession(rules().plan, exchange.context)) {
+            exchange.response.sessionCookie = null;
+        }
+    }
+
     private boolean wasStale() {
         return lastFailure == UpstreamFailure.RESET && reused || lastFailure == UpstreamFailure.REFUSED;
     }
@@ -126,9 +141,7 @@ final class RetryState {
     /** A connection that was closing says nothing against its endpoint, so the session stays, and the attempt does not count. */
     private boolean repeatsForSession(EndpointPlan endpoint) {
         UpstreamPlan plan = rules().plan;
-        if (!wasStale()
-                || staleRepeats == MAX_STALE_REPEATS
-                || !loop.picker().hasSessionAt(plan, endpoint, exchange.context)) {
+        if (!wasStale() || staleRepeats == MAX_STALE_REPEATS || !hasSessionAt(endpoint)) {
             return false;
         }
         staleRepeats++;
@@ -199,6 +212,16 @@ final class RetryState {
 
     /** Whether to retry after this failure. */
     boolean shouldRetry(UpstreamFailure failure, EndpointPlan endpoint, boolean replayable) {
+        // The limits of this node say nothing against the endpoint, so a session does not leave it for them.
+        boolean ownLimit = failure == UpstreamFailure.OVERLOADED || failure == UpstreamFailure.NO_SOCKET;
+        if (!(ownLimit && hasSessionAt(endpoint)) && preparesRetry(failure, endpoint, replayable)) {
+            return true;
+        }
+        keepSession();
+        return false;
+    }
+
+    private boolean preparesRetry(UpstreamFailure failure, EndpointPlan endpoint, boolean replayable) {
         if (failure == UpstreamFailure.REFUSED && replayable && repeatsLateAttempt(endpoint)) {
             return true;
         }
@@ -231,6 +254,9 @@ final class RetryState {
     /** Whether another endpoint would be tried if the connection to {@code slow} failed now. */
     boolean hasAlternative(EndpointPlan slow) {
         UpstreamPlan plan = rules().plan;
+        if (plan.model().limits().connections() > 0 && hasSessionAt(slow)) {
+            return false; // it may only be waiting for a free connection
+        }
         boolean retried = RetryRules.triesOtherAddress(slow.origin().addresses(), otherAddresses)
                 || retries()
                         .afterFailure(
@@ -299,11 +325,11 @@ final class RetryState {
             return false;
         }
         excluded |= rules().plan.bit(endpoint);
-        if (!wanted || !takesBudget()) {
-            return false;
-        }
-        if (!findsAnother() && retries().repeatsAtSameEndpoint()) {
+        if (wanted && takesBudget() && !findsAnother() && retries().repeatsAtSameEndpoint()) {
             next = startOver();
+        }
+        if (next == null) {
+            keepSession();
         }
         return next != null;
     }
