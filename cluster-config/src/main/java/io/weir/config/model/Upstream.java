@@ -11,6 +11,7 @@ import io.weir.config.balance.WeightedRandom;
 import io.weir.protocol.grpc.GrpcCode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -454,7 +455,9 @@ public record Upstream(
             }
 
             public Cookie {
-                alwaysSecure |= name.startsWith("__Secure-") || name.startsWith("__Host-");
+                // Browsers ignore the case of these prefixes.
+                String lower = name.toLowerCase(Locale.ROOT);
+                alwaysSecure |= lower.startsWith("__secure-") || lower.startsWith("__host-");
             }
 
             public String header(String value, boolean https) {

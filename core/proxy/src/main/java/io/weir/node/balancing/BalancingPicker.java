@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class BalancingPicker implements Balancer.Request {
     // The route is not available here, and hashing by route would send everything to one endpoint anyway.
     private static final byte[] NO_ROUTE = new byte[0];
+    /** Of one name. Each may cost a decryption. */
+    private static final int MAX_COOKIES = 8;
 
     private final CookieSigner signer;
     private final String zone;
@@ -177,7 +179,31 @@ public final class BalancingPicker implements Balancer.Request {
 
     private @Nullable String cookieSession(UpstreamPlan upstream, Sticky.Cookie cookie, CoreContext exchange) {
         String value = Cookies.value(exchange.head(), cookie.name());
-        return value == null ? null : signer.verify(upstream.name(), value);
+        if (value == null) {
+            return null;
+        }
+        return Cookies.isRepeated(exchange.head(), cookie.name())
+                ? bestSession(upstream, Cookies.values(exchange.head(), cookie.name()))
+                : verify(upstream, value);
+    }
+
+    /** A new cookie does not replace one with another path or domain, so an outdated one may come first for good. */
+    private @Nullable String bestSession(UpstreamPlan upstream, List<String> values) {
+        String first = null;
+        for (int i = 0; i < Math.min(values.size(), MAX_COOKIES); i++) {
+            String session = verify(upstream, values.get(i));
+            if (session != null && Eligibility.keepsSession(upstream, session)) {
+                return session;
+            }
+            first = first == null ? session : first;
+        }
+        return first;
+    }
+
+    /** Clients that follow RFC 2965, such as Java's, put the value in quotes if the cookie has {@code Max-Age}. */
+    private @Nullable String verify(UpstreamPlan upstream, String value) {
+        boolean quoted = value.length() > 1 && value.startsWith("\"") && value.endsWith("\"");
+        return signer.verify(upstream.name(), quoted ? value.substring(1, value.length() - 1) : value);
     }
 
     private void weigh(UpstreamPlan upstream, long excludedMask, boolean panic) {
@@ -194,14 +220,14 @@ public final class BalancingPicker implements Balancer.Request {
         }
     }
 
-    /** A request without the key gets a random endpoint. */
+    /** A request without the key, or with an empty one, gets a random endpoint. */
     private long key(BalancerState state, CoreContext exchange) {
         KeyReader reader = state.key;
         if (reader != null) {
             byte[] array = reader.array(exchange);
             long range = reader.range(exchange, array);
-            if (range != KeyReader.NONE) {
-                return Rendezvous.hash(array, KeyReader.start(range), KeyReader.end(range));
+            if (range != KeyReader.NONE && KeyReader.start(range) < KeyReader.end(range)) {
+                return reader.hash(array, range);
             }
         }
         return random;
@@ -219,13 +245,13 @@ public final class BalancingPicker implements Balancer.Request {
     }
 
     @Override
-    public long rank(int endpoint) {
-        return Rendezvous.rank(names[endpoint], key);
+    public long decayedLatencyNanos(int endpoint) {
+        return endpoints[endpoint].status().latency().nanos(now, false);
     }
 
     @Override
-    public long decayedLatencyNanos(int endpoint) {
-        return endpoints[endpoint].status().latency().nanos(now, false);
+    public long rank(int endpoint) {
+        return Rendezvous.rank(names[endpoint], key);
     }
 
     @Override

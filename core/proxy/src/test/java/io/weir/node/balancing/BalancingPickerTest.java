@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class BalancingPickerTest {
     private static final String PLAIN = "GET /";
@@ -158,6 +159,40 @@ final class BalancingPickerTest {
         TestExchange exchange = exchange(upstream, "GET / HTTP/1.1\r\nCookie: weir=" + TestUpstream.id(2));
         pick(upstream, exchange, 0);
         assertThat(exchange.cookies).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "$Version=\"1\"; weir=\"orders/TWO\";$Path=\"/\"",
+                "weir=foreign; weir=orders/TWO",
+                "weir=\"; weir=orders/removed:1; weir=orders/TWO",
+                "weir=orders/TWO; weir=orders/ONE"
+            })
+    void findsTheSessionInQuotesAndAmongCookiesOfTheSameName(String cookies) {
+        UpstreamPlan upstream =
+                TestUpstream.weights(1, 1).sticky(new Sticky.Cookie("weir")).plan();
+        String header = cookies.replace("ONE", TestUpstream.id(1)).replace("TWO", TestUpstream.id(2));
+        TestExchange exchange = exchange(upstream, "GET / HTTP/1.1\r\nCookie: " + header);
+        assertThat(pick(upstream, exchange, 0)).isEqualTo(TestUpstream.id(2));
+        assertThat(exchange.cookies).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"__Host-s", "__host-s", "__SECURE-s"})
+    void aCookieWithAPrefixIsAlwaysSecure(String name) {
+        assertThat(new Sticky.Cookie(name).header("a", false)).endsWith("; Secure");
+    }
+
+    @Test
+    void hashesAKeyAsTheBackendReadsIt() {
+        Balance hash = new Balance(Balance.Kind.HASH, Optional.of(new RequestKey(RequestKey.Kind.QUERY, "id")));
+        UpstreamPlan upstream = TestUpstream.weights(1, 1, 1).balance(hash).plan();
+        for (int key = 0; key < 20; key++) {
+            assertThat(counts(upstream, "GET /?id=a%40b%20" + key, 1))
+                    .isEqualTo(counts(upstream, "GET /?id=a@b+" + key, 1));
+        }
+        assertThat(counts(upstream, "GET /?id=", 100)).as("an empty key").hasSize(3);
     }
 
     @Test
