@@ -38,7 +38,16 @@ final class FileCache {
     private FileCache() {}
 
     /** @param codings that the client accepts, the best one first */
-    record Key(Site site, String path, List<ContentCoding> codings) {}
+    record Key(Site site, String path, Slash slash, List<ContentCoding> codings) {}
+
+    /** How the client's path ends, which a rewrite can hide. Relative links in an index depend on it. */
+    enum Slash {
+        PRESENT,
+        /** It is missing, and the route matches the path with a slash too. */
+        MISSING,
+        /** The rewritten path decides. */
+        AS_REWRITTEN
+    }
 
     record Entry(Found found, long checkedNanos, AtomicBoolean rechecking) {
         /** One request looks at the disk again, while the others go on with this result for a moment. */

@@ -46,15 +46,25 @@ public final class FilesFilter implements Filter {
 
     private final Path root;
     private final Site site;
+    private final boolean hasRegex;
     private final List<ContentCoding> codings;
 
     /** Null if the route forwards what is no file. */
     private final @Nullable Problem missing;
 
-    /** @param compress the route's policy, if it has one */
+    /**
+     * @param hasRegex whether the route matches paths by a regex
+     * @param compress the route's policy, if it has one
+     */
     public FilesFilter(
-            Path root, StaticFiles settings, Action fallback, @Nullable CompressFilter compress, InstantSource clock) {
+            Path root,
+            StaticFiles settings,
+            boolean hasRegex,
+            Action fallback,
+            @Nullable CompressFilter compress,
+            InstantSource clock) {
         this.root = root;
+        this.hasRegex = hasRegex;
         site = new Site(root, settings, compress, clock);
         codings = site.codings();
         missing =
@@ -72,8 +82,12 @@ public final class FilesFilter implements Filter {
             return exchange.deny(Problem.METHOD_NOT_ALLOWED);
         }
         String accepted = codings.isEmpty() ? null : exchange.head().joined(ACCEPT_ENCODING, ",");
+        String path = exchange.request().path();
         FileCache.Key key = new FileCache.Key(
-                site, path(exchange), accepted == null ? List.of() : AcceptEncoding.rank(accepted, codings));
+                site,
+                path,
+                slash(exchange, path),
+                accepted == null ? List.of() : AcceptEncoding.rank(accepted, codings));
         FileCache.Entry known = FileCache.get(key);
         if (known != null
                 && known.isUsable(exchange.nowNanos())
@@ -86,12 +100,15 @@ public final class FilesFilter implements Filter {
                 : exchange.deny(BUSY);
     }
 
-    /** Empty if the client has named the root without a slash, which it gets only by the removal of the route's prefix. */
-    private static String path(FilterContext exchange) {
-        String path = exchange.request().path();
+    private FileCache.Slash slash(FilterContext exchange, String rewritten) {
         RequestHead head = exchange.head();
-        boolean lacksSlash = exchange.match().rest() == head.pathEnd() && head.buffer()[head.pathEnd() - 1] != '/';
-        return lacksSlash && path.equals("/") ? "" : path;
+        if (head.buffer()[head.pathEnd() - 1] == '/') {
+            return FileCache.Slash.PRESENT;
+        }
+        // A regex may not match the path with a slash.
+        return exchange.match().rest() == head.pathEnd() && (!hasRegex || rewritten.equals("/"))
+                ? FileCache.Slash.MISSING
+                : FileCache.Slash.AS_REWRITTEN;
     }
 
     @Override

@@ -14,7 +14,13 @@ public final class FilesModule implements CoreModule {
             CompressFilter compress = gateway.firstPolicy(route.policies(), CodingPolicy.Compress.class)
                     .map(CompressFilter::new)
                     .orElse(null);
-            return new FilesFilter(gateway.files().path(folder.root()), folder, fallback, compress, gateway.clock());
+            return new FilesFilter(
+                    gateway.files().path(folder.root()),
+                    folder,
+                    route.match().pathRegex().isPresent(),
+                    fallback,
+                    compress,
+                    gateway.clock());
         }));
     }
 }

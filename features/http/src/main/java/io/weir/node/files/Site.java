@@ -108,6 +108,13 @@ final class Site {
         if (segments.isPresent()) {
             List<String> name = segments.get();
             choice = first(folder, isFolder ? indexes(name) : spellings(name), settings.cacheControl());
+            if (choice == null && !isFolder && key.slash() == FileCache.Slash.PRESENT) {
+                isFolder = true;
+                choice = first(folder, indexes(name), settings.cacheControl());
+            }
+            if (choice != null && isFolder && key.slash() == FileCache.Slash.MISSING) {
+                return Found.NoFile.FOLDER;
+            }
             if (choice == null && !isFolder && first(folder, indexes(name), "") != null) {
                 return Found.NoFile.FOLDER;
             }

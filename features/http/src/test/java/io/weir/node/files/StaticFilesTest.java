@@ -78,12 +78,16 @@ final class StaticFilesTest {
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:0" }]
                 upstreams: [{ name: app, endpoints: ["127.0.0.1:@APP@"] }]
-                policies: [{ name: small, compress: {} }]
+                policies: [{ name: small, compress: {} }, { name: manual, rewrite: { request: { path: /docs/ } } }]
                 routes:
                   - { name: site, files: { root: "@ROOT@", suffixes: .html, types: { glb: model/gltf-binary } } }
                   - { name: private, match: { path: /@private/** }, respond: { status: 403 } }
                   - { name: spa, match: { path: /spa/** }, path-rewrite: { strip-prefix: /spa }, files: { root: "file:@ROOT@", fallback: /index.html, cache-control: max-age=60 } }
                   - { name: app, match: { path: /app/** }, path-rewrite: { strip-prefix: /app }, timeouts: { response: 1m }, files: { root: "@ROOT@", index: [], fallback: app } }
+                  - { name: bare, match: { path: /bare/** }, path-rewrite: { prefix: /bare/, replacement: /docs }, files: { root: "@ROOT@" } }
+                  - { name: slash, match: { path: /slash/** }, path-rewrite: { prefix: /slash, replacement: /docs/ }, files: { root: "@ROOT@" } }
+                  - { name: exact, match: { path: /exact }, policies: [manual], files: { root: "@ROOT@" } }
+                  - { name: regex, match: { path: { regex: '^/regex$' } }, policies: [manual], files: { root: "@ROOT@" } }
                   - { name: gone, match: { path: /gone/** }, files: { root: "@ROOT@/missing", fallback: 410 } }
                   - { name: coded, match: { path: /coded/** }, path-rewrite: { strip-prefix: /coded }, policies: [small], files: { root: "@ROOT@", precompressed: true } }
                   - { name: current, match: { path: /current/** }, path-rewrite: { strip-prefix: /current }, files: { root: "@ROOT@/../current" } }
@@ -186,6 +190,14 @@ final class StaticFilesTest {
         assertThat(get("//spa/docs").field("Location")).contains("/spa/docs/");
         assertThat(get("/spa?page=2").field("Location")).contains("/spa/?page=2");
         assertThat(get("/app").body()).as("without an index").isEqualTo("app");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/bare, /bare/", "/bare/,", "/slash, /slash/", "/slash/,", "/exact,", "/regex,"})
+    void theSlashOfARewrittenFolderIsThatOfTheClient(String path, String location) {
+        WireMessage response = get(path);
+        assertThat(response.field("Location").orElse(null)).isEqualTo(location);
+        assertThat(response.body()).isEqualTo(location == null ? "docs/index.html" : "");
     }
 
     @Test
