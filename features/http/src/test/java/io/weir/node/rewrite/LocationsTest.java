@@ -2,11 +2,15 @@ package io.weir.node.rewrite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.model.Route;
+import io.weir.node.state.decide.LocationRewriter;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -104,6 +108,15 @@ final class LocationsTest {
                 assertThat(response.field("Content-Location")).as(because).contains(rewritten);
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, https://a/ver/7", "false, http://a:443/shop/7"})
+    void mapsThePublicPortWithTheSchemeOfTheBackend(boolean secure, String expected) {
+        LocationRewriter rewriter = Objects.requireNonNull(LocationRewriter.of(new Route.Rewrite("/ver", "/shop")));
+        assertThat(rewriter.header(
+                        "location", "http://a:443/shop/7", new LocationRewriter.Origins("a", secure, List.of())))
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest

@@ -158,7 +158,9 @@ public final class LocationRewriter {
         }
         String scheme = Objects.requireNonNullElse(url.group(1), origins.secure ? "https" : "http");
         String authority = withPort(url.group(2), scheme);
-        if (authority.equalsIgnoreCase(withPort(origins.host, scheme))) {
+        // A backend that knows the public port but not the scheme writes http://HOST:443.
+        if (authority.equalsIgnoreCase(withPort(origins.host, scheme))
+                || origins.secure && authority.equalsIgnoreCase(withPort(origins.host, "https"))) {
             return origins.secure ? "https://" + origins.host + target : address.substring(0, url.start(3)) + target;
         }
         for (String backend : origins.backend) {
