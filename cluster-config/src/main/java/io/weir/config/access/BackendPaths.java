@@ -54,7 +54,7 @@ record BackendPaths(RouteDescription route, String pattern) {
                 case PATH_REST, MATCH -> {
                     return Optional.of(pattern.substring(0, pattern.lastIndexOf("/") + 1) + RoutePaths.REST);
                 }
-                case REQUEST_PATH -> {
+                case REQUEST_PATH, REQUEST_URI -> {
                     return Optional.of((pattern + RoutePaths.pattern(route.match())).replace("//", "/"));
                 }
                 default -> {

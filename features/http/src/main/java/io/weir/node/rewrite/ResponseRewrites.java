@@ -74,8 +74,7 @@ final class ResponseRewrites {
             headers.rename(renamed);
             set.forEach(headers::remove);
             for (int i = 0; i < values.length; i++) {
-                String value = values[i].fill(response);
-                if (value != null) {
+                for (String value : values[i].fillLines(response)) {
                     headers.add(filled.name(i), value);
                 }
             }

@@ -17,16 +17,26 @@ import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryBytes;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A compiled template. Immutable. */
 public final class CompiledTemplate {
     private static final VariableResolver OF_RESPONSE = exchange -> null;
+    private static final HeaderName SET_COOKIE = HeaderName.of("set-cookie");
+    private static final java.util.regex.Pattern ESCAPE = java.util.regex.Pattern.compile("%\\p{XDigit}{2}");
+
+    /** The variables that contain the client's path, or a part of it, in its encoded form. */
+    private static final Set<Variable.Kind> ENCODED_PATHS =
+            Set.of(Variable.Kind.PATH_REST, Variable.Kind.REQUEST_PATH, Variable.Kind.REQUEST_URI, Variable.Kind.MATCH);
 
     private final EncodingContext encoding;
     private final Template.Part[] parts;
@@ -36,6 +46,10 @@ public final class CompiledTemplate {
     private final VariableResolver[] sources;
     private final HeaderName[] fields;
     private final boolean ofResponse;
+    private final boolean readsSetCookie;
+
+    /** Whether a part of a URL stands in its query. */
+    private final boolean[] inQuery;
 
     private CompiledTemplate(List<Template.Part> list, EncodingContext landing) {
         this.encoding = landing;
@@ -43,7 +57,10 @@ public final class CompiledTemplate {
         literals = new String[parts.length];
         sources = new VariableResolver[parts.length];
         fields = new HeaderName[parts.length];
+        inQuery = new boolean[parts.length];
         boolean responses = false;
+        boolean cookies = false;
+        boolean query = false;
         for (int i = 0; i < parts.length; i++) {
             literals[i] = parts[i] instanceof Template.Text text ? landing.literal(text.text()) : "";
             Variable variable = parts[i] instanceof Template.Filled filled ? filled.variable() : null;
@@ -52,8 +69,19 @@ public final class CompiledTemplate {
             sources[i] =
                     parts[i] instanceof Template.Filled filled && !later ? VariableResolver.of(filled) : OF_RESPONSE;
             fields[i] = HeaderName.of(variable == null ? "" : variable.name());
+            cookies |= later && fields[i].equals(SET_COOKIE);
+            inQuery[i] = query;
+            query = landing == EncodingContext.URL && endsInQuery(literals[i], query);
         }
         ofResponse = responses;
+        readsSetCookie = cookies;
+    }
+
+    /** A query ends at the fragment, and at the end of a target in {@code Link}. */
+    private static boolean endsInQuery(String literal, boolean beginsInQuery) {
+        int begin = literal.lastIndexOf('?');
+        int end = Math.max(literal.lastIndexOf('#'), literal.lastIndexOf('>'));
+        return begin == end ? beginsInQuery : begin > end;
     }
 
     public static CompiledTemplate of(Template template, EncodingContext landing) {
@@ -67,13 +95,19 @@ public final class CompiledTemplate {
      */
     public @Nullable String fill(FilterContext exchange) throws TemplateValueException {
         StringBuilder text = new StringBuilder();
+        boolean afterQuery = false;
         for (int i = 0; i < parts.length; i++) {
             if (parts[i] instanceof Template.Filled filled) {
-                String value = encoded(filled, sources[i].of(exchange));
+                String value = encoded(i, filled, exchange);
                 if (value == null) {
                     return null;
                 }
                 text.append(encoding == EncodingContext.URL ? joined(text, filled, value) : value);
+                afterQuery = encoding == EncodingContext.URL
+                        && filled.variable().kind() == Variable.Kind.REQUEST_URI
+                        && value.indexOf('?') >= 0;
+            } else if (afterQuery && literals[i].startsWith("?")) {
+                text.append('&').append(literals[i], 1, literals[i].length());
             } else {
                 text.append(literals[i]);
             }
@@ -91,11 +125,18 @@ public final class CompiledTemplate {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < parts.length; i++) {
             if (parts[i] instanceof Template.Filled filled) {
-                String value = encoded(filled, sources[i].of(exchange));
-                boolean ends = filled.variable().kind() == Variable.Kind.PATH_REST && i == parts.length - 1;
+                Variable.Kind kind = filled.variable().kind();
+                if ((kind == Variable.Kind.REQUEST_PATH || kind == Variable.Kind.REQUEST_URI)
+                        && (i == 0 || !literals[i - 1].endsWith("/"))) {
+                    // The path brings its own slash, and the query is forwarded anyway.
+                    text.append(withOneSlash(text, exchange.head().forwardedPath()));
+                    continue;
+                }
+                String value = encoded(i, filled, exchange);
+                boolean ends = kind == Variable.Kind.PATH_REST && i == parts.length - 1;
                 if (value != null && !value.isEmpty()) {
                     text.append(joined(text, filled, value));
-                } else if (filled.variable().kind() == Variable.Kind.MATCH) {
+                } else if (kind == Variable.Kind.MATCH) {
                     afterEmptyGroup = true;
                 } else if (!ends) {
                     throw TemplateValueException.missing(filled);
@@ -119,7 +160,9 @@ public final class CompiledTemplate {
     }
 
     /** Null when it is missing. */
-    private @Nullable String encoded(Template.Filled filled, @Nullable String found) throws TemplateValueException {
+    private @Nullable String encoded(int part, Template.Filled filled, FilterContext exchange)
+            throws TemplateValueException {
+        String found = sources[part].of(exchange);
         String value = found == null ? filled.otherwise().map(encoding::literal).orElse(null) : found;
         if (value == null) {
             return null;
@@ -128,7 +171,16 @@ public final class CompiledTemplate {
         if (spelled == null) {
             throw TemplateValueException.of(filled);
         }
-        return spelled;
+        return inQuery[part] ? asParameter(filled.variable().kind(), spelled) : spelled;
+    }
+
+    /** Escapes what is plain in a path but has a meaning in a query, as the redirects of routes do. */
+    private static String asParameter(Variable.Kind kind, String value) {
+        return switch (kind) {
+            case REQUEST_PATH, REQUEST_URI -> RequestUrl.escaped(value);
+            case PATH_REST, MATCH -> value.replace("&", "%26").replace("+", "%2B");
+            default -> value;
+        };
     }
 
     /**
@@ -143,7 +195,7 @@ public final class CompiledTemplate {
         @Nullable String[] known = new String[parts.length];
         for (int i = 0; i < parts.length; i++) {
             known[i] = parts[i] instanceof Template.Filled filled
-                    ? filled.variable().kind().requiresResponse() ? null : encoded(filled, sources[i].of(exchange))
+                    ? filled.variable().kind().requiresResponse() ? null : encoded(i, filled, exchange)
                     : literals[i];
         }
         return new Bound(this, known);
@@ -153,12 +205,42 @@ public final class CompiledTemplate {
     public record Bound(CompiledTemplate of, @Nullable String[] known) {
         /** Null when something is missing. */
         public @Nullable String fill(ParsedResponse response) {
+            return fill(response, null);
+        }
+
+        /**
+         * The values of a header. A template that reads {@code Set-Cookie} has one for each cookie, because cookies
+         * cannot be joined (RFC 9110 §5.3).
+         */
+        public List<String> fillLines(ParsedResponse response) {
+            List<String> lines = new ArrayList<>(1);
+            HeaderTable fields = response.headers();
+            for (int field = 0; of.readsSetCookie && field < fields.count(); field++) {
+                if (SET_COOKIE.matches(response.buffer(), fields.nameStart(field), fields.nameEnd(field))) {
+                    addIfPresent(lines, fill(response, value(response, field)));
+                }
+            }
+            if (lines.isEmpty()) {
+                addIfPresent(lines, fill(response));
+            }
+            return lines;
+        }
+
+        private static void addIfPresent(List<String> lines, @Nullable String line) {
+            if (line != null) {
+                lines.add(line);
+            }
+        }
+
+        private @Nullable String fill(ParsedResponse response, @Nullable String cookie) {
             if (!of.ofResponse) {
                 return known[0];
             }
             StringBuilder text = new StringBuilder();
             for (int i = 0; i < known.length; i++) {
-                String value = known[i] == null && of.sources[i] == OF_RESPONSE ? of.ofResponse(i, response) : known[i];
+                String value = known[i] == null && of.sources[i] == OF_RESPONSE
+                        ? of.ofResponse(i, response, cookie)
+                        : known[i];
                 if (value == null) {
                     return null;
                 }
@@ -168,11 +250,11 @@ public final class CompiledTemplate {
         }
     }
 
-    private @Nullable String ofResponse(int part, ParsedResponse response) {
+    private @Nullable String ofResponse(int part, ParsedResponse response, @Nullable String cookie) {
         Template.Filled filled = (Template.Filled) parts[part];
         String value = filled.variable().kind() == Variable.Kind.RESPONSE_STATUS
                 ? String.valueOf(response.status())
-                : field(response, fields[part]);
+                : cookie != null && fields[part].equals(SET_COOKIE) ? cookie : field(response, fields[part]);
         String taken = value == null ? filled.otherwise().map(encoding::literal).orElse(null) : value;
         return taken == null ? null : encoding.encode(filled.variable().kind(), taken);
     }
@@ -183,13 +265,17 @@ public final class CompiledTemplate {
         String found = null;
         for (int field = 0; field < fields.count(); field++) {
             if (name.matches(response.buffer(), fields.nameStart(field), fields.nameEnd(field))) {
-                int start = fields.valueStart(field);
-                String value = new String(
-                        response.buffer(), start, fields.valueEnd(field) - start, StandardCharsets.ISO_8859_1);
+                String value = value(response, field);
                 found = found == null ? value : found + ", " + value;
             }
         }
         return found;
+    }
+
+    private static String value(ParsedResponse response, int field) {
+        int start = response.headers().valueStart(field);
+        return new String(
+                response.buffer(), start, response.headers().valueEnd(field) - start, StandardCharsets.ISO_8859_1);
     }
 
     /** The context of a template value, which determines its encoding. */
@@ -306,11 +392,13 @@ public final class CompiledTemplate {
         private static VariableResolver lookup(Template.Table table) {
             List<VariableResolver> sources =
                     table.from().parts().stream().map(VariableResolver::keyPart).toList();
+            Map<String, String> spellings = encodedKeys(table);
             return exchange -> {
                 StringBuilder bytes = new StringBuilder();
                 sources.forEach(source -> bytes.append(source.of(exchange)));
                 String key = new String(bytes.toString().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
                 String value = table.exact().get(key);
+                value = value == null ? spellings.get(key) : value;
                 for (int i = 0; value == null && i < table.regexes().size(); i++) {
                     Map.Entry<Pattern, String> entry = table.regexes().get(i);
                     value = entry.getKey().matcher(key).find() ? entry.getValue() : null;
@@ -318,6 +406,26 @@ public final class CompiledTemplate {
                 return nonEmpty(
                         TemplateEscapes.bytes(value == null ? table.otherwise().orElse("") : value));
             };
+        }
+
+        /** The values by the normal form of their keys, where a path is looked up and the key is spelled otherwise. */
+        private static Map<String, String> encodedKeys(Template.Table table) {
+            Map<String, String> values = new HashMap<>();
+            if (table.from().variables().map(Variable::kind).anyMatch(ENCODED_PATHS::contains)) {
+                table.exact().forEach((key, value) -> {
+                    String normal = normalForm(key);
+                    if (!normal.equals(key)) {
+                        // Of two spellings, all nodes must choose the same.
+                        values.merge(normal, value, BinaryOperator.minBy(Comparator.naturalOrder()));
+                    }
+                });
+            }
+            return values;
+        }
+
+        private static String normalForm(String path) {
+            return ESCAPE.matcher(PercentEncoding.encode(path, PercentEncoding.SEGMENT + "/?%[]"))
+                    .replaceAll(escape -> RequestUrl.escaped(PercentEncoding.decodeBytes(escape.group(), false)));
         }
 
         private static VariableResolver keyPart(Template.Part part) {
