@@ -40,4 +40,41 @@ final class RedirectTableTest {
             assertThat(client.get("/old" + query).field("Location")).contains(location);
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "über, /%C3%BCber, /found",
+        "a b/c, /a%20b/c, /found",
+        "%c3%a4%7e, /%c3%a4~, /found",
+        "a%2fb, /a%2Fb, /found",
+        "a%2fb, /a/b, /none"
+    })
+    void keysAreComparedInNormalForm(String key, String path, String location) {
+        String maps = "[{ name: new, from: '{path.**}', values: { '%s': /found }, default: /none }]".formatted(key);
+        assertThat(location("/**", "location: '{map.new}', maps: " + maps, path))
+                .isEqualTo(location);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://b.example{request.uri}?src=old, /3?x=1, https://b.example/3?x=1&src=old",
+        "https://b.example{request.uri}?src=old, /3, https://b.example/3?src=old",
+        "https://shard{match.1}.example/, /3, https://shard3.example/",
+        "https://shard{match.1}.example/, /a@b, ''",
+        "https://b.example{match.1}.html, /3, ''"
+    })
+    void valuesStayInTheirPartOfTheUrl(String template, String target, String location) {
+        assertThat(location("{ regex: '^/(.+)' }", "location: '" + template + "'", target))
+                .isEqualTo(location);
+    }
+
+    private static String location(String path, String redirect, String target) {
+        String route =
+                "  - { name: moved, priority: 1, match: { path: %s }, redirect: { %s } }\n".formatted(path, redirect);
+        try (TestGateway gateway = TestGateway.single(
+                        Documents.toAddresses("127.0.0.1:1").more(route).toString());
+                WireClient client = gateway.client()) {
+            return client.get(target).field("Location").orElse("");
+        }
+    }
 }

@@ -82,12 +82,8 @@ final class RedirectTemplate {
                         fragment = url.substring(hash);
                         url.setLength(hash);
                     }
-                    if (text.startsWith("?") && url.indexOf("?") >= 0) {
-                        char end = url.charAt(url.length() - 1);
-                        text = (end == '?' || end == '&' ? "" : "&") + text.substring(1);
-                    }
                 }
-                url.append(text);
+                appendText(url, text);
                 hasHost |= url.indexOf("http") == 0;
                 continue;
             }
@@ -111,19 +107,33 @@ final class RedirectTemplate {
                 url.append(
                         name.equals("query") ? value : value.replace("&", "%26").replace("+", "%2B"));
             } else if (hasHost && url.indexOf("/", url.indexOf("//") + 2) < 0) {
-                if (!fitsHost(value, last)) {
+                if (!fitsHost(value, url, next)) {
                     return null;
                 }
                 url.append(value);
             } else {
                 url.append(value, last == '/' && value.startsWith("/") ? 1 : 0, value.length());
             }
-            url.append(next);
+            if (name.equals("request.uri") && value.indexOf('?') >= 0) {
+                appendText(url, next);
+            } else {
+                url.append(next);
+            }
         }
         if (url.indexOf("#") < 0) {
             url.append(fragment);
         }
         return hasHost ? url.toString() : LocationRewriter.absolute(url.toString());
+    }
+
+    /** A query in the text continues the one that the URL has already. */
+    private static void appendText(StringBuilder url, String text) {
+        if (text.startsWith("?") && url.indexOf("?") >= 0) {
+            char end = url.charAt(url.length() - 1);
+            url.append(end == '?' || end == '&' ? "" : "&").append(text, 1, text.length());
+        } else {
+            url.append(text);
+        }
     }
 
     private static @Nullable String changed(Route.Action.UrlParts changes, FilterContext exchange) {
@@ -145,12 +155,16 @@ final class RedirectTemplate {
                 : scheme + "://" + host + (port.equals(usualPort) ? "" : ":" + port) + RequestUrl.withQuery(path, head);
     }
 
-    /** Labels where the template begins one, otherwise the path that ends the host. */
-    private static boolean fitsHost(String value, char before) {
+    /** Labels where the template begins one or the domain still follows, otherwise the path that ends the host. */
+    private static boolean fitsHost(String value, StringBuilder url, String next) {
+        char before = url.isEmpty() ? ' ' : url.charAt(url.length() - 1);
         if (before == '/' || before == '.' || before == '-') {
             return !value.isEmpty() && value.chars().allMatch(Octets::isUnreserved);
         }
-        return value.isEmpty() || value.startsWith("/");
+        boolean inFirstLabel = url.indexOf(".") < 0 && next.startsWith(".");
+        return value.isEmpty()
+                || value.startsWith("/")
+                || inFirstLabel && value.chars().allMatch(Octets::isUnreserved);
     }
 
     private static String value(String name, FilterContext exchange) {
