@@ -20,8 +20,9 @@ final class UsageMeter implements ResponseTranslation {
     /** A body up to this size waits for its end, so that its headers can state the cost. */
     private static final int MAX_BODY = 256 * 1024;
 
+    /** Its choices are empty, null or missing. */
     private static final Pattern ONLY_USAGE =
-            Pattern.compile("(?s)(?=.*\"choices\"\\s*:\\s*\\[\\s*])(?=.*\"usage\"\\s*:\\s*\\{)");
+            Pattern.compile("(?s)(?!.*\"choices\"\\s*:\\s*\\[\\s*[^\\s\\]])(?=.*\"usage\"\\s*:\\s*\\{)");
 
     private final Bill bill;
     private final ModelRequest request;
@@ -30,6 +31,9 @@ final class UsageMeter implements ResponseTranslation {
     private @Nullable ResponseHeaderLines heldHead;
     private int status;
     private boolean hidesUsage;
+
+    /** The start of the current event has passed, so the rest must pass too. */
+    private boolean inLargeEvent;
 
     UsageMeter(Bill bill) {
         this.bill = bill;
@@ -51,7 +55,7 @@ final class UsageMeter implements ResponseTranslation {
             return;
         }
         response = new ModelResponse(lines);
-        hidesUsage = bill.hidesUsage && response.isEventStream();
+        hidesUsage = bill.hidesUsage;
         if (bill.showsCost && !response.isEventStream() && !request.isStream() && request.api() != ModelApi.SPEECH) {
             heldHead = lines;
         } else {
@@ -64,6 +68,9 @@ final class UsageMeter implements ResponseTranslation {
     @Override
     public void onData(byte[] data, Response to) {
         ModelResponse read = Objects.requireNonNull(response);
+        if (request.isStream()) {
+            read.recognize(data);
+        }
         int start = 0;
         if (!read.isEventStream()) {
             read.take(data);
@@ -79,12 +86,13 @@ final class UsageMeter implements ResponseTranslation {
         if (read.failure() != null) {
             settle(read); // the next provider may be tried before this response ends
         }
-        if (!hidesUsage && heldHead == null) {
+        if (!(hidesUsage && read.isEventStream()) && heldHead == null) {
             to.body(data);
             return;
         }
         held.write(data, start, data.length - start);
         if (held.size() > (hidesUsage ? MAX_EVENT : MAX_BODY)) {
+            inLargeEvent = true;
             pass(to);
         }
     }
@@ -92,12 +100,15 @@ final class UsageMeter implements ResponseTranslation {
     private void passUnlessUsage(ModelResponse read, Response to) {
         if (hidesUsage
                 && held.size() <= MAX_EVENT
+                && !inLargeEvent
                 && read.hasFinalUsage()
+                && !read.eventHasError()
                 && ONLY_USAGE
                         .matcher(held.toString(StandardCharsets.ISO_8859_1))
                         .lookingAt()) {
             held.reset();
         }
+        inLargeEvent = false;
         pass(to);
     }
 

@@ -14,9 +14,16 @@ final class FormFields {
     private static final int MAX_FIELDS = 200;
     private static final int MAX_HEAD = 4096;
     private static final Pattern HEAD = Pattern.compile("\r\n((?:[A-Za-z-]+:[^\r\n]*\r\n){1,8})\r\n");
+
+    /** RFC 9110 §5.6.2. */
+    private static final String TOKEN = "[\\w!#$%&'*+.^`|~-]+";
+
+    /** A server that knows no escapes would find another parameter after an escaped quote and a semicolon. */
+    private static final String QUOTED = "\"[^\"]*\"|\"(?:[^\"\\\\;]++|\\\\[^;])*+\"";
+
     private static final Pattern DISPOSITION =
             Pattern.compile("(?i)content-disposition: *form-data; *name=(\"?)([\\w.\\[\\]-]{1,100})\\1"
-                    + "(; *filename=(?:\"[^\"]*\"|[\\w.-]+))?(?:; *filename\\*=[\\w'%.-]+)?");
+                    + "(; *filename=(?:" + QUOTED + "|" + TOKEN + "))?(?:; *filename\\*=" + TOKEN + ")?");
     private static final Pattern HARMLESS =
             Pattern.compile("(?i)content-(?:type|length):.*|content-transfer-encoding: *(?:binary|8bit)");
 

@@ -33,6 +33,11 @@ final class HiddenFailure implements ResponseTranslation {
             "(?i)invalid_(request|prompt|argument|image)|context_length|content_(filter|policy)|\\b400\\b");
     private static final Pattern LIMITED = Pattern.compile("(?i)rate_limit|resource_exhausted|\\b429\\b");
 
+    private static final JsonNode NO_OUTPUT = JsonNodeFactory.instance
+            .objectNode()
+            .put("type", "api_error")
+            .put("message", "The provider's response has ended without any output.");
+
     private final boolean wanted;
     private final boolean streams;
     private final ByteArrayOutputStream held = new ByteArrayOutputStream(0);
@@ -70,7 +75,7 @@ final class HiddenFailure implements ResponseTranslation {
         boolean isJson = MediaType.essence(Objects.requireNonNullElse(lines.value("content-type"), ""))
                 .endsWith("json");
         boolean mayHide = status == 200
-                ? response.isEventStream() || isJson && !streams
+                ? streams || response.isEventStream() || isJson
                 : isJson && (status == 400 || status == 403);
         if (wanted && mayHide) {
             head = new Head(status, lines, response);
@@ -88,13 +93,17 @@ final class HiddenFailure implements ResponseTranslation {
         }
         ModelResponse response = waiting.response;
         held.writeBytes(data);
+        if (streams && waiting.status == 200) {
+            response.recognize(data);
+        }
         for (int i = 0; i < data.length && !response.hasOutput(); i++) {
             response.take(data[i]);
         }
         if (response.hasOutput()
                 || response.failure() != null
+                || response.isOtherStream()
                 || held.size() > (response.isEventStream() ? MAX_EVENTS : MAX_BODY)) {
-            release(waiting, to);
+            release(waiting, response.failure(), to);
         }
     }
 
@@ -102,15 +111,16 @@ final class HiddenFailure implements ResponseTranslation {
     public void onEnd(byte[] trailers, Response to) {
         Head waiting = head;
         if (waiting != null) {
-            waiting.response.end();
-            release(waiting, to);
+            ModelResponse response = waiting.response;
+            response.end();
+            boolean isEmpty = waiting.status == 200 && !response.hasOutput() && response.failure() == null;
+            release(waiting, isEmpty ? NO_OUTPUT : response.failure(), to);
         }
         to.end(trailers);
     }
 
-    private void release(Head waiting, Response to) {
+    private void release(Head waiting, @Nullable JsonNode error, Response to) {
         head = null;
-        JsonNode error = waiting.response.failure();
         int status = error == null ? waiting.status : status(error, waiting.status);
         if (status == waiting.status) {
             to.head(status, waiting.lines.bytes());

@@ -95,7 +95,7 @@ final class ModelListFilter implements Filter {
     /** Has the members that the clients of OpenAI and of Anthropic require. */
     private byte[] list(@Nullable ConsumerPlan caller, JsonNode ofProvider) {
         Map<String, JsonNode> models = new TreeMap<>();
-        ofProvider.path("data").forEach(model -> models.put(model.path("id").asText(), model));
+        items(ofProvider).forEach(model -> models.put(model.path("id").asText(), model));
         (policy == null ? Stream.<String>empty() : policy.names(caller))
                 .forEach(name -> models.putIfAbsent(
                         name,
@@ -108,12 +108,20 @@ final class ModelListFilter implements Filter {
                                 .put("display_name", name)
                                 .put("created_at", Instant.EPOCH.toString())));
         models.keySet().removeIf(name -> !mayUse(caller, name));
+        if (ofProvider.isArray()) {
+            return JsonBody.bytes(JSON.createArrayNode().addAll(models.values()));
+        }
         // The provider's members say how to get its next page.
         ObjectNode list = ofProvider instanceof ObjectNode own
                 ? own
                 : JSON.createObjectNode().put("has_more", false);
         list.put("object", "list").putArray("data").addAll(models.values());
         return JsonBody.bytes(list);
+    }
+
+    /** Some providers send only the array. */
+    private static JsonNode items(JsonNode list) {
+        return list.isArray() ? list : list.path("data");
     }
 
     private final class FilteredList implements ResponseTranslation {
@@ -170,7 +178,7 @@ final class ModelListFilter implements Filter {
         private Optional<byte[]> filter(byte[] sent) {
             try {
                 return Optional.of(JSON.readTree(sent))
-                        .filter(tree -> tree.path("data").isArray())
+                        .filter(tree -> items(tree).isArray())
                         .map(tree -> list(caller, tree));
             } catch (IOException e) {
                 return Optional.empty();

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.protocol.http.value.MediaType;
 import io.weir.protocol.http.value.Multipart;
 import java.io.IOException;
@@ -388,9 +389,15 @@ public final class ModelRequest {
         return with(field, Long.toString(number), JsonToken.VALUE_NUMBER_INT, Long.toString(number));
     }
 
-    /** Other options of the stream are dropped. */
-    public ModelRequest withUsage() {
-        return with("stream_options", "{\"include_usage\":true}", JsonToken.START_OBJECT, "true");
+    /** Keeps the other options of the stream, except spellings that a lenient server could take for this one. */
+    public ModelRequest withUsage() throws InvalidException {
+        ObjectNode options = TREES.createObjectNode();
+        for (Map.Entry<String, JsonNode> option : json("stream_options").properties()) {
+            if (!option.getKey().equalsIgnoreCase("include_usage")) {
+                options.set(option.getKey(), option.getValue());
+            }
+        }
+        return with("stream_options", options.put("include_usage", true).toString(), JsonToken.START_OBJECT, "true");
     }
 
     /** A new member follows {@code model}, or else the first one. */

@@ -6,9 +6,11 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.node.limits.decide.JsonScanner;
 import io.weir.protocol.http.ResponseHeaderLines;
+import io.weir.protocol.http.value.MediaType;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,28 +32,60 @@ public final class ModelResponse implements JsonScanner.Members {
     private static final Set<String> PRELUDE =
             Set.of("message_start", "ping", "keepalive", "response.created", "response.in_progress", "response.queued");
 
+    /** The first letters of data, event, id and retry, and the start of a comment. */
+    private static final String LINE_STARTS = "deir:";
+
     private static final List<String> INPUT =
             List.of("input_tokens", "prompt_tokens", "cache_read_input_tokens", "cache_creation_input_tokens");
 
+    private static final List<String> OUTPUT = List.of("output_tokens", "completion_tokens");
+
     private final JsonScanner scanner = new JsonScanner(POINTERS, this);
-    private final boolean events;
+    private boolean events;
+
+    /** Audio can begin with any byte. */
+    private final boolean isText;
+
     private final ObjectNode usage = JSON.createObjectNode();
 
     /** The other members of the current event, or of the body. */
     private final ObjectNode current = JSON.createObjectNode();
 
+    /** The first byte of the body that is no white space; 0 before it. */
+    private byte first;
+
+    /** The last eight visible bytes of the events. */
+    private long tail;
+
     private long eventStart;
     private String model = "";
     private boolean hasOutput;
     private boolean hasFinalUsage;
+    private boolean eventHasUsage;
+    private boolean eventHasError;
     private @Nullable JsonNode failure;
 
     public ModelResponse(ResponseHeaderLines head) {
         events = head.isEventStream();
+        String type = MediaType.essence(Objects.requireNonNullElse(head.value("content-type"), ""));
+        isText = type.isEmpty() || type.startsWith("text/") || type.endsWith("json");
     }
 
     public boolean isEventStream() {
         return events;
+    }
+
+    /** Call with each piece of a response to a request for a stream, before it is taken. Some servers send events with another media type. */
+    public void recognize(byte[] data) {
+        for (int i = 0; i < data.length && first == 0; i++) {
+            first = data[i] > ' ' || data[i] < 0 ? data[i] : 0;
+            events |= isText && LINE_STARTS.indexOf(first) >= 0;
+        }
+    }
+
+    /** Whether a recognized body is a stream, but not of events: Gemini's array, or audio. */
+    boolean isOtherStream() {
+        return !events && first != 0 && first != '{';
     }
 
     /** Returns whether this byte has ended an event. */
@@ -61,6 +95,8 @@ public final class ModelResponse implements JsonScanner.Members {
         } else if (scanner.takeInEvents(next)) {
             judge();
             return true;
+        } else if (next > ' ') {
+            tail = tail << Byte.SIZE | next;
         }
         return false;
     }
@@ -78,7 +114,7 @@ public final class ModelResponse implements JsonScanner.Members {
     @Override
     public boolean wants(String pointer) {
         return switch (pointer.substring(pointer.lastIndexOf('/') + 1)) {
-            case "usage", "usageMetadata", "service_tier", "duration" -> true;
+            case "usage", "usageMetadata", "service_tier", "duration", "error" -> true;
             case "model", "modelVersion" -> model.isEmpty();
             case "choices" -> events && !hasOutput;
             default -> !hasOutput;
@@ -99,8 +135,12 @@ public final class ModelResponse implements JsonScanner.Members {
         String name = pointer.substring(pointer.lastIndexOf('/') + 1);
         switch (name) {
             case "usage", "usageMetadata" -> {
-                hasFinalUsage |= !pointer.startsWith("/message");
                 merge(usage, value);
+                if (!pointer.startsWith("/message")) {
+                    hasFinalUsage = true;
+                    eventHasUsage = true;
+                    keepZeroOutput(value);
+                }
             }
             case "service_tier" -> usage.set(name, value);
             case "duration" -> usage.putIfAbsent("seconds", value);
@@ -127,21 +167,62 @@ public final class ModelResponse implements JsonScanner.Members {
         }
     }
 
-    private void judge() {
-        boolean hasData = scanner.taken() > eventStart;
-        eventStart = scanner.taken();
-        if (hasData && !hasOutput && failure == null) {
-            String type = current.path("type").asText();
-            JsonNode error = current.path("error");
-            if (error.isObject() || error.isTextual()) {
-                failure = error.isObject() ? error : JSON.createObjectNode().set("message", error);
-            } else if (type.equals("error")) {
-                failure = current.deepCopy();
-            } else {
-                hasOutput = !PRELUDE.contains(type) && !isEmpty(current.path("choices"));
+    /** A refusal has no output. After some output, a zero only stands for a count that the server does not have. */
+    private void keepZeroOutput(JsonNode stated) {
+        for (int i = 0; i < OUTPUT.size() && !hasOutput; i++) {
+            JsonNode count = stated.path(OUTPUT.get(i));
+            if (count.isNumber()) {
+                usage.putIfAbsent(OUTPUT.get(i), count);
             }
         }
+    }
+
+    private void judge() {
+        boolean hasData = scanner.taken() > eventStart && (hasOutput || !(endsIn(":[DONE]") || endsIn(":null")));
+        eventStart = scanner.taken();
+        JsonNode error = error();
+        // Gemini's array is judged as a whole, and only its items with output have a usage.
+        boolean isArray = first == '[';
+        hasOutput |= isArray && hasFinalUsage;
+        if (error != null && hasOutput && (isArray || !eventHasUsage)) {
+            hasFinalUsage = false;
+        }
+        eventHasUsage = false;
+        eventHasError = error != null;
+        if (hasData && !hasOutput && failure == null) {
+            failure = error;
+            hasOutput = error == null
+                    && !PRELUDE.contains(current.path("type").asText())
+                    && !isEmpty(current.path("choices"));
+        }
         current.removeAll();
+    }
+
+    private boolean endsIn(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if ((byte) (tail >> i * Byte.SIZE) != text.charAt(text.length() - 1 - i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** That of the current event, or of the body; null if it has none. */
+    private @Nullable JsonNode error() {
+        JsonNode error = current.path("error");
+        if ((error.isObject() || error.isTextual()) && !isBlank(error)) {
+            return error.isObject() ? error : JSON.createObjectNode().set("message", error);
+        }
+        String type = current.path("type").asText();
+        return type.equals("error") || type.equals("response.failed") ? current.deepCopy() : null;
+    }
+
+    /** Some servers write every member of their types, with an empty value where it does not apply. */
+    private static boolean isBlank(JsonNode value) {
+        if (value.isContainerNode()) {
+            return value.valueStream().allMatch(ModelResponse::isBlank);
+        }
+        return value.isTextual() ? value.textValue().isEmpty() : value.asDouble() == 0;
     }
 
     /** A chat's first chunks may have only the role, or no choice at all. */
@@ -149,11 +230,10 @@ public final class ModelResponse implements JsonScanner.Members {
         return choices.isArray()
                 && choices.valueStream()
                         .allMatch(choice -> choice.has("delta")
-                                && !choice.hasNonNull("finish_reason")
+                                && isBlank(choice.path("finish_reason"))
                                 && choice.path("delta").properties().stream()
-                                        .allMatch(member -> member.getKey().equals("role")
-                                                || member.getValue().isNull()
-                                                || "".equals(member.getValue().textValue())));
+                                        .allMatch(member ->
+                                                member.getKey().equals("role") || isBlank(member.getValue())));
     }
 
     public boolean hasOutput() {
@@ -165,12 +245,17 @@ public final class ModelResponse implements JsonScanner.Members {
         return failure;
     }
 
+    /** Of the event that has ended last. */
+    public boolean eventHasError() {
+        return eventHasError;
+    }
+
     /** All of it so far, with the response's {@code service_tier}. Must not be modified. */
     public JsonNode usage() {
         return usage;
     }
 
-    /** False while a stream of Anthropic has only stated its input. */
+    /** False while a stream of Anthropic has only stated its input, and if an error has followed a running count. */
     public boolean hasFinalUsage() {
         return hasFinalUsage;
     }

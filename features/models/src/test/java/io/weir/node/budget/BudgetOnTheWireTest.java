@@ -135,6 +135,11 @@ class BudgetOnTheWireTest {
             /messages         | data: {'message':{'usage':{'input_tokens':9,'output_tokens':1}}}~data: {'delta':{}}~data: {'type':'error'}~ | 41242
             /chat/completions | {'usage':{'prompt_tokens':20,'completion_tokens':5,'new_tokens':1}}                                    | 41137
             /chat/completions | {'usage':{'prompt_tokens':50000,'completion_tokens':5,'new_tokens':1}}                                 | 50050
+            /messages         | {'content':[],'usage':{'input_tokens':9,'output_tokens':0}} | 9
+            /messages         | data: {'type':'message_start','message':{'usage':{'input_tokens':9}}}~data: {'usage':{'output_tokens':0}}~ | 9
+            /messages         | data: {'delta':{'text':'a'}}~data: {'usage':{'input_tokens':9,'output_tokens':0}}~ | 41242
+            /chat/completions | data: {'usage':{'prompt_tokens':20,'completion_tokens':1}}~data: {'error':'busy'}~ | 41137
+            /responses        | data: {}~data: {'response':{'error':{'code':'a'},'usage':{'input_tokens':20,'output_tokens':5}}}~ | 70
             /chat/completions | {'choices':[{'text':'no usage'}]}                                                                     | 41137
             """)
     void chargesTheUsageOrElseTheWholeReservation(String path, String body, long cost) {
@@ -169,6 +174,32 @@ class BudgetOnTheWireTest {
                                     "{'model':'m','max_tokens':9,'stream':true,'stream_options':{'include_usage':true}}")
                             .body())
                     .contains("prompt_tokens");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            application/json  | data: {}~data: {'choices':[],'usage':{'prompt_tokens':20,'completion_tokens':5}}~ | data: {}~ | 70
+            text/plain        | data: {}~data: {'error':'busy'}~ | data: {}~data: {'error':'busy'}~ | 1215
+            text/event-stream | data: null~data: [DONE]~ | {'usage':{'prompt_tokens':20,'completion_tokens':50}} | 2255
+            text/event-stream | data: {}~data: {'choices':null,'usage':{'prompt_tokens':20,'completion_tokens':5}}~ | data: {}~ | 70
+            text/event-stream | data: {}~data: {'usage':{'prompt_tokens':20,'completion_tokens':5}}~ | data: {}~ | 70
+            text/event-stream | data: {}~data: {'error':'a','usage':{'prompt_tokens':20,'completion_tokens':5}}~ | data: {}~data: {'error':'a','usage':{'prompt_tokens':20,'completion_tokens':5}}~ | 70
+            audio/pcm         | dada | dada | 1215
+            application/json  | {'error':'busy'} | {'usage':{'prompt_tokens':20,'completion_tokens':50}} | 1040
+            """)
+    void aStreamIsKnownByItsContent(String type, String sent, String received, long cost) {
+        try (TestBackend first = backend(200, "Content-Type: " + type + "\r\n", sent.replace("~", "\n\n"));
+                TestBackend second = backend(200, "", USAGE);
+                TestGateway gateway = gateway(first.address(), second.address(), "own, providers")) {
+            assertThat(post(gateway, CHAT, "{'model':'m','max_tokens':100,'stream':true}")
+                            .body())
+                    .isEqualTo(received.replace("~", "\n\n").replace('\'', '"'));
+            awaitCharged(cost);
         }
     }
 

@@ -65,6 +65,7 @@ class CostBoundTest {
             CHAT       | {'max_completion_tokens': null ,'model':'m','n':3}      | 150 | {'max_completion_tokens': 50 ,'model':'m','n':3}
             CHAT       | {'model':'m','max_tokens':9,'max_completion_tokens':7}  | 9   | {'model':'m','max_tokens':9,'max_completion_tokens':7}
             CHAT       | {'user':'é','stream':true,'model':'\\u006d','top_p':1.10} | 50  | {'user':'é','stream':true,'model':'\\u006d','stream_options':{'include_usage':true},'max_completion_tokens':50,'top_p':1.10}
+            CHAT       | {'model':'m','stream':true,'stream_options':{'a':false,'Include_Usage':false}} | 50 | {'model':'m','max_completion_tokens':50,'stream':true,'stream_options':{'a':false,'include_usage':true}}
             CHAT       | {'model':'m','stream':true,'stream_options':{'include_usage':false} } | 50 | {'model':'m','max_completion_tokens':50,'stream':true,'stream_options':{'include_usage':true} }
             RESPONSES  | {'model':'m','stream':true}                             | 50  | {'model':'m','max_output_tokens':50,'stream':true}
             MESSAGES   | {'model':'m','max_tokens':8}                            | 8   | {'model':'m','max_tokens':8}
@@ -251,8 +252,17 @@ class CostBoundTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"'a \\'b\\'.mp3'", "a+b.mp3; filename*=utf-8%27%27a+b!.mp3"})
+    void aFileMayHaveAnyValidName(String name) throws Exception {
+        assertThat(form("--b~@file; filename=" + name + "~~a~--b~@model~~m~--b--")
+                        .model())
+                .isEqualTo("m");
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
+                "--b~@'model'~~m~--b~@'a'; filename='\\'; name=model; x=\\''~~dear~--b--",
                 "--b~@'model'~~m~--b~@'model'~~dear~--b--",
                 "--b~@'model'~~m~--b~@'MODEL'~~dear~--b--",
                 "--b~@'model'; filename='a'~~m~--b--",

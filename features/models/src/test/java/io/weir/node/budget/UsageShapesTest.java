@@ -10,6 +10,7 @@ import io.weir.protocol.http.ResponseHeaderLines;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,7 +38,9 @@ class UsageShapesTest {
                 .getBytes(StandardCharsets.US_ASCII);
         head.parse(bytes, bytes.length);
         ModelResponse response = new ModelResponse(ResponseHeaderLines.of(head));
-        for (byte next : Terms.json(body.replaceAll("([^~]+)~", "data: $1\n\n"))) {
+        byte[] data = Terms.json(body.replaceAll("([^~]+)~", "data: $1\n\n"));
+        response.recognize(data);
+        for (byte next : data) {
             response.take(next);
         }
         response.end();
@@ -142,6 +145,12 @@ class UsageShapesTest {
             true  | {'type':'response.in_progress'}~{'type':'response.failed','response':{'error':{'code':'server_error'}}}~
             true  | {'choices':[]}~{'choices':[{'delta':{'role':'assistant','content':''}}]}~{'error':{'code':502}}~
             true  | {'error':{'code':502,'message':'the provider has failed'}}
+            true  | {'choices':[{'delta':{'tool_calls':[]},'finish_reason':''}]}~{'error':'busy'}~
+            true  | {'type':'response.failed','response':{'error':null}}~
+            false | {'choices':[{'message':{'content':'a'}}],'error':{'message':'','code':null}}
+            false | {'choices':[{'delta':{'content':'a'}}],'error':''}~
+            false | {'data':[],'error':{'code':0}}
+            true  | null~{'error':'busy'}~
             false | {'choices':[{'delta':{'content':'a'}}]}~{'error':{'code':502}}~
             false | {'type':'content_block_start'}~{'type':'error','error':{}}~
             false | {'candidates':[]}~{'error':{}}~
@@ -149,6 +158,14 @@ class UsageShapesTest {
             """)
     void findsAnErrorBeforeAnyOutput(boolean failed, String body) {
         assertThat(read(body).failure() != null).isEqualTo(failed);
+    }
+
+    @Test
+    void anErrorInGeminisArrayLeavesTheUsageUnknown() {
+        ModelResponse response = read("[{'usageMetadata':{'promptTokenCount':9}},{'error':{'code':503}}]");
+
+        assertThat(response.hasFinalUsage()).isFalse();
+        assertThat(response.failure()).isNull();
     }
 
     @ParameterizedTest

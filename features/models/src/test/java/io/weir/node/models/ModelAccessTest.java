@@ -110,6 +110,21 @@ class ModelAccessTest {
     }
 
     @Test
+    void filtersAListThatIsAnArray() {
+        try (TestBackend provider =
+                        TestBackend.answering(request -> TestBackend.ok("[{\"id\":\"x-1\"},{\"id\":\"x-9\"}]"));
+                TestGateway gateway = TestGateway.start(DOCUMENT.formatted(
+                        provider.address(),
+                        Hashes.sha256("ann"),
+                        Hashes.sha256("bob"),
+                        Hashes.sha256("cy"),
+                        "prices"));
+                WireClient client = gateway.client()) {
+            assertThat(client.get("/v1/models", "X-Key: cy\r\n").body()).isEqualTo("[{\"id\":\"x-1\"}]");
+        }
+    }
+
+    @Test
     void otherModelsAreRejected() {
         try (TestGateway gateway = gateway("providers, prices")) {
             assertThat(ask(gateway, "ann", "dear").body()).contains("model_not_allowed");
