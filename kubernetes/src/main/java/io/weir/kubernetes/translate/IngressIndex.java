@@ -42,6 +42,7 @@ record IngressIndex(
      */
     private record Entry(
             ObjectKey ingress,
+            boolean restricts,
             List<IngressPath> paths,
             List<IngressPath> standIns,
             List<String> closedHosts,
@@ -70,8 +71,14 @@ record IngressIndex(
                     .toList();
             IngressIndex index = new IngressIndex(
                     new ArrayList<>(), new LinkedHashMap<>(), new HashMap<>(), new ArrayList<>(), new HashMap<>());
+            // A rule that only has settings takes no host from a wildcard, an alias or a Gateway.
+            Set<String> served = entries.stream()
+                    .flatMap(entry -> entry.paths.stream()
+                            .filter(path -> isRule(path) && (path.type() != IngressPath.Type.HOST || entry.restricts)))
+                    .map(IngressPath::host)
+                    .collect(Collectors.toSet());
             for (Entry entry : entries) {
-                entry.paths.forEach(path -> index.byHost
+                entry.paths.stream().filter(path -> !isRule(path) || served.contains(path.host())).forEach(path -> index.byHost
                         .computeIfAbsent(path.host(), any -> new ArrayList<>())
                         .add(path));
                 entry.closedHosts.forEach(host -> index.closed
@@ -91,7 +98,7 @@ record IngressIndex(
     /** As in nginx, an alias is one more name of the whole server, and so has the paths and restrictions of its other Ingresses. */
     private void addAlias(Entry entry, String alias) {
         Optional<String> host = entry.paths.stream()
-                .filter(IngressIndex::isRule)
+                .filter(path -> isRule(path) && byHost.getOrDefault(path.host(), List.of()).contains(path))
                 .map(IngressPath::host)
                 .min(Comparator.naturalOrder());
         if (host.isEmpty()) {
@@ -123,7 +130,7 @@ record IngressIndex(
         Annotations annotations = new Annotations(ingress);
         Scope scope = Scopes.of(inputs, ingress.key().namespace());
         List<IngressPath> paths = IngressPath.all(ingress).stream()
-                .filter(path -> isWithin(scope, path.host(), start(path), annotations))
+                .filter(path -> isWithin(scope, path.host(), start(path, scope), annotations))
                 .toList();
         boolean restricts = IngressRoutes.isRestricted(inputs, ingress.key(), annotations);
         boolean hasTls = !ingress.spec().path("tls").isEmpty();
@@ -148,6 +155,7 @@ record IngressIndex(
                 .toList();
         return new Entry(
                 ingress.key(),
+                restricts,
                 paths,
                 standIns,
                 closedHosts,
@@ -159,9 +167,11 @@ record IngressIndex(
     }
 
     /** The whole segments that every match begins with. {@link IngressRoutes} checks regular expressions again. */
-    private static String start(IngressPath path) {
+    private static String start(IngressPath path, Scope scope) {
         return switch (path.type()) {
             case DEFAULT, WWW -> "/";
+            // It matches nothing, so the scope only has to have its host.
+            case HOST -> scope.paths().stream().findFirst().orElse("/");
             case EXACT, PREFIX, START -> path.path().replace("\\.", ".").replaceFirst("(?s)[($].*", "");
         };
     }

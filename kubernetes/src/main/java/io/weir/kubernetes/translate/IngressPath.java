@@ -6,12 +6,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A path of an Ingress at one host.
  *
  * @param index counts the paths of the Ingress
- * @param backend missing for {@link Type#WWW}
+ * @param backend missing if the Ingress has none for the host
  */
 record IngressPath(ObjectKey ingress, int index, String host, Type type, String path, JsonNode backend) {
     enum Type {
@@ -19,8 +20,10 @@ record IngressPath(ObjectKey ingress, int index, String host, Type type, String 
         PREFIX,
         /** {@code ImplementationSpecific}: in nginx, the start of the path, which may end within a segment. */
         START,
-        /** The Ingress's {@code defaultBackend}. */
+        /** The Ingress's {@code defaultBackend}, or its redirect for a rule without paths. */
         DEFAULT,
+        /** A rule without paths. It has no route, but its TLS and its annotations for the whole host count. */
+        HOST,
         /** A redirect to the host in {@code path}. */
         WWW
     }
@@ -60,7 +63,19 @@ record IngressPath(ObjectKey ingress, int index, String host, Type type, String 
                         ingress.spec().path("defaultBackend")));
             }
         }
+        boolean redirects = annotations.text("permanent-redirect").isPresent()
+                || annotations.text("temporal-redirect").isPresent();
+        Set<String> withPaths = paths.stream().map(IngressPath::host).collect(Collectors.toSet());
         for (String host : hosts) {
+            if (!withPaths.contains(host)) {
+                paths.add(new IngressPath(
+                        key,
+                        paths.size(),
+                        host,
+                        redirects ? Type.DEFAULT : Type.HOST,
+                        redirects ? "/" : "",
+                        MissingNode.getInstance()));
+            }
             if (annotations.flag("from-to-www-redirect", false) && !host.isEmpty() && !host.startsWith("*")) {
                 String other = host.startsWith("www.") ? host.substring(4) : "www." + host;
                 paths.add(new IngressPath(key, paths.size(), other, Type.WWW, host, MissingNode.getInstance()));

@@ -229,11 +229,11 @@ final class Ingresses {
         String owner = paths.get(0).ingress().namespace();
         Set<String> regex = namespaces(
                 paths,
-                path -> of.apply(path).flag("use-regex", false)
+                path -> path.type() != IngressPath.Type.HOST && (of.apply(path).flag("use-regex", false)
                         || of.apply(path)
                                 .text("rewrite-target")
                                 .filter(target -> !target.equals(path.path()))
-                                .isPresent());
+                                .isPresent()));
         Set<String> spelt = paths.stream().map(IngressPath::path).collect(Collectors.toSet());
         Set<List<Object>> seen = new HashSet<>();
         Set<ObjectKey> ingresses = new HashSet<>();
@@ -241,7 +241,11 @@ final class Ingresses {
         for (IngressPath path : paths) {
             String namespace = path.ingress().namespace();
             Optional<IngressPath> canary = Optional.ofNullable(canaries.remove(path.place()));
-            if (!seen.add(List.of(path.type(), path.path()))) {
+            if (path.type() == IngressPath.Type.HOST) {
+                if (!terms.honours(path)) {
+                    of.apply(path).warn("InvalidAnnotation", "another Ingress decides about client certificates for " + path.host());
+                }
+            } else if (!seen.add(List.of(path.type(), path.path()))) {
                 of.apply(path).warn("PathConflict", "an earlier rule has " + path.host() + path.path());
             } else if (!sites.isEmpty()) {
                 boolean isRegex = regex.contains(owner) || regex.contains(namespace);
