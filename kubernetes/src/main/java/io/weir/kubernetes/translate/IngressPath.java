@@ -92,6 +92,19 @@ record IngressPath(ObjectKey ingress, int index, String host, Type type, String 
         return new IngressPath(ingress, index, host, Type.PREFIX, prefix, backend);
     }
 
+    /** Of the path as a regex: the whole segments that every match begins with, and the slash after them. */
+    String plainSegments() {
+        int depth = 0;
+        for (char c : path.replaceAll("\\\\.|\\[[^]]*+]", "").toCharArray()) {
+            depth += c == '(' ? 1 : c == ')' ? -1 : 0;
+            if (c == '|' && depth <= 0) {
+                return "/";
+            }
+        }
+        String start = path.replaceFirst("(?s)(.[?*+{]|[^\\w/-]|//).*", "");
+        return start.startsWith("/") ? start.substring(0, start.lastIndexOf('/') + 1) : "/";
+    }
+
     /** Equal for a path and its canary. */
     List<Object> place() {
         return List.of(ingress.namespace(), type, path);

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
  *
  * @param tls whether the host has TLS
  * @param regex whether all paths of the host are regular expressions
+ * @param besidePrefixes whether this regular expression competes with the plain paths of another namespace
  * @param addsSlash whether the path without its trailing slash is redirected to it
  * @param first whether it is the first path of its Ingress at this host
  * @param ofOwner whether its namespace owns the host
@@ -29,6 +30,7 @@ record IngressRoutes(
         List<String> sites,
         boolean tls,
         boolean regex,
+        boolean besidePrefixes,
         boolean addsSlash,
         boolean first,
         boolean ofOwner,
@@ -50,7 +52,7 @@ record IngressRoutes(
     private record Key(IngressRoutes routes, boolean hostClosed) {}
 
     IngressRoutes withoutClients() {
-        return new IngressRoutes(path, canary, sites, tls, regex, addsSlash, first, ofOwner, Optional.empty());
+        return new IngressRoutes(path, canary, sites, tls, regex, besidePrefixes, addsSlash, first, ofOwner, Optional.empty());
     }
 
     /** @param hostClosed whether an unsupported annotation restricts the whole host */
@@ -78,12 +80,31 @@ record IngressRoutes(
                                 + (routes.isEmpty() ? " is left out: " : " responds with 503: ")
                                 + e.getMessage());
             }
+            if (besidePrefixes) {
+                routes = withPlainStart(routes);
+            }
             for (Map.Entry<String, ObjectNode> route : routes.entrySet()) {
                 Json.with(route.getValue().withObjectProperty("match"), "sites", sites);
                 fragment.add(Item.ROUTES, path.itemName(route.getKey()), path.ingress(), route.getValue());
             }
             return new Result(fragment, annotations.events(), routes.isEmpty() && isRestricted(inputs, annotations));
         });
+    }
+
+    /** A regex that ignores case has no plain start and loses to every prefix, so its routes get copies that have one. */
+    private Map<String, ObjectNode> withPlainStart(Map<String, ObjectNode> routes) {
+        String start = path.plainSegments();
+        JsonNode pattern = pattern();
+        Map<String, ObjectNode> all = new LinkedHashMap<>(routes);
+        routes.forEach((suffix, route) -> {
+            if (!start.equals("/") && route.at("/match/path").equals(pattern)) {
+                String rest = path.path().substring(start.length());
+                ObjectNode copy = route.deepCopy();
+                copy.withObjectProperty("match").set("path", mapping("regex", "^" + start + "(?i:" + rest + ")"));
+                all.put(suffix + "plain", copy);
+            }
+        });
+        return all;
     }
 
     /** A regular expression, and {@code ImplementationSpecific}, can also match within a segment. */

@@ -234,6 +234,9 @@ final class Ingresses {
                                 .text("rewrite-target")
                                 .filter(target -> !target.equals(path.path()))
                                 .isPresent()));
+        boolean besidePrefixes = !regex.contains(owner)
+                && keepOrderByPlainStart(
+                        paths.stream().filter(path -> regex.contains(path.ingress().namespace())).toList(), of);
         Set<String> spelt = paths.stream().map(IngressPath::path).collect(Collectors.toSet());
         Set<List<Object>> seen = new HashSet<>();
         Set<ObjectKey> ingresses = new HashSet<>();
@@ -258,6 +261,7 @@ final class Ingresses {
                         sites,
                         tls.contains(owner) || tls.contains(namespace),
                         isRegex,
+                        isRegex && besidePrefixes,
                         addsSlash,
                         ingresses.add(path.ingress()),
                         namespace.equals(owner)
@@ -288,6 +292,26 @@ final class Ingresses {
             served.fragment.addAll(result.fragment());
             served.events.addAll(result.events());
         }
+    }
+
+    /** Whether the longer regex still wins if each is routed by its plain start. Otherwise a restriction could be skipped. */
+    private static boolean keepOrderByPlainStart(List<IngressPath> regexes, Function<IngressPath, Annotations> of) {
+        List<String> starts = regexes.stream().map(IngressPath::plainSegments).toList();
+        for (int i = 0; i < regexes.size(); i++) {
+            for (int j = 0; j < regexes.size(); j++) {
+                String start = starts.get(i);
+                String other = starts.get(j);
+                if (regexes.get(j).path().length() >= regexes.get(i).path().length()
+                        && !other.startsWith(start)
+                        && start.regionMatches(true, 0, other, 0, Math.min(start.length(), other.length()))) {
+                    IngressPath path = regexes.get(j);
+                    of.apply(path).warn("PathConflict", path.host() + path.path()
+                            + " overlaps a shorter regex with a longer plain start, so prefixes of other namespaces win over the regexes of this host");
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     private static Set<String> namespaces(List<IngressPath> paths, Predicate<IngressPath> condition) {
