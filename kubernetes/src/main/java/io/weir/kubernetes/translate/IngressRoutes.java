@@ -42,6 +42,9 @@ record IngressRoutes(
     private static final Pattern GROUP =
             Pattern.compile("\\\\.|\\[\\^?]?(?:\\\\.|[^]\\\\])*+]|(\\((?!\\?)|\\(\\?P?<\\w)");
 
+    /** An escape or a class of a regex, or else a character that requests have in percent-encoding. */
+    private static final Pattern UNENCODED = Pattern.compile("\\\\.|\\[\\^?]?(?:\\\\.|[^]\\\\])*+]|( |\\P{ASCII})");
+
     /** @param closesNamespace whether a restricted path is left out, so that the namespace's others must be closed */
     record Result(Fragment fragment, Set<Event> events, boolean closesNamespace) {}
 
@@ -100,7 +103,7 @@ record IngressRoutes(
             if (!start.equals("/") && route.at("/match/path").equals(pattern)) {
                 String rest = path.path().substring(start.length());
                 ObjectNode copy = route.deepCopy();
-                copy.withObjectProperty("match").set("path", mapping("regex", "^" + start + "(?i:" + rest + ")"));
+                copy.withObjectProperty("match").set("path", mapping("regex", "^" + start + "(?i:" + encoded(rest) + ")"));
                 all.put(suffix + "plain", copy);
             }
         });
@@ -254,13 +257,20 @@ record IngressRoutes(
         if (path.type() == IngressPath.Type.DEFAULT || path.type() == IngressPath.Type.WWW) {
             return Literals.below("");
         } else if (regex) {
-            return mapping("regex", "(?i)^" + text);
+            return mapping("regex", "(?i)^" + encoded(text));
         } else if (path.type() == IngressPath.Type.EXACT) {
             return Literals.exactly(Literals.path(text));
         }
-        return path.type() == IngressPath.Type.PREFIX || text.endsWith("/")
+        // A prefix also matches the path without its slash, which another rule has unless it is redirected.
+        boolean needsSlash = !addsSlash && text.matches("/[\\w/.~-]+/");
+        return path.type() == IngressPath.Type.PREFIX || (text.endsWith("/") && !needsSlash)
                 ? Literals.below(Literals.prefix(text))
                 : mapping("regex", "^" + Literals.regex(Literals.path(text)));
+    }
+
+    /** nginx matches the decoded path, and Weir the encoded one. */
+    private static String encoded(String regex) {
+        return UNENCODED.matcher(regex).replaceAll(token -> token.group(1) == null ? "$0" : "(?:" + Literals.path(token.group(1)) + ")");
     }
 
     private Optional<ObjectNode> redirect(Annotations annotations) {
@@ -284,7 +294,15 @@ record IngressRoutes(
                         "status",
                         302,
                         "location",
-                        location("rewrite-target", target) + (target.contains("?") ? "" : "?{query}")));
+                        withQuery(location("rewrite-target", target))));
+    }
+
+    /** As in nginx, the client's query is appended unless the URL ends with a question mark. */
+    private static String withQuery(String url) {
+        if (url.contains("{query}")) {
+            return url;
+        }
+        return url.endsWith("?") ? url.substring(0, url.length() - 1) : url + (url.contains("?") ? "&" : "?") + "{query}";
     }
 
     private String location(String annotation, String text) {
