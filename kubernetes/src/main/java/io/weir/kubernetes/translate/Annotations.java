@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 final class Annotations {
     private static final String PREFIX = "nginx.ingress.kubernetes.io/";
 
+    private static final int MAX_NUMBER = 999_999_999;
+
     /** Supported, and they restrict access. */
     private static final Set<String> GUARDS = Set.of(
             "allowlist-source-range",
@@ -180,7 +182,8 @@ final class Annotations {
     }
 
     private static Optional<Integer> wholeNumber(String text) {
-        return text.matches("\\d{1,9}") ? Optional.of(Integer.parseInt(text)) : Optional.empty();
+        // The largest int is a common way to write "unlimited".
+        return text.matches("\\d{1,18}") ? Optional.of((int) Math.min(Long.parseLong(text), MAX_NUMBER)) : Optional.empty();
     }
 
     /** A Secret, written as {@code NAME} or {@code NAMESPACE/NAME}. */

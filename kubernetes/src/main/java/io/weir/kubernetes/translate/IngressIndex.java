@@ -142,7 +142,7 @@ record IngressIndex(
                                 && paths.stream().noneMatch(path -> path.host().equals(host)))
                 .toList();
         List<String> aliases = annotations.list("server-alias", "").stream()
-                .map(alias -> alias.toLowerCase(Locale.ROOT))
+                .flatMap(names -> Stream.of(names.toLowerCase(Locale.ROOT).split("\\s+")))
                 .filter(alias -> isWithin(scope, alias, "/", annotations))
                 .toList();
         List<ObjectNode> addresses = new Addresses(inputs)

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** Translates the annotations of an Ingress that become policies, for one of its paths. */
 final class IngressPolicies {
-    private static final Pattern SIZE = Pattern.compile("(?i)(\\d{1,9})([kmg]?)");
+    private static final Pattern SIZE = Pattern.compile("(?i)(\\d{1,9}|\\d{1,15}$)([kmg]?)");
     private static final String ACME = "/.well-known/acme-challenge";
     private static final String CORS_METHODS = "GET,PUT,POST,DELETE,PATCH,OPTIONS";
     private static final String CORS_HEADERS =
@@ -160,13 +160,21 @@ final class IngressPolicies {
         }
         List<String> origins = annotations.list("cors-allow-origin", "*");
         // ingress-nginx sends * as it is, for which browsers never send credentials.
+        boolean credentials = annotations.flag("cors-allow-credentials", true) && !origins.contains("*");
+        if (credentials && origins.contains("null")) {
+            annotations.warn("InvalidAnnotation", "the origin null, which any page can use, needs cors-allow-credentials: false");
+            origins = origins.stream().filter(origin -> !origin.equals("null")).toList();
+        }
+        // ingress-nginx responds to every preflight, and browsers allow these methods even if they are not listed.
+        List<String> methods = new ArrayList<>(annotations.list("cors-allow-methods", CORS_METHODS));
+        methods.addAll(List.of("GET", "HEAD", "POST"));
         ObjectNode fields = HttpFilters.cors(
                 origins,
-                annotations.list("cors-allow-methods", CORS_METHODS),
+                methods,
                 annotations.list("cors-allow-headers", CORS_HEADERS),
                 annotations.list("cors-expose-headers", ""),
                 annotations.number("cors-max-age").orElse(1_728_000),
-                annotations.flag("cors-allow-credentials", true) && !origins.contains("*"));
+                credentials);
         try {
             Fragment trial = new Fragment();
             trial.add(Item.POLICIES, path.ingress().itemName("cors"), path.ingress(), mapping("cors", fields));
