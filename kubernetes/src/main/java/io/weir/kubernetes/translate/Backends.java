@@ -104,7 +104,9 @@ final class Backends {
                 throw Problem.unsupported(
                         "the externalName of " + service + " is the node itself or a link-local address");
             }
-            Json.with(settings, "endpoints", List.of(new Addresses.Socket(host, port.number())));
+            if (!settings.has("endpoints")) {
+                Json.with(settings, "endpoints", List.of(new Addresses.Socket(host, port.number())));
+            }
         });
         String name = settings.equals(http())
                 ? service.itemName(port.number())

@@ -91,6 +91,11 @@ final class IngressUpstream {
                 .orElseGet(() -> external.isPresent()
                         ? Backends.externalPort(service, number)
                         : Backends.port(service, "port", number.asText()));
+        // ingress-nginx connects to the targetPort of an external name.
+        JsonNode targetPort = port.spec().path("targetPort");
+        if (external.isPresent() && targetPort.asInt() > 0 && targetPort.asInt() != port.number()) {
+            Json.with(settings, "endpoints", List.of(new Addresses.Socket(external.get(), targetPort.asInt())));
+        }
         Json.text(service.spec().path("clusterIP"))
                 .filter(ip -> !ip.equals("None") && annotations.flag("service-upstream", false))
                 .ifPresent(
