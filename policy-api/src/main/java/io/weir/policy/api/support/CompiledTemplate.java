@@ -121,11 +121,12 @@ public final class CompiledTemplate {
      * @throws TemplateValueException if another value is missing, empty or invalid
      */
     public String path(FilterContext exchange) throws TemplateValueException {
-        boolean afterEmptyGroup = false;
+        boolean afterGroup = false;
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < parts.length; i++) {
             if (parts[i] instanceof Template.Filled filled) {
                 Variable.Kind kind = filled.variable().kind();
+                afterGroup = kind == Variable.Kind.MATCH;
                 if ((kind == Variable.Kind.REQUEST_PATH || kind == Variable.Kind.REQUEST_URI)
                         && (i == 0 || !literals[i - 1].endsWith("/"))) {
                     // The path brings its own slash, and the query is forwarded anyway.
@@ -136,14 +137,12 @@ public final class CompiledTemplate {
                 boolean ends = kind == Variable.Kind.PATH_REST && i == parts.length - 1;
                 if (value != null && !value.isEmpty()) {
                     text.append(joined(text, filled, value));
-                } else if (kind == Variable.Kind.MATCH) {
-                    afterEmptyGroup = true;
-                } else if (!ends) {
+                } else if (!afterGroup && !ends) {
                     throw TemplateValueException.missing(filled);
                 }
             } else {
-                text.append(afterEmptyGroup ? withOneSlash(text, literals[i]) : literals[i]);
-                afterEmptyGroup = false;
+                text.append(afterGroup ? withOneSlash(text, literals[i]) : literals[i]);
+                afterGroup = false;
             }
         }
         return text.toString();
