@@ -183,7 +183,9 @@ final class Annotations {
 
     private static Optional<Integer> wholeNumber(String text) {
         // The largest int is a common way to write "unlimited".
-        return text.matches("\\d{1,18}") ? Optional.of((int) Math.min(Long.parseLong(text), MAX_NUMBER)) : Optional.empty();
+        return text.matches("\\d{1,18}")
+                ? Optional.of((int) Math.min(Long.parseLong(text), MAX_NUMBER))
+                : Optional.empty();
     }
 
     /** A Secret, written as {@code NAME} or {@code NAMESPACE/NAME}. */

@@ -78,9 +78,11 @@ record IngressIndex(
                     .map(IngressPath::host)
                     .collect(Collectors.toSet());
             for (Entry entry : entries) {
-                entry.paths.stream().filter(path -> !isRule(path) || served.contains(path.host())).forEach(path -> index.byHost
-                        .computeIfAbsent(path.host(), any -> new ArrayList<>())
-                        .add(path));
+                entry.paths.stream()
+                        .filter(path -> !isRule(path) || served.contains(path.host()))
+                        .forEach(path -> index.byHost
+                                .computeIfAbsent(path.host(), any -> new ArrayList<>())
+                                .add(path));
                 entry.closedHosts.forEach(host -> index.closed
                         .computeIfAbsent(host, any -> new HashSet<>())
                         .add(entry.ingress.namespace()));
@@ -98,7 +100,8 @@ record IngressIndex(
     /** As in nginx, an alias is one more name of the whole server, and so has the paths and restrictions of its other Ingresses. */
     private void addAlias(Entry entry, String alias) {
         Optional<String> host = entry.paths.stream()
-                .filter(path -> isRule(path) && byHost.getOrDefault(path.host(), List.of()).contains(path))
+                .filter(path -> isRule(path)
+                        && byHost.getOrDefault(path.host(), List.of()).contains(path))
                 .map(IngressPath::host)
                 .min(Comparator.naturalOrder());
         if (host.isEmpty()) {

@@ -162,7 +162,9 @@ final class IngressPolicies {
         // ingress-nginx sends * as it is, for which browsers never send credentials.
         boolean credentials = annotations.flag("cors-allow-credentials", true) && !origins.contains("*");
         if (credentials && origins.contains("null")) {
-            annotations.warn("InvalidAnnotation", "the origin null, which any page can use, needs cors-allow-credentials: false");
+            annotations.warn(
+                    "InvalidAnnotation",
+                    "the origin null, which any page can use, needs cors-allow-credentials: false");
             origins = origins.stream().filter(origin -> !origin.equals("null")).toList();
         }
         // ingress-nginx responds to every preflight, and browsers allow these methods even if they are not listed.

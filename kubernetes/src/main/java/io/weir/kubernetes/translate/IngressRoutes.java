@@ -55,7 +55,8 @@ record IngressRoutes(
     private record Key(IngressRoutes routes, boolean hostClosed) {}
 
     IngressRoutes withoutClients() {
-        return new IngressRoutes(path, canary, sites, tls, regex, besidePrefixes, addsSlash, first, ofOwner, Optional.empty());
+        return new IngressRoutes(
+                path, canary, sites, tls, regex, besidePrefixes, addsSlash, first, ofOwner, Optional.empty());
     }
 
     /** @param hostClosed whether an unsupported annotation restricts the whole host */
@@ -103,7 +104,8 @@ record IngressRoutes(
             if (!start.equals("/") && route.at("/match/path").equals(pattern)) {
                 String rest = path.path().substring(start.length());
                 ObjectNode copy = route.deepCopy();
-                copy.withObjectProperty("match").set("path", mapping("regex", "^" + start + "(?i:" + encoded(rest) + ")"));
+                copy.withObjectProperty("match")
+                        .set("path", mapping("regex", "^" + start + "(?i:" + encoded(rest) + ")"));
                 all.put(suffix + "plain", copy);
             }
         });
@@ -270,7 +272,9 @@ record IngressRoutes(
 
     /** nginx matches the decoded path, and Weir the encoded one. */
     private static String encoded(String regex) {
-        return UNENCODED.matcher(regex).replaceAll(token -> token.group(1) == null ? "$0" : "(?:" + Literals.path(token.group(1)) + ")");
+        return UNENCODED
+                .matcher(regex)
+                .replaceAll(token -> token.group(1) == null ? "$0" : "(?:" + Literals.path(token.group(1)) + ")");
     }
 
     private Optional<ObjectNode> redirect(Annotations annotations) {
@@ -290,11 +294,7 @@ record IngressRoutes(
         return annotations
                 .text("rewrite-target")
                 .filter(target -> target.matches("https?://.*"))
-                .map(target -> mapping(
-                        "status",
-                        302,
-                        "location",
-                        withQuery(location("rewrite-target", target))));
+                .map(target -> mapping("status", 302, "location", withQuery(location("rewrite-target", target))));
     }
 
     /** As in nginx, the client's query is appended unless the URL ends with a question mark. */
@@ -302,7 +302,9 @@ record IngressRoutes(
         if (url.contains("{query}")) {
             return url;
         }
-        return url.endsWith("?") ? url.substring(0, url.length() - 1) : url + (url.contains("?") ? "&" : "?") + "{query}";
+        return url.endsWith("?")
+                ? url.substring(0, url.length() - 1)
+                : url + (url.contains("?") ? "&" : "?") + "{query}";
     }
 
     private String location(String annotation, String text) {

@@ -229,14 +229,18 @@ final class Ingresses {
         String owner = paths.get(0).ingress().namespace();
         Set<String> regex = namespaces(
                 paths,
-                path -> path.type() != IngressPath.Type.HOST && (of.apply(path).flag("use-regex", false)
-                        || of.apply(path)
-                                .text("rewrite-target")
-                                .filter(target -> !target.equals(path.path()))
-                                .isPresent()));
+                path -> path.type() != IngressPath.Type.HOST
+                        && (of.apply(path).flag("use-regex", false)
+                                || of.apply(path)
+                                        .text("rewrite-target")
+                                        .filter(target -> !target.equals(path.path()))
+                                        .isPresent()));
         boolean besidePrefixes = !regex.contains(owner)
                 && keepOrderByPlainStart(
-                        paths.stream().filter(path -> regex.contains(path.ingress().namespace())).toList(), of);
+                        paths.stream()
+                                .filter(path -> regex.contains(path.ingress().namespace()))
+                                .toList(),
+                        of);
         Set<String> spelt = paths.stream().map(IngressPath::path).collect(Collectors.toSet());
         Set<List<Object>> seen = new HashSet<>();
         Set<ObjectKey> ingresses = new HashSet<>();
@@ -246,7 +250,10 @@ final class Ingresses {
             Optional<IngressPath> canary = Optional.ofNullable(canaries.remove(path.place()));
             if (path.type() == IngressPath.Type.HOST) {
                 if (!terms.honours(path)) {
-                    of.apply(path).warn("InvalidAnnotation", "another Ingress decides about client certificates for " + path.host());
+                    of.apply(path)
+                            .warn(
+                                    "InvalidAnnotation",
+                                    "another Ingress decides about client certificates for " + path.host());
                 }
             } else if (!seen.add(List.of(path.type(), path.path()))) {
                 of.apply(path).warn("PathConflict", "an earlier rule has " + path.host() + path.path());
@@ -305,8 +312,11 @@ final class Ingresses {
                         && !other.startsWith(start)
                         && start.regionMatches(true, 0, other, 0, Math.min(start.length(), other.length()))) {
                     IngressPath path = regexes.get(j);
-                    of.apply(path).warn("PathConflict", path.host() + path.path()
-                            + " overlaps a shorter regex with a longer plain start, so prefixes of other namespaces win over the regexes of this host");
+                    of.apply(path)
+                            .warn(
+                                    "PathConflict",
+                                    path.host() + path.path()
+                                            + " overlaps a shorter regex with a longer plain start, so prefixes of other namespaces win over the regexes of this host");
                     return false;
                 }
             }
