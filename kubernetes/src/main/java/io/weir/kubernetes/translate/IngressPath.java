@@ -92,8 +92,14 @@ record IngressPath(ObjectKey ingress, int index, String host, Type type, String 
         return new IngressPath(ingress, index, host, Type.PREFIX, prefix, backend);
     }
 
-    /** Of the path as a regex: the whole segments that every match begins with, and the slash after them. */
+    /** The {@link #plainStart} up to its last slash. */
     String plainSegments() {
+        String start = plainStart();
+        return start.substring(0, start.lastIndexOf('/') + 1);
+    }
+
+    /** Of the path as a regex: the text that every match begins with. */
+    String plainStart() {
         int depth = 0;
         for (char c : path.replaceAll("\\\\.|\\[[^]]*+]", "").toCharArray()) {
             depth += c == '(' ? 1 : c == ')' ? -1 : 0;
@@ -102,7 +108,7 @@ record IngressPath(ObjectKey ingress, int index, String host, Type type, String 
             }
         }
         String start = path.replaceFirst("(?s)(.[?*+{]|[^\\w/-]|//).*", "");
-        return start.startsWith("/") ? start.substring(0, start.lastIndexOf('/') + 1) : "/";
+        return start.startsWith("/") ? start : "/";
     }
 
     /** Equal for a path and its canary. */

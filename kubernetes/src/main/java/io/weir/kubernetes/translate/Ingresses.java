@@ -303,13 +303,14 @@ final class Ingresses {
 
     /** Whether the longer regex still wins if each is routed by its plain start. Otherwise a restriction could be skipped. */
     private static boolean keepOrderByPlainStart(List<IngressPath> regexes, Function<IngressPath, Annotations> of) {
-        List<String> starts = regexes.stream().map(IngressPath::plainSegments).toList();
+        List<String> starts = regexes.stream().map(IngressPath::plainStart).toList();
+        List<String> segments = regexes.stream().map(IngressPath::plainSegments).toList();
         for (int i = 0; i < regexes.size(); i++) {
             for (int j = 0; j < regexes.size(); j++) {
                 String start = starts.get(i);
                 String other = starts.get(j);
                 if (regexes.get(j).path().length() >= regexes.get(i).path().length()
-                        && !other.startsWith(start)
+                        && !segments.get(j).startsWith(segments.get(i))
                         && start.regionMatches(true, 0, other, 0, Math.min(start.length(), other.length()))) {
                     IngressPath path = regexes.get(j);
                     of.apply(path)
