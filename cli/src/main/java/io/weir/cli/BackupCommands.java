@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.weir.cli.Command.Option;
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -59,7 +60,7 @@ final class BackupCommands {
             throw new CliException(call.operand(0) + " exists; choose another name");
         }
         Api api = call.api();
-        String passphrase = passphrase(call, true);
+        String passphrase = Passphrase.of(savedPassphrase(call, true));
         if (passphrase.length() < BackupFile.MIN_PASSPHRASE) {
             throw new CliException("the passphrase must have at least " + BackupFile.MIN_PASSPHRASE + " characters");
         }
@@ -98,7 +99,8 @@ final class BackupCommands {
     }
 
     private static BackupFile open(Invocation call) {
-        return BackupFile.open(call.terminal().folder().resolve(call.operand(0)), passphrase(call, false));
+        return BackupFile.open(
+                call.terminal().folder().resolve(call.operand(0)), Passphrase.candidates(savedPassphrase(call, false)));
     }
 
     /** Reads the whole file. */
@@ -230,22 +232,22 @@ final class BackupCommands {
         return line.startsWith("{\"" + field + "\":");
     }
 
-    private static String passphrase(Invocation call, boolean isNew) {
+    private static byte[] savedPassphrase(Invocation call, boolean isNew) {
         Terminal terminal = call.terminal();
-        String passphrase = call.option("passphrase-file")
-                .map(terminal::readValue)
-                .or(() -> terminal.variable(VARIABLE))
-                .orElseGet(() -> {
-                    String typed = prompt(terminal, "Passphrase: ");
-                    if (isNew && !typed.equals(prompt(terminal, "Repeat it: "))) {
-                        throw new CliException("the passphrases differ");
-                    }
-                    return typed;
-                });
+        if (call.has("passphrase-file")) {
+            return terminal.readBytes(call.option("passphrase-file").orElseThrow());
+        }
+        String passphrase = terminal.variable(VARIABLE).orElseGet(() -> {
+            String typed = prompt(terminal, "Passphrase: ");
+            if (isNew && !typed.equals(prompt(terminal, "Repeat it: "))) {
+                throw new CliException("the passphrases differ");
+            }
+            return typed;
+        });
         if (passphrase.indexOf(Cli.UNDECODABLE) >= 0) {
             throw new CliException("the passphrase is not valid in this locale; set LC_ALL=C.UTF-8");
         }
-        return passphrase;
+        return passphrase.getBytes(StandardCharsets.UTF_8);
     }
 
     private static String prompt(Terminal terminal, String question) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -21,6 +22,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.text.Normalizer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -163,8 +165,8 @@ public final class BackupFile {
         }
     }
 
-    /** Derives the key. A wrong passphrase is noticed by {@link #read}. */
-    static BackupFile open(Path path, String passphrase) {
+    /** Derives the key from the first passphrase that fits. If none does, {@link #read} fails. */
+    static BackupFile open(Path path, List<String> passphrases) {
         try (InputStream file = Files.newInputStream(path)) {
             byte[] header = file.readNBytes(HEADER_BYTES);
             if (header.length < HEADER_BYTES || !Arrays.equals(header, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
@@ -174,9 +176,23 @@ public final class BackupFile {
                 throw new CliException(path + " has format " + Byte.toUnsignedInt(header[MAGIC.length])
                         + ", and this release reads format " + VERSION + "; use the release that wrote it");
             }
-            return new BackupFile(path, header, passphrase);
+            byte[] first = file.readNBytes(CHUNK_BYTES + TAG_BYTES);
+            BackupFile backup = new BackupFile(path, header, passphrases.get(0));
+            for (int i = 1; i < passphrases.size() && !backup.decrypts(first); i++) {
+                backup = new BackupFile(path, header, passphrases.get(i));
+            }
+            return backup;
         } catch (IOException e) {
             throw new CliException("cannot read " + path, e);
+        }
+    }
+
+    private boolean decrypts(byte[] firstChunk) throws IOException {
+        try {
+            new Decrypting(new ByteArrayInputStream(firstChunk)).fill();
+            return true;
+        } catch (CliException wrongOrDamaged) {
+            return false;
         }
     }
 

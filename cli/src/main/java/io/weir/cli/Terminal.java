@@ -138,8 +138,12 @@ public record Terminal(
 
     /** A file of any kind at its own size, with a dot for each byte that is not text. */
     String readAsAscii(String file) {
+        return new String(readBytes(file), StandardCharsets.ISO_8859_1).replaceAll("[^ -~\\r\\n]", ".");
+    }
+
+    byte[] readBytes(String file) {
         try (InputStream content = open(file)) {
-            return new String(content.readAllBytes(), StandardCharsets.ISO_8859_1).replaceAll("[^ -~\\r\\n]", ".");
+            return content.readAllBytes();
         } catch (IOException e) {
             throw new CliException("cannot read " + file, e);
         }

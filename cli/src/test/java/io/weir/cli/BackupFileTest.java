@@ -10,11 +10,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BackupFileTest {
     private static final String PASSPHRASE = "zoë's passphrase";
@@ -32,7 +35,8 @@ class BackupFileTest {
 
     private List<String> read(byte[] bytes, String passphrase) throws IOException {
         List<String> lines = new ArrayList<>();
-        BackupFile.open(Files.write(folder.resolve("copy"), bytes), passphrase).read(lines::add);
+        BackupFile.open(Files.write(folder.resolve("copy"), bytes), List.of(passphrase))
+                .read(lines::add);
         return lines;
     }
 
@@ -100,5 +104,23 @@ class BackupFileTest {
         byte[] first = write("a", List.of("first"));
         assertThatThrownBy(() -> write("a", List.of("second"))).hasMessageContaining("the file exists");
         assertThat(folder.resolve("a")).hasBinaryContent(first);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "61a762, a\u00a7b", // Windows-1252
+        "9d6162, \ufffdab", // random bytes
+        "efbbbf61620d0a, ab",
+        "61620a, ab",
+        "61620a, ab~", // a variable with its line break
+        "61c3bc, a\ufffd\ufffd" // a variable of a node in the locale C
+    })
+    void opensWithTheBytesThatHaveEncryptedIt(String saved, String passphrase) {
+        Path path = folder.resolve("saved");
+        BackupFile.write(path, passphrase.replace('~', '\n'), 1, lines -> lines.accept("line"));
+        List<String> lines = new ArrayList<>();
+        BackupFile.open(path, Passphrase.candidates(HexFormat.of().parseHex(saved)))
+                .read(lines::add);
+        assertThat(lines).containsExactly("line");
     }
 }

@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
+import io.weir.protocol.bundle.SavedText;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -26,37 +26,19 @@ public final class NamedFiles {
         return decode(Files.readAllBytes(file));
     }
 
-    /** Decodes UTF-8, or the UTF-16 that PowerShell and Notepad write, and removes a byte-order mark. */
+    /** See {@link SavedText#decode}. */
     public static String decode(byte[] bytes) throws CharacterCodingException {
-        Charset charset = charset(bytes);
-        String text = new String(bytes, charset);
-        // The strict decoder needs twice the memory, so it only runs where something was replaced.
-        return ConfigText.stripBom(
-                text.indexOf('\ufffd') < 0
-                        ? text
-                        : charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+        return SavedText.decode(bytes);
     }
 
-    /** As {@link #decode}; other bytes are read as Windows-1252. For lists, whose comments may be in any encoding. */
+    /** See {@link SavedText#decodeAny}. */
     public static String decodeAny(byte[] bytes) {
-        try {
-            return decode(bytes);
-        } catch (CharacterCodingException e) {
-            return new String(bytes, Charset.forName("windows-1252"));
-        }
+        return SavedText.decodeAny(bytes);
     }
 
-    /** The encoding of a text that begins with these bytes. Two are enough. */
+    /** See {@link SavedText#charset}. */
     public static Charset charset(byte[] bytes) {
-        if (bytes.length < 2) {
-            return StandardCharsets.UTF_8;
-        }
-        if (bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe || bytes[0] > 0 && bytes[1] == 0) {
-            return StandardCharsets.UTF_16LE;
-        }
-        return bytes[0] == (byte) 0xfe && bytes[1] == (byte) 0xff || bytes[0] == 0 && bytes[1] > 0
-                ? StandardCharsets.UTF_16BE
-                : StandardCharsets.UTF_8;
+        return SavedText.charset(bytes);
     }
 
     /** The PEM blocks of a text, without indentation, blank lines and comments. A text with a broken block stays as it is. */

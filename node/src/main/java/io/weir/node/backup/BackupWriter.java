@@ -1,8 +1,8 @@
 package io.weir.node.backup;
 
 import io.weir.cli.BackupFile;
+import io.weir.cli.Passphrase;
 import io.weir.config.model.BackupSchedule;
-import io.weir.config.parse.NamedFiles;
 import io.weir.node.state.Secrets;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
@@ -40,8 +40,7 @@ final class BackupWriter {
         store = schedule.target() instanceof BackupSchedule.S3 s3
                 ? new S3Store(s3, secrets, http, temporary)
                 : new FolderStore(Path.of(((BackupSchedule.Folder) schedule.target()).path()));
-        // As the command reads the same file.
-        passphrase = NamedFiles.decodeAny(secrets.read(schedule.passphrase())).replaceAll("[\\r\\n]+\\z", "");
+        passphrase = Passphrase.of(secrets.read(schedule.passphrase()));
         if (passphrase.length() < BackupFile.MIN_PASSPHRASE) {
             throw new IOException(
                     schedule.passphrase() + " must have at least " + BackupFile.MIN_PASSPHRASE + " characters");
