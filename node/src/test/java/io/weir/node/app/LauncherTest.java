@@ -139,6 +139,17 @@ class LauncherTest {
                 .contains("needs Java 17 or newer", "(version 11)", "(version 1)", "apt-get install openjdk-17");
     }
 
+    @ParameterizedTest
+    @CsvSource({"C, C.UTF-8", "POSIX, C.UTF-8", "de_DE.UTF-8, de_DE.UTF-8"})
+    void aNodeReadsItsVariablesAsUtf8(String locale, String expected) throws Exception {
+        script(
+                "jdk/bin/java",
+                "case $1 in -version) echo 'openjdk version \"17.0.9\"' >&2;; *) echo \"<$LC_CTYPE>\";; esac");
+        Map<String, String> environment =
+                Map.of("JAVA_HOME", folder.resolve("jdk").toString(), "LC_ALL", locale);
+        assertThat(run(distribution(), environment, "node").output()).contains("<" + expected + ">");
+    }
+
     @Test
     void theCommandGetsItsRolesFlagsAndThoseOfTheUser() throws Exception {
         Path home = folder.resolve("weir-test");

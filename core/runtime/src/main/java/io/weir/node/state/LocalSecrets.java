@@ -11,6 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Secrets of this machine: files, the environment of this process, and its copies of what the cluster keeps. */
 public final class LocalSecrets implements Secrets {
@@ -19,9 +23,14 @@ public final class LocalSecrets implements Secrets {
         throw new IOException(ref + " requires weir.kubernetes.enabled on this node");
     };
 
+    private static final Logger LOG = LoggerFactory.getLogger(LocalSecrets.class);
+
     private final Path folder;
     private final Map<String, String> environment;
     private final Secrets cluster;
+
+    /** The variables of which the log has warned. */
+    private final Set<String> undecodable = ConcurrentHashMap.newKeySet();
 
     /** @param folder the base for relative paths */
     public LocalSecrets(Path folder, Map<String, String> environment) {
@@ -63,6 +72,11 @@ public final class LocalSecrets implements Secrets {
         String value = environment.get(ref.name());
         if (value == null) {
             throw new IOException(ref + " is not set in the environment of this node");
+        }
+        if (value.indexOf('\ufffd') >= 0 && undecodable.add(ref.name())) {
+            LOG.warn(
+                    "{} has lost characters that are not valid in the locale of this node; set LC_ALL=C.UTF-8, or use a file",
+                    ref);
         }
         return value.getBytes(StandardCharsets.UTF_8);
     }
