@@ -1,20 +1,22 @@
 package io.weir.node.configuration;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import io.weir.config.parse.BundleReferences;
 import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.Manifest;
 import io.weir.config.parse.PartText;
 import io.weir.config.parse.Parts;
+import io.weir.config.parse.SyntaxNode;
 import io.weir.config.parse.SyntaxNodes;
 import io.weir.node.admin.AdminException;
 import io.weir.protocol.bundle.Bundle;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,7 +27,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 
 /**
@@ -34,8 +35,6 @@ import java.util.stream.StreamSupport;
  * @param before the revision that it replaced
  */
 record Revert(String id, Parts before, Parts after) {
-    private static final ObjectMapper JSON =
-            new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
     private static final JsonNode ABSENT = MissingNode.getInstance();
 
     /** @throws AdminException 409 if a later revision has changed the same value */
@@ -128,11 +127,22 @@ record Revert(String id, Parts before, Parts after) {
     }
 
     private static JsonNode tree(String json) {
-        try {
-            return JSON.readTree(json);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("an object of a revision is not JSON", e);
+        return json.isEmpty() ? ABSENT : tree(SyntaxNodes.fromJson(json));
+    }
+
+    /** Scalars keep their spelling, because {@code 1.10} in a field for text is not {@code 1.1}. */
+    private static JsonNode tree(SyntaxNode value) {
+        if (value instanceof SyntaxNode.Mapping) {
+            ObjectNode object = JsonNodeFactory.instance.objectNode();
+            SyntaxNodes.fields(value).forEach((name, field) -> object.set(name, tree(field)));
+            return object;
         }
+        if (value instanceof SyntaxNode.Sequence list) {
+            ArrayNode array = JsonNodeFactory.instance.arrayNode();
+            list.items().forEach(item -> array.add(tree(item)));
+            return array;
+        }
+        return JsonNodeFactory.instance.rawValueNode(new RawValue(ConfigText.json(value)));
     }
 
     /** Makes the change from {@code from} to {@code to} in {@code now}. */
@@ -153,22 +163,35 @@ record Revert(String id, Parts before, Parts after) {
             return merged.removeIf(ABSENT::equals);
         }
         if (from.isArray() && to.isArray() && now instanceof ArrayNode list) {
-            return mergeItems(items(from), items(to), list.deepCopy(), place);
+            return mergeItems(items(from), items(to), list, place);
         }
         throw conflict(place);
     }
 
-    /** Such as endpoints and keys. The items that the revision added must still be as they were. */
+    /**
+     * Such as endpoints, keys and steps. The items that the revision added must still be as they were, and it must not have moved or
+     * repeated others. An item that it removed returns behind its predecessor, because the order may matter.
+     */
     private JsonNode mergeItems(List<JsonNode> from, List<JsonNode> to, ArrayNode now, String place) {
         List<JsonNode> added = from.stream().filter(item -> !to.contains(item)).toList();
-        if (!items(now).containsAll(added) || added.isEmpty() && from.containsAll(to)) {
+        List<JsonNode> kept = from.stream().filter(to::contains).toList();
+        List<JsonNode> present = items(now);
+        if (!kept.equals(to.stream().filter(from::contains).toList())
+                || added.stream()
+                        .anyMatch(item -> Collections.frequency(present, item) != Collections.frequency(added, item))) {
             throw conflict(place);
         }
-        now.removeIf(added::contains);
-        IntStream.range(0, to.size())
-                .filter(i -> !from.contains(to.get(i)) && !items(now).contains(to.get(i)))
-                .forEach(i -> now.insert(i, to.get(i)));
-        return now;
+        List<JsonNode> merged = new ArrayList<>(present);
+        merged.removeAll(added);
+        int next = 0;
+        for (JsonNode item : to) {
+            if (!from.contains(item) && !present.contains(item)) {
+                merged.add(next++, item);
+            } else {
+                next += merged.subList(next, merged.size()).indexOf(item) + 1;
+            }
+        }
+        return now.arrayNode().addAll(merged);
     }
 
     private static List<JsonNode> items(JsonNode list) {

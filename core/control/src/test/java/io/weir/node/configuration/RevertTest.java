@@ -31,6 +31,11 @@ class RevertTest {
             {name: a}                    | {name: a}, {name: b}            | {name: a}, {name: b, host: y}      | conflict upstreams/b
             {name: a, host: x}           | {name: a, host: y}              | {name: b}                          | conflict upstreams/a
             {name: a, endpoints: [p]}    | {name: a, endpoints: [q]}       | {name: a, endpoints: [r]}          | conflict upstreams/a.endpoints
+            {name: a, host: x, v: 1.10}  | {name: a, host: y, v: 1.10}     | {name: a, host: y, v: 1.10}, {name: b} | {name: a, host: x, v: 1.10}, {name: b}
+            {name: a, v: 20.0}           | {name: a, v: 20.00}             | {name: a, v: 20.00}, {name: b}     | {name: a, v: 20.0}, {name: b}
+            {name: a, endpoints: [p, q]} | {name: a, endpoints: [p]}       | {name: a, endpoints: [r, s, p]}    | {name: a, endpoints: [r, s, p, q]}
+            {name: a, endpoints: [p, q]} | {name: a, endpoints: [q, p, r]} | {name: a, endpoints: [q, p, r, s]} | conflict upstreams/a.endpoints
+            {name: a, endpoints: [p, p]} | {name: a, endpoints: [p, q]}    | {name: a, endpoints: [p, q, r]}    | conflict upstreams/a.endpoints
             """)
     void onlyTheRevisionsOwnChangeIsUndone(String before, String after, String live, String expected) {
         Revert revert = new Revert("4", upstreams(before), upstreams(after));
