@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -18,10 +20,19 @@ import org.yaml.snakeyaml.tokens.Token;
 /** Replaces {@code ${NAME}} and {@code ${NAME:-default}} in a file's text. Lines keep their numbers. */
 public record EnvironmentText(Map<String, String> environment) {
 
-    private static final Pattern VARIABLE = Pattern.compile("(\\$?)\\$\\{([A-Za-z_]\\w*)(?::-([^}]*))?}");
+    private static final int MAX_NESTING = 8;
+
+    /** A default ends at the brace that matches, or else at the first one. */
+    private static final Pattern VARIABLE =
+            Pattern.compile("(\\$?)\\$\\{([A-Za-z_]\\w*)(?::-(" + balanced(MAX_NESTING) + "|[^}]*))?}");
+
     private static final Pattern MASK = Pattern.compile("weirVariable\\d+x");
 
-    /** @throws IllegalArgumentException with a line for each variable that is missing or has a line break */
+    private static String balanced(int depth) {
+        return depth == 0 ? "[^{}]*+" : "(?:[^{}]++|\\{" + balanced(depth - 1) + "})*+";
+    }
+
+    /** @throws IllegalArgumentException with a line for each variable that is missing or cannot be inserted */
     public String fill(String text, String file) {
         return fill(text, file, false);
     }
@@ -39,31 +50,41 @@ public record EnvironmentText(Map<String, String> environment) {
             int line = i;
             String place = file + ":" + (i + 1) + ": the environment variable ";
             if (!lines[i].replace("\ufeff", "").stripLeading().startsWith("#")) {
-                lines[i] = VARIABLE.matcher(lines[i]).replaceAll(found -> {
-                    String name = found.group(2);
-                    String value = environment.getOrDefault(name, "");
-                    if (commented.contains(new Place(line, found.start()))) {
-                        value = found.group();
-                    } else if (!found.group(1).isEmpty()) {
-                        value = found.group().substring(1);
-                    } else if (value.isEmpty() && found.group(3) != null) {
-                        value = found.group(3);
-                    } else if (!environment.containsKey(name)) {
-                        value = found.group();
-                        if (!keepsUnknown) {
-                            mistakes.add(place + name + " is not set (expected a value, or ${" + name + ":-default})");
-                        }
-                    } else if (value.contains("\n") || value.contains("\r")) {
-                        mistakes.add(place + name + " has a line break (expected one line)");
-                    }
-                    return Matcher.quoteReplacement(value);
-                });
+                lines[i] = VARIABLE.matcher(lines[i])
+                        .replaceAll(found -> Matcher.quoteReplacement(
+                                commented.contains(new Place(line, found.start()))
+                                        ? found.group()
+                                        : value(found, keepsUnknown, mistake -> mistakes.add(place + mistake))));
             }
         }
         if (!mistakes.isEmpty()) {
             throw new IllegalArgumentException(String.join("\n", mistakes));
         }
         return String.join("", lines);
+    }
+
+    private String value(MatchResult found, boolean keepsUnknown, Consumer<String> mistakes) {
+        if (!found.group(1).isEmpty()) {
+            return found.group().substring(1);
+        }
+        String name = found.group(2);
+        String value = environment.getOrDefault(name, "");
+        if (value.isEmpty() && found.group(3) != null) {
+            return VARIABLE.matcher(found.group(3))
+                    .replaceAll(inner -> Matcher.quoteReplacement(value(inner, keepsUnknown, mistakes)));
+        }
+        if (!environment.containsKey(name)) {
+            if (!keepsUnknown) {
+                mistakes.accept(name + " is not set (expected a value, or ${" + name + ":-default})");
+            }
+            return found.group();
+        }
+        if (value.contains("\n") || value.contains("\r")) {
+            mistakes.accept(name + " has a line break (expected one line)");
+        } else if (value.indexOf(Cli.UNDECODABLE) >= 0) {
+            mistakes.accept(name + " is not valid in this locale (expected UTF-8, and LC_ALL=C.UTF-8)");
+        }
+        return value;
     }
 
     private record Place(int line, int column) {}

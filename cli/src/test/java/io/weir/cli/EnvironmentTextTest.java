@@ -18,6 +18,11 @@ class EnvironmentTextTest {
         "${PORT:-1}, 80",
         "${UNSET:-a:1}, a:1",
         "${EMPTY:-1}, 1",
+        "${PORT:-${UNSET}}, 80",
+        "${UNSET:-${EMPTY:-:${PORT}}}, :80",
+        "${PORT:-/a/{id}/b}, 80",
+        "{ a: ${UNSET:-/a/{id}/b} }, { a: /a/{id}/b }",
+        "${UNSET:-{}, {",
         "<${EMPTY}>, <>",
         "${ODD}, $1\\${PORT}",
         "$${PORT} $PORT {path} ^a$, ${PORT} $PORT {path} ^a$",
@@ -35,6 +40,13 @@ class EnvironmentTextTest {
                         "a.yaml:2: the environment variable UNSET is not set",
                         "a.yaml:3: the environment variable LINES has a line break")
                 .withMessageNotContaining("secret");
+    }
+
+    @Test
+    void aValueThatHasLostCharactersIsRejected() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new EnvironmentText(Map.of("CITY", "K\ufffd\ufffdln")).fill("${CITY}", "a.yaml"))
+                .withMessageContaining("CITY is not valid in this locale");
     }
 
     @Test
