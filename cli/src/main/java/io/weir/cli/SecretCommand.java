@@ -26,7 +26,7 @@ final class SecretCommand {
         Api api = call.api();
         byte[] value = call.terminal()
                 .readSecret("Value of " + name + ": ")
-                .map(text -> text.getBytes(UTF_8))
+                .map(SecretCommand::typed)
                 .orElseGet(() -> read(call.terminal()));
         JsonNode result = api.put(Api.path("secrets", name), value);
         return call.show(result, () -> call.terminal()
@@ -34,6 +34,14 @@ final class SecretCommand {
                         + (result.path("usedBy").isEmpty()
                                 ? "not used yet"
                                 : "used by " + Json.text(result, "usedBy"))));
+    }
+
+    /** A prompt returns the first line of a pasted text, and drops the others. */
+    static byte[] typed(String line) {
+        if (line.strip().matches("-----BEGIN [^-]*-----|[{\\[]")) {
+            throw new CliException("the prompt takes one line, so nothing was changed; use weir secret set NAME <FILE");
+        }
+        return line.getBytes(UTF_8);
     }
 
     private static byte[] read(Terminal terminal) {

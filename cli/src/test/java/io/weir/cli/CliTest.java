@@ -474,4 +474,11 @@ class CliTest {
         assertThat(requests).allMatch(request -> request.matches("GET .*|.*dry-run.*|POST /v1/what-if.*"));
         assertThat(run(line + " --yes").status).isZero();
     }
+
+    @ParameterizedTest
+    @CsvSource({"-----BEGIN PRIVATE KEY-----", "{"})
+    void theFirstLineOfAPastedTextIsNoSecret(String line) {
+        assertThatThrownBy(() -> SecretCommand.typed(line)).hasMessageContaining("one line");
+        assertThat(SecretCommand.typed(line + "a")).asString(UTF_8).isEqualTo(line + "a");
+    }
 }
