@@ -288,13 +288,18 @@ final class ConfigCommands {
     }
 
     private static String revisionPath(String id) {
-        return Api.path("config", "revisions", id.replaceFirst("^r(?=\\d)", ""));
+        return Api.path("config", "revisions", revisionId(id));
+    }
+
+    /** A revision may also be written as in its ETag, such as {@code r12}. */
+    private static String revisionId(String written) {
+        return written.replaceFirst("^r(?=\\d)", "");
     }
 
     private static int show(Invocation call) {
         String id = call.operands().isEmpty() ? Json.text(call.api().get(PARTS), "revision") : call.operand(0);
         if (call.has("to")) {
-            return FolderExport.run(call, id.replaceFirst("^r(?=\\d)", ""));
+            return FolderExport.run(call, revisionId(id));
         }
         if (call.has("source")) {
             throw call.usage("--source needs --to");
@@ -370,9 +375,10 @@ final class ConfigCommands {
             }
             revision = beforeLastChange(call, part, Json.text(caller, "name"));
         } else {
-            revision = call.operand(0);
+            String id = revisionId(call.operand(0));
+            revision = id;
             List<String> undone = Kind.REVISIONS.list(call).stream()
-                    .takeWhile(one -> !Json.text(one, "id").equals(call.operand(0)))
+                    .takeWhile(one -> !Json.text(one, "id").equals(id))
                     .filter(one -> !one.path("byController").asBoolean())
                     .map(one -> Json.text(one, "id"))
                     .toList();
