@@ -81,6 +81,7 @@ public final class ConfigReader {
                         Map.entry(
                                 "expected <block end>",
                                 "the same indentation as the other entries of its mapping or list"),
+                        Map.entry("second YAML document", "one document, with --- only at its beginning"),
                         Map.entry("character '`'", "the text without Markdown fences"),
                         Map.entry("ALLOW_COMMENTS", "JSON without comments, or YAML"),
                         Map.entry(

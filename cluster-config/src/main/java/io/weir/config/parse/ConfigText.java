@@ -341,7 +341,9 @@ public final class ConfigText {
         private static Node scalar(String text, Tag tag) {
             DumperOptions.ScalarStyle style =
                     text.indexOf('\n') < 0 ? DumperOptions.ScalarStyle.PLAIN : DumperOptions.ScalarStyle.LITERAL;
-            return new ScalarNode(tag, text, null, null, style);
+            // The emitter takes U+0085 for a line break, which is read back as a space or a line feed.
+            return new ScalarNode(
+                    tag, text, null, null, text.indexOf(0x85) < 0 ? style : DumperOptions.ScalarStyle.DOUBLE_QUOTED);
         }
     }
 }

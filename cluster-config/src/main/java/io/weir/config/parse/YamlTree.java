@@ -24,6 +24,7 @@ import org.yaml.snakeyaml.nodes.NodeId;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.parser.Parser;
 import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.ReaderException;
 import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
 
@@ -82,15 +83,32 @@ final class YamlTree {
         LoaderOptions options = new LoaderOptions();
         options.setCodePointLimit(foreign ? Integer.MAX_VALUE : ConfigReader.MAX_CHARACTERS);
         options.setProcessComments(false);
+        StreamReader reader = new StreamReader(text);
         try {
-            return new YamlTree(new ParserImpl(new StreamReader(text), options), mistakes, lists, foreign).document();
+            return new YamlTree(new ParserImpl(reader, options), mistakes, lists, foreign).document();
+        } catch (NumberFormatException e) {
+            // The scanner parses the eight digits of an escape as a signed number.
+            throw new SyntaxException(at(reader.getMark()), "has an escape that is no character");
         } catch (MarkedYAMLException e) {
             Mark mark = e.getProblemMark() == null ? e.getContextMark() : e.getProblemMark();
             String problem = e.getProblem() == null ? "not valid YAML" : e.getProblem();
             throw new SyntaxException(mark == null ? Position.START : at(mark), problem);
+        } catch (ReaderException e) {
+            throw new SyntaxException(
+                    placeOf(e.getCodePoint(), text),
+                    "has the character U+%04X, which YAML allows only as an escape".formatted(e.getCodePoint()));
         } catch (YAMLException e) {
             throw new SyntaxException(Position.START, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** The position in the library's exception is relative to its buffer. */
+    private static Position placeOf(int codePoint, String text) {
+        List<String> lines =
+                text.substring(0, text.indexOf(codePoint) + 1).lines().toList();
+        return lines.isEmpty()
+                ? Position.START
+                : new Position(lines.size(), lines.get(lines.size() - 1).length());
     }
 
     /** The tags of other tools in a valid text, such as {@code !secret} or {@code !include}. They are ignored, so the value is plain text. */
@@ -130,7 +148,7 @@ final class YamlTree {
         events.getEvent(); // the document's end
         Event next = events.getEvent();
         if (!next.is(Event.ID.StreamEnd)) {
-            throw new SyntaxException(at(next.getStartMark()), "but found another document");
+            throw new SyntaxException(at(next.getStartMark()), "has a second YAML document");
         }
         return tree;
     }

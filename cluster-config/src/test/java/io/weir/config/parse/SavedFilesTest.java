@@ -51,4 +51,22 @@ class SavedFilesTest {
         assertThat(Mistakes.pasted("t", "body: \"\u201ca\u00a0b\u201d\" # \u00a0\nbody: it\u2019s", line -> true))
                 .isEmpty();
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'# a\u0080b', t:2:4: has the character U+0080",
+        "'a: \"\\UFFFFFFFF\"', t:2:7: has an escape that is no character",
+        "---, t:2:1: has a second YAML document"
+    })
+    void whatYamlDoesNotAllowIsNamedWithItsPlace(String line, String expected) {
+        assertThat(ConfigReader.read("weir: 1\r\n" + line + "\r\n", "t").mistakes())
+                .anySatisfy(mistake -> assertThat(mistake.toString()).startsWith(expected));
+    }
+
+    @Test
+    void aNextLineCharacterSurvivesTheConversionToYaml() {
+        String json = "{\"routes\":[{\"respond\":{\"body\":\"a\u0085b\\nc\"}}]}";
+        String yaml = ConfigText.yaml(json, ConfigText.Secrets.SHOWN);
+        assertThat(ConfigText.json(yaml, ConfigText.Secrets.SHOWN)).isEqualTo(json);
+    }
 }

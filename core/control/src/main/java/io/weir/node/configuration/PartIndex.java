@@ -69,7 +69,7 @@ public final class PartIndex {
                                 "cannot-be-edited",
                                 "The object cannot be edited in place",
                                 "The edit would affect other values of the part " + part
-                                        + ", for example through a YAML anchor, or make it too large. Replace the whole part instead. Nothing was changed."));
+                                        + ", for example through a YAML anchor or the end of a block of text, or make it too large. Replace the whole part instead. Nothing was changed."));
         last.put(part, edited);
         return edited.text();
     }
