@@ -241,8 +241,8 @@ final class NginxFiles {
                                 "the index of folders belongs to a location with other rules, or has a variable")));
             }
             index.removeAll(elsewhere);
-            if (!index.isEmpty() && elsewhere.isEmpty()) {
-                followIndex(index.get(0), start);
+            for (String name : index) {
+                followIndex(name, start, elsewhere.isEmpty() && name.equals(index.get(0)));
             }
             files.put("forbid-folders", true);
         }
@@ -269,8 +269,12 @@ final class NginxFiles {
         return Optional.empty();
     }
 
-    /** nginx redirects internally to an index, which then has the root and the headers of its own location. */
-    private void followIndex(String name, String start) {
+    /**
+     * nginx redirects internally to an index, which then has the root and the headers of its own location.
+     *
+     * @param isFirst whether nginx tries no other index before it
+     */
+    private void followIndex(String name, String start, boolean isFirst) {
         List<String> served = !state.path.isUnchanged()
                 ? List.of(start)
                 : Stream.concat(Stream.of(start), beginnings(scope.server().own()))
@@ -283,7 +287,7 @@ final class NginxFiles {
             if (sameRoot && NginxResponses.headers(other).equals(NginxResponses.headers(scope))) {
                 continue;
             }
-            if (other.own().value().startsWith("=") && state.path.isUnchanged()) {
+            if (isFirst && other.own().value().startsWith("=") && state.path.isUnchanged()) {
                 state.requests
                         .with(RequestTest.of(RequestTest.PATH, RequestTest.Kind.ONE_OF, folder))
                         .ifPresent(some -> {
@@ -377,9 +381,7 @@ final class NginxFiles {
                 .filter(name -> name.startsWith(root));
         file.ifPresent(name -> {
             files.put("fallback", name.substring(root.length() - 1));
-            NginxResponses.headers(scope).stream()
-                    .filter(NginxFiles::isAboutCaching)
-                    .forEach(line -> line.differs("the fallback of try_files has Cache-Control: no-cache"));
+            (tried.isPresent() ? tried : scope.own()).differs("the fallback of try_files has Cache-Control: no-cache");
             reportHeaders(
                     NginxLocations.of(last.replaceFirst("(\\$is_args|\\?).*", ""), state), "the fallback of try_files");
         });

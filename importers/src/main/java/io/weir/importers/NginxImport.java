@@ -52,7 +52,8 @@ final class NginxImport {
 
         static RealIp of(NginxScope scope) {
             List<String> trusted = scope.all("set_real_ip_from").stream()
-                    .map(from -> from.differs("it applies to the whole listener, as with real_ip_recursive on")
+                    .map(from -> from.differs(
+                                    "it applies to the whole listener, as with real_ip_recursive on, and X-Forwarded-For ends with the proxy's address")
                             .value())
                     .toList();
             String header = scope.value("real_ip_header").toLowerCase(Locale.ROOT);
@@ -100,6 +101,7 @@ final class NginxImport {
         internal.write(draft, names(sockets.values().stream()));
         servers.stream().findFirst().ifPresent(first -> {
             draft.comparePathsExactly(first.own());
+            first.own().differs("a request with too large a body can get its redirect or error instead of 413");
             first.own()
                     .differs(
                             "X-Accel-Redirect of a backend leads only to internal locations that no directive names, and drops the request's body; other X-Accel headers have no effect");

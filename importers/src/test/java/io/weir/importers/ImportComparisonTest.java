@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ConfigReader;
 import io.weir.importers.Conversion.Format;
+import io.weir.node.auth.AuthFakes;
+import io.weir.node.auth.Revocations;
+import io.weir.node.outbound.OutboundCalls;
+import io.weir.node.state.HttpCalls;
+import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
@@ -46,6 +52,7 @@ class ImportComparisonTest {
 
     private static final List<Announced> ANNOUNCED = List.of(
             new Announced("Host as the client sent it, with its port", "Host", host -> host.replace(":81", "")),
+            new Announced("ends with the proxy's address", "X-Forwarded-For", chain -> chain.split(",", -1)[0]),
             new Announced("one slash instead of two", "path", path -> path.replace("//", "/")),
             new Announced("new parameters come after it", "query", query -> Stream.of(query.split("&", -1))
                     .sorted()
@@ -54,11 +61,16 @@ class ImportComparisonTest {
     @TempDir
     private Path folder;
 
+    private final HttpCalls calls = new OutboundCalls(new TestClock());
     private int blocked;
 
     /** Describes the request in its body. The status is 404 for the parameter {@code r}. */
     private static TestBackend backend(String name) {
         return TestBackend.answering(request -> {
+            if (request.target().equals(RandomProxyConfigs.AUTH)) {
+                return "HTTP/1.1 " + (request.values("X-Role").contains("guest") ? "403 Forbidden" : "200 OK")
+                        + "\r\nContent-Length: 0\r\n\r\n";
+            }
             String body = "backend=" + name + "\npath=" + request.target().replace("?", "\nquery=") + "\nbody="
                     + request.body() + "\n"
                     + HEADERS.stream()
@@ -85,6 +97,7 @@ class ImportComparisonTest {
         for (Map.Entry<String, String> map : RandomProxyConfigs.MAPS.entrySet()) {
             Files.writeString(folder.resolve("root").resolve(map.getKey()), map.getValue());
         }
+        Files.writeString(folder.resolve("root/users"), RandomProxyConfigs.USERS);
         long first = Long.getLong("weir.seed", 0);
         int seeds = Integer.getInteger("weir.seeds", Scale.of(12, 1000));
         int port = Ports.lasting(1).get(0);
@@ -234,7 +247,9 @@ class ImportComparisonTest {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         List<String> differences = new ArrayList<>();
         Process original = start(format, file);
-        try (TestGateway gateway = TestGateway.single(result.yaml().replace("127.0.0.1:" + port, "127.0.0.1:0"))) {
+        try (TestGateway gateway = TestGateway.start(
+                AuthFakes.asking(calls, FakePorts.NO_SECRETS, Revocations.NONE, Runnable::run),
+                result.yaml().replace("127.0.0.1:" + port, "127.0.0.1:0"))) {
             Await.until(() -> format + " listens", () -> !original.isAlive() || accepts(address));
             assertThat(original.isAlive())
                     .as("%s%s", source, Files.readString(folder.resolve("log")))
@@ -264,6 +279,9 @@ class ImportComparisonTest {
                 && (!original.containsKey("backend") || report.contains("paths without a file get 501"))) {
             return report.contains("other methods than GET and HEAD get 405");
         }
+        if ("413".equals(original.get("status")) && !weir.containsKey("backend") && !weir.containsKey("file")) {
+            return report.contains("instead of 413");
+        }
         if ("500".equals(original.get("status"))) {
             return true; // nginx rejects some of the generated combinations only when a request meets them
         }
@@ -274,6 +292,10 @@ class ImportComparisonTest {
         Map<String, String> actual = new HashMap<>(weir);
         if (request.contains(RandomProxyConfigs.DOWNLOAD) && report.contains("drops the request's body")) {
             expected.computeIfPresent("body", (part, body) -> "");
+        }
+        if (original.getOrDefault("file", "").endsWith("index.html") && explainsCaching(report)) {
+            expected.remove("Cache-Control");
+            actual.remove("Cache-Control");
         }
         if (explainsResponseHeader(original, report)) {
             expected.remove("X-Out");
@@ -292,6 +314,10 @@ class ImportComparisonTest {
             actual.keySet().removeIf(part -> part.startsWith("X-Forwarded") && !expected.containsKey(part));
         }
         return expected.equals(actual);
+    }
+
+    private static boolean explainsCaching(String report) {
+        return report.contains("the fallback of try_files") || report.contains("the index of a folder");
     }
 
     private static boolean explainsResponseHeader(Map<String, String> original, String report) {
@@ -343,6 +369,9 @@ class ImportComparisonTest {
             // nginx makes a path absolute, with the port that it listens on.
             response.field("Location").ifPresent(url -> parts.put("location", url.replaceFirst("^http://[^/]+", "")));
             response.field("Set-Cookie").ifPresent(cookie -> parts.put("cookie", cookie));
+            if (response.status() == 200 && !response.values("Cache-Control").isEmpty()) {
+                parts.put("Cache-Control", String.join(", ", response.values("Cache-Control")));
+            }
             if (!response.values("X-Out").isEmpty()) {
                 parts.put("X-Out", String.join(", ", response.values("X-Out")));
             }

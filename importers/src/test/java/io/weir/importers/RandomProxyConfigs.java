@@ -14,6 +14,12 @@ final class RandomProxyConfigs {
     static final List<String> FILES =
             List.of("index.html", "a/index.html", "a/x.css", "b/index.html", "b/x.css", "x.css", "x.html");
 
+    /** The backends deny it for guests. */
+    static final String AUTH = "/check";
+
+    /** The password is that of the requests. */
+    static final String USERS = "ada:$apr1$weir$PiGTVPnLanMD6jMm5R9.l1\n";
+
     /** The backends respond to it with {@code X-Accel-Redirect}. */
     static final String DOWNLOAD = "/download";
 
@@ -51,6 +57,7 @@ final class RandomProxyConfigs {
                 + any("a.test", "a.test", "b.test", "www.a.test", "x.www.a.test", "c.test", "a.test:81") + "\r\n"
                 + rarely("X-Role: guest\r\n", "X-Role: staff\r\n", "X-Role: staff, guest\r\n")
                 + rarely("Cookie: s=1\r\n", "Cookie: t=1; s=2\r\n")
+                + any("", "Authorization: Basic YWRhOnNlY3JldA==\r\n") + rarely("X-Client: 10.0.0.1\r\n")
                 + rarely("X-Test: forged\r\n") + (method.equals("POST") ? "Content-Length: 4\r\n\r\ntext" : "\r\n");
     }
 
@@ -60,10 +67,13 @@ final class RandomProxyConfigs {
                 upstream app { server ONE; }
                 map $http_x_role $backend { default ONE; guest TWO; ~^staff app; }
                 map $uri $moved { /a/x /new; ~^/b/(?<rest>.+)$ /new/$rest; }
+                geo $office { default 0; 10.0.0.0/8 1; }
                 map $http_x_role $known { ~.* 1; default 0; }
                 """);
         downloads = random.nextInt(4) == 0;
-        text.append(responseHeader());
+        text.append(responseHeader())
+                .append(rarely("set_real_ip_from 127.0.0.1; real_ip_header X-Client;\n"))
+                .append(rarely(inherited()));
         Set<String> names = new HashSet<>();
         for (int servers = 1 + random.nextInt(3); servers > 0; servers--) {
             String name = any("a.test", "b.test", "*.a.test", "*.www.a.test", "www.*", "~^(b|c)\\.test$");
@@ -77,6 +87,10 @@ final class RandomProxyConfigs {
                         .append(headers())
                         .append(responseHeader())
                         .append(rarely(withheld()))
+                        .append(rarely(inherited()))
+                        .append(
+                                "location = /auth { internal; proxy_pass_request_body off; proxy_set_header Content-Length \"\"; proxy_pass http://ONE"
+                                        + AUTH + "; }\n")
                         .append(downloads ? "location ~ ^/internal/(.*) { internal; try_files /$1 =404; }\n" : "")
                         .append(rarely("location = /index.html { " + responseHeader() + " }\n"))
                         .append(locations("", 5))
@@ -104,7 +118,7 @@ final class RandomProxyConfigs {
                 return "";
             }
             boolean prefix = !head.matches("[~=].*");
-            return "location " + head + " { " + rarely(step()) + rarely(step()) + responseHeader()
+            return "location " + head + " { " + rarely(step()) + rarely(step()) + responseHeader() + rarely(inherited())
                     + content(head.startsWith("~") ? "" : path, prefix)
                     + (prefix && path.endsWith("/") && parent.isEmpty() && random.nextInt(4) == 0
                             ? locations(path, 2)
@@ -123,6 +137,7 @@ final class RandomProxyConfigs {
                 "$arg_q = 1",
                 "$cookie_s",
                 "$known = 0",
+                "$office",
                 "$request_method = POST",
                 "$request_method !~ ^(GET|HEAD)$",
                 "$request_uri ~ ^/a/.*q=",
@@ -143,6 +158,19 @@ final class RandomProxyConfigs {
 
     private String responseHeader() {
         return rarely("add_header X-Out " + any("a", "b", "$host") + any("", " always") + ";");
+    }
+
+    /** Directives that every level may have. */
+    private String inherited() {
+        String password = "auth_basic staff; auth_basic_user_file ROOT/users;";
+        return any(
+                password,
+                "auth_basic off;",
+                "satisfy any; allow 10.0.0.0/8; deny all; " + password,
+                "auth_request " + any("/auth;", "/auth;", "off;"),
+                "client_max_body_size " + any("2;", "0;"),
+                "expires " + any("1h;", "off;", "-1;"),
+                "index " + any("x.css;", "missing.html index.html;"));
     }
 
     private String withheld() {
