@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the highest numbers, or small values, at some places of JSON texts that arrive byte by byte. Unlike a parser it keeps no other strings, so its memory
  * is bounded whatever the size of the text. It does not validate, and compares names as they are written. Each item of an array at the
- * top is a text too, unless a pointer names it.
+ * top is a text too, unless a pointer names it. A number may be in quotes, as protobuf's JSON writes all 64-bit integers.
  */
 public final class JsonScanner {
     private static final byte[] DATA = Octets.ascii("data:");
+    private static final byte[] BYTE_ORDER_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
     private static final int MAX_NUMBER = 40;
     private static final int MAX_NAME = 800;
     private static final int MAX_VALUE = 64 * 1024;
@@ -96,10 +97,17 @@ public final class JsonScanner {
     private boolean expectsName;
     private boolean inName;
     private boolean inString;
+
+    /** Whether the string is the value at a place, and has had only the characters of a number. */
+    private boolean inQuotedNumber;
+
     private boolean escaped;
 
     /** How much of {@link #DATA} the line has begun with; -1 in another line. */
     private int prefix;
+
+    /** How much of {@link #BYTE_ORDER_MARK} the events have begun with; its length once they are past it. */
+    private int mark;
 
     private byte previous;
 
@@ -167,6 +175,11 @@ public final class JsonScanner {
      * @return whether this byte has ended an event
      */
     public boolean takeInEvents(byte b) {
+        if (mark < BYTE_ORDER_MARK.length && b == BYTE_ORDER_MARK[mark]) {
+            mark++;
+            return false;
+        }
+        mark = BYTE_ORDER_MARK.length;
         boolean endsLine = b == '\r' || b == '\n';
         boolean endsEvent = endsLine && prefix == 0 && !(previous == '\r' && b == '\n');
         if (prefix == DATA.length) {
@@ -216,6 +229,7 @@ public final class JsonScanner {
         escaped = at > end;
         inString = quoted;
         inName = false;
+        inQuotedNumber = false;
         ignored = open;
         taken += end - from;
         return end;
@@ -230,7 +244,7 @@ public final class JsonScanner {
             takeInString(b);
             return;
         }
-        if (b >= '0' && b <= '9' || b == '-' || !number.isEmpty() && "+.eE".indexOf(b) >= 0) {
+        if (continuesNumber(b)) {
             if (next != null && number.length() < MAX_NUMBER) {
                 number.append((char) b);
             }
@@ -241,6 +255,7 @@ public final class JsonScanner {
             case '"' -> {
                 inString = true;
                 inName = expectsName;
+                inQuotedNumber = !inName && next != null;
                 expectsName = false;
                 name.setLength(0);
             }
@@ -255,6 +270,10 @@ public final class JsonScanner {
             case '}', ']' -> close();
             default -> {}
         }
+    }
+
+    private boolean continuesNumber(byte b) {
+        return b >= '0' && b <= '9' || b == '-' || !number.isEmpty() && "+.eE".indexOf(b) >= 0;
     }
 
     private void collect(String pointer, byte b) {
@@ -314,8 +333,18 @@ public final class JsonScanner {
                 if (next != null) {
                     beginValue(next);
                 }
+            } else {
+                endNumber();
             }
             return;
+        }
+        if (inQuotedNumber) {
+            inQuotedNumber = continuesNumber(b) && number.length() < MAX_NUMBER;
+            if (inQuotedNumber) {
+                number.append((char) b);
+            } else {
+                number.setLength(0);
+            }
         }
         escaped = b == '\\' && !escaped;
         if (inName && name.length() <= MAX_NAME) {

@@ -60,6 +60,16 @@ class JsonScannerTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"0, 7", "1, 7", "2, 0"})
+    void eventsMayBeginWithOneByteOrderMark(int marks, double expected) {
+        JsonScanner scanner = new JsonScanner(POINTERS);
+        for (byte next : ("\uFEFF".repeat(marks) + "data: {\"a\": 7}\n\n").getBytes(StandardCharsets.UTF_8)) {
+            scanner.takeInEvents(next);
+        }
+        assertThat(scanner.highest(List.of("/a"))).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             quoteCharacter = '`',
@@ -71,7 +81,10 @@ class JsonScannerTest {
             /usage/total | {'text': '\\'},\\'usage\\':{\\'total\\':9}', 'usage': {'total': 2}} | 2
             /usage/total | {'path': 'c:\\\\', 'usage': {'totals': 9, 'tot': 9, 'total': 2.5e1}} | 25
             /usage/total | {'usage': {'x': 'total', 'y': 9, 'z': ['total', 9]}}       | 0
-            /usage/total | {'usage': {'total': '9'}} {'usage': {'total': [9]}}         | 0
+            /usage/total | {'usage': {'total': '9 a'}} {'usage': {'total': [9, '9']}}  | 0
+            /usage/total | {'usage': {'total': 'a9'}} {'usage': {'total': '2027-01-05'}} | 0
+            /usage/total | {'usage': {'in': '90', 'total': '50', '70': '80'}}          | 50
+            /usage/total | {'usage': {'total': ''}} {'usage': {'total': '2.5e1'}}      | 25
             /usage/total | {'usage': {'total': -9}} {'usage': {'total': 1-2}}          | 0
             /usage/total | ]]}, {'ok': true, 'usage': {'a': [{}, []], 'total': 5}}     | 5
             /usage/total | [{'usage': {'total': 3}}, {'usage': {'total': 8}}, [{'usage': {'total': 9}}]] | 8
