@@ -1,6 +1,7 @@
 package io.weir.node.balancing;
 
 import io.weir.config.balance.Balancer;
+import io.weir.config.model.Upstream.Balance;
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.state.CookieSigner;
 import io.weir.node.state.CoreContext;
@@ -42,14 +43,23 @@ public final class BalancingPicker implements Balancer.Request {
 
     /** This loop's balancing state for one upstream in one revision. */
     private static final class BalancerState {
+        final Balance balance;
+        final boolean reducesShares;
         final EndpointPlan[] endpoints;
+        final long seed;
         final Balancer balancer;
         final long[] names;
         final @Nullable KeyReader key;
 
-        BalancerState(UpstreamPlan upstream, EndpointPlan[] endpoints, long seed) {
+        /** A change must not send the next request to the same endpoint each time. So the turns go on, or begin elsewhere. */
+        BalancerState(UpstreamPlan upstream, EndpointPlan[] endpoints, long loopSeed, @Nullable BalancerState former) {
+            balance = upstream.model().balance();
+            reducesShares = upstream.reducesShares();
             this.endpoints = endpoints;
-            balancer = upstream.model().balance().balancer(endpoints.length, seed);
+            seed = former == null ? loopSeed : Rendezvous.mix(former.seed + 1);
+            balancer = former != null && former.balancesLike(upstream, endpoints)
+                    ? former.balancer
+                    : balance.balancer(endpoints.length, seed);
             names = new long[endpoints.length];
             for (int i = 0; i < names.length; i++) {
                 names[i] = Rendezvous.hash(endpoints[i].id());
@@ -59,6 +69,17 @@ public final class BalancingPicker implements Balancer.Request {
                     .key()
                     .map(value -> KeyReader.of(value, NO_ROUTE))
                     .orElse(null);
+        }
+
+        /** Round robin keeps credit by position, and in the unit of the weights. */
+        private boolean balancesLike(UpstreamPlan newer, EndpointPlan[] others) {
+            boolean same = others.length == endpoints.length
+                    && newer.reducesShares() == reducesShares
+                    && newer.model().balance().equals(balance);
+            for (int i = 0; same && i < others.length; i++) {
+                same = others[i].id().equals(endpoints[i].id()) && others[i].weight() == endpoints[i].weight();
+            }
+            return same;
         }
     }
 
@@ -265,7 +286,7 @@ public final class BalancingPicker implements Balancer.Request {
         }
         BalancerState state = turns[upstream.id()];
         if (state == null || state.endpoints != endpoints) {
-            state = new BalancerState(upstream, endpoints, seed);
+            state = new BalancerState(upstream, endpoints, seed, state);
             turns[upstream.id()] = state;
         }
         return state;

@@ -45,6 +45,26 @@ final class BalancingPickerTest {
     }
 
     @Test
+    void turnsGoOnAfterAChangeThatKeepsTheEndpoints() {
+        Map<String, Integer> counts = new TreeMap<>();
+        for (int revision = 0; revision < 8; revision++) {
+            UpstreamPlan upstream = TestUpstream.weights(3, 1).plan();
+            counts.merge(pick(upstream, exchange(upstream, PLAIN), 0), 1, Integer::sum);
+        }
+        assertThat(counts.values()).containsExactly(6, 2);
+    }
+
+    @Test
+    void turnsBeginAtVaryingEndpointsAfterOtherChanges() {
+        Set<String> first = new HashSet<>();
+        for (int weight = 1; weight <= 30; weight++) {
+            UpstreamPlan upstream = TestUpstream.weights(weight, weight, weight).plan();
+            first.add(pick(upstream, exchange(upstream, PLAIN), 0));
+        }
+        assertThat(first).hasSize(3);
+    }
+
+    @Test
     void inPanicEvenUnusableOnesAreTakenButNotDrainingOnes() {
         UpstreamPlan upstream = TestUpstream.weights(1, 1, 1).plan();
         upstream.endpoints()[0].status().setUsable(false);
