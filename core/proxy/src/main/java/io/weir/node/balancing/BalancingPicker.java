@@ -11,6 +11,7 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.KeyReader;
 import io.weir.node.state.Shares;
+import io.weir.node.state.UpstreamAdmission.EndpointSlots;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.http.value.Cookies;
@@ -235,9 +236,32 @@ public final class BalancingPicker implements Balancer.Request {
         // A key has the same endpoint on all nodes of a region, whatever their zones.
         Eligibility.weigh(
                 endpoints, excludedMask, panic, upstream.model().balance().key().isPresent() ? "" : zone, weights);
+        EndpointSlots slots = upstream.admission().endpoints();
+        if (slots != null
+                && upstream.model().sticky().orElse(null) instanceof Sticky.Learned
+                && upstream.model().balance().key().isEmpty()) {
+            skipFull(slots);
+        }
         if (upstream.reducesShares()) {
             now = clock.getAsLong();
             Shares.reduce(upstream.model().balance(), endpoints, weights, Rendezvous.mix(random), now);
+        }
+    }
+
+    /** A session by key is assigned before its request takes a slot, and cannot change to a free endpoint afterwards. */
+    private void skipFull(EndpointSlots slots) {
+        int free = 0;
+        while (free < endpoints.length && (weights[free] == 0 || slots.isFull(endpoints[free]))) {
+            free++;
+        }
+        if (free == endpoints.length) {
+            return;
+        }
+        // Other loops take slots meanwhile, so the one that was found keeps its weight in any case.
+        for (int i = 0; i < endpoints.length; i++) {
+            if (i < free || i > free && weights[i] > 0 && slots.isFull(endpoints[i])) {
+                weights[i] = 0;
+            }
         }
     }
 

@@ -6,11 +6,16 @@ import io.weir.config.model.RequestKey;
 import io.weir.config.model.Upstream.Balance;
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.state.CookieSigner;
+import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.Shares;
+import io.weir.node.state.UpstreamAdmission;
 import io.weir.node.state.UpstreamPlan;
+import io.weir.node.state.decide.Slot;
 import io.weir.node.testkit.TestExchange;
 import io.weir.node.testkit.TestUpstream;
+import io.weir.policy.api.FilterContext;
+import io.weir.protocol.http.Problem;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +24,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +117,22 @@ final class BalancingPickerTest {
         byte[] client = {10, 0, 0, (byte) address};
         EndpointPlan endpoint = picker.pickFor(upstream, client, one -> 0, excluded, random.nextInt());
         return endpoint == null ? "nobody" : endpoint.id();
+    }
+
+    @Test
+    void aNewSessionByKeyAvoidsFullEndpointsUnlessAllAre() {
+        UpstreamPlan plain = TestUpstream.weights(1, 1, 1, 1)
+                .sticky(new Sticky.Learned(new RequestKey(RequestKey.Kind.HEADER, "X-K"), Duration.ofMinutes(1)))
+                .plan();
+        Set<String> full = new HashSet<>(Set.of(TestUpstream.id(1), TestUpstream.id(3)));
+        UpstreamPlan upstream =
+                new UpstreamPlan(0, plain.name(), plain.model(), plain::endpoints, new FullEndpoints(full), null);
+        assertThat(counts(upstream, PLAIN, 8)).containsOnlyKeys(TestUpstream.id(2), TestUpstream.id(4));
+        TestExchange existing = exchange(upstream, PLAIN);
+        existing.stickTo(TestUpstream.id(3));
+        assertThat(pick(upstream, existing, 0)).isEqualTo(TestUpstream.id(3));
+        full.addAll(Set.of(TestUpstream.id(2), TestUpstream.id(4)));
+        assertThat(counts(upstream, PLAIN, 8)).hasSize(4);
     }
 
     @Test
@@ -332,6 +355,44 @@ final class BalancingPickerTest {
 
     private static TestExchange exchange(UpstreamPlan upstream, String head) {
         return TestExchange.to(upstream, head);
+    }
+
+    private record FullEndpoints(Set<String> ids) implements UpstreamAdmission, UpstreamAdmission.EndpointSlots {
+        @Override
+        public Outcome onRequest(FilterContext exchange) {
+            return Outcome.CONTINUE;
+        }
+
+        @Override
+        public EndpointSlots endpoints() {
+            return this;
+        }
+
+        @Override
+        public boolean isFull(EndpointPlan endpoint) {
+            return ids.contains(endpoint.id());
+        }
+
+        @Override
+        public Slot tryAcquire(EndpointPlan endpoint) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Slot await(
+                EndpointPlan endpoint, @Nullable CoreContext exchange, Executor loop, Consumer<Admission> then) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Duration maxWait() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Problem reject(Admission reason) {
+            throw new UnsupportedOperationException();
+        }
     }
 
     private static final class PlainSigner implements CookieSigner {
