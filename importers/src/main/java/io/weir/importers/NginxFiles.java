@@ -291,6 +291,9 @@ final class NginxFiles {
                 state.requests
                         .with(RequestTest.of(RequestTest.PATH, RequestTest.Kind.ONE_OF, folder))
                         .ifPresent(some -> {
+                            NginxResponses.headers(other)
+                                    .forEach(line -> line.differs(
+                                            "for the path of the folder, it is added whatever the status"));
                             NginxState next = state.copy(some);
                             next.path = new PathTemplate(folder + name);
                             jump.apply(next, other).forEach(leaf -> folders.add(guarded(leaf, leaf.route())));
