@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -50,8 +51,8 @@ final class ConsumerCsv {
             Stream.concat(SHORTCUTS.stream(), FIELDS.stream()).toList();
     private static final Set<String> TEXTS = Set.of("name", "external-id", "plan");
     private static final Set<String> YES =
-            Set.of("true", "yes", "y", "1", "x", "wahr", "vrai", "verdadero", "vero", "waar");
-    private static final Set<String> NO = Set.of("false", "no", "n", "0", "falsch", "faux", "falso", "onwaar");
+            Set.of("true", "t", "yes", "y", "1", "x", "wahr", "vrai", "verdadero", "vero", "waar");
+    private static final Set<String> NO = Set.of("false", "f", "no", "n", "0", "falsch", "faux", "falso", "onwaar");
 
     /** Spreadsheets save titles and a line such as {@code sep=;} above the header. */
     private static final int MAX_TITLE_LINES = 20;
@@ -65,15 +66,32 @@ final class ConsumerCsv {
 
     private static final Pattern DECIMAL = Pattern.compile("\\d+[.,]0{1,2}");
 
+    /** Exporters write this formula so that a spreadsheet keeps the leading zeros. */
+    private static final Pattern TEXT_FORMULA = Pattern.compile("=\"([^\"]*)\"");
+
+    /** Copied text and joined files have these at the ends of cells, and {@link String#strip} leaves them. */
+    private static final String INVISIBLE = "\u2007\u200b\u202f\u2060\ufeff";
+
     private static final int MIN_KEY_LENGTH = 16;
     private static final Pattern SEVERAL_KEYS =
             Pattern.compile(".{" + MIN_KEY_LENGTH + ",}[,;](.{" + MIN_KEY_LENGTH + ",})?");
+    private static final Pattern DECORATED_KEY =
+            Pattern.compile("^=?([\"'`]).*\\1$|[\\p{Pi}\\p{Pf}\\p{Cf}\\p{Cc}\\p{Z}]");
     private static final Pattern HASH = Pattern.compile("\\p{XDigit}{64}");
     private static final List<String> UNIQUE =
             List.of("name", "external-id", "basic", "jwt", "certificates", "signature-keys");
 
     /** Ends a table that was copied from Markdown. */
     private static final Pattern FENCE = Pattern.compile("`{3,}|~{3,}");
+
+    /** The line below the header of a table in Markdown. */
+    private static final Pattern RULE = Pattern.compile("(:?-{3,}:?)?");
+
+    /** Also matches the errors of spreadsheets, such as {@code #N/A}, but no customer number. */
+    private static final Pattern COMMENT = Pattern.compile("(?s)#(?!\\d+$).*");
+
+    /** How databases export a missing value. Other placeholders, such as {@code none}, can be real plans. */
+    private static final Set<String> NULLS = Set.of("NULL", "\\N");
 
     private static final Pattern TOTAL = Pattern.compile(
             "(?iu)((grand |sub-?)?totals?|sum|count|summe|gesamt(summe|ergebnis)?|ergebnis|somme|total (général|general)|suma|soma|totale|totaal)([ :(][ :(\\d]*(rows?|consumers|customers)?\\)?)?");
@@ -135,7 +153,7 @@ final class ConsumerCsv {
     }
 
     private static String column(String heading) {
-        String text = trim(heading);
+        String text = trim(heading.replace("\"", ""));
         String lower = text.toLowerCase(Locale.ROOT);
         return lower.startsWith(METADATA)
                 ? METADATA + text.substring(METADATA.length())
@@ -143,7 +161,19 @@ final class ConsumerCsv {
     }
 
     private static String trim(String cell) {
-        return cell.replace('\u00a0', ' ').strip();
+        int start = 0;
+        int end = cell.length();
+        while (start < end && isBlank(cell.charAt(start))) {
+            start++;
+        }
+        while (start < end && isBlank(cell.charAt(end - 1))) {
+            end--;
+        }
+        return cell.substring(start, end).replace('\u00a0', ' ');
+    }
+
+    private static boolean isBlank(char c) {
+        return Character.isWhitespace(c) || c == '\u00a0' || INVISIBLE.indexOf(c) >= 0;
     }
 
     /** Throws if the header or a quote is wrong. */
@@ -185,7 +215,8 @@ final class ConsumerCsv {
 
     /** Whether it is the header again, of another page or file. Under a different one, the cells would be misread. */
     private boolean repeatsHeader(List<String> cells, long line) {
-        if (cells.stream().noneMatch("name"::equalsIgnoreCase)) {
+        // After the byte-order mark of a second file, the parser takes quotes for text.
+        if (cells.stream().noneMatch(cell -> cell.equalsIgnoreCase("name") || cell.equalsIgnoreCase("\"name\""))) {
             return false;
         }
         List<String> others = cells.stream().map(ConsumerCsv::column).toList();
@@ -198,7 +229,9 @@ final class ConsumerCsv {
 
     private void readRows(Reader text, char separator, long linesBefore, boolean converts) throws IOException {
         long line = linesBefore + 1;
-        try (CsvParser parser = new CsvFactory().createParser(text)) {
+        // Otherwise the quotes of a cell that follows a space become a part of its value.
+        CsvFactory factory = new CsvFactory().enable(CsvParser.Feature.TRIM_SPACES);
+        try (CsvParser parser = factory.createParser(text)) {
             parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
             while (parser.nextToken() != null) {
                 List<String> cells = new ArrayList<>();
@@ -212,9 +245,7 @@ final class ConsumerCsv {
                     }
                     return;
                 }
-                if (!repeatsHeader(trimmed, line)
-                        && converts
-                        && trimmed.stream().anyMatch(cell -> !cell.isEmpty())) {
+                if (!repeatsHeader(trimmed, line) && converts && !isBlankOrRule(trimmed, separator)) {
                     convert(trimmed, line);
                 }
                 line += 1
@@ -225,6 +256,10 @@ final class ConsumerCsv {
         } catch (JsonProcessingException e) {
             throw new CliException("line " + line + " is not valid CSV: a quote is missing or in the wrong place");
         }
+    }
+
+    private static boolean isBlankOrRule(List<String> cells, char separator) {
+        return cells.stream().allMatch(separator == '|' ? RULE.asMatchPredicate() : String::isEmpty);
     }
 
     private static boolean hasMoreText(CsvParser parser) throws IOException {
@@ -286,6 +321,11 @@ final class ConsumerCsv {
         if (isTotal(cells)) {
             return "The row looks like a total, and not like a consumer. Delete it, or import this consumer as JSON.";
         }
+        int name = columns.indexOf("name");
+        if (name < cells.size() && COMMENT.matcher(cells.get(name)).matches()) {
+            return "The name begins with #, like a comment or an error of the spreadsheet."
+                    + " Delete the row, or import this consumer as JSON.";
+        }
         return cells.size() == 1
                         && columns.stream().filter(column -> !column.isEmpty()).count() > 1
                 ? "The row has only one cell, like a note. Delete it, or add the separators of its empty cells."
@@ -317,22 +357,28 @@ final class ConsumerCsv {
     }
 
     private void read(ObjectNode consumer, String column, String cell, long line) {
-        if (cell.isEmpty() || column.equals(SKIPPED)) {
+        String text = unescaped(cell);
+        if (text.isEmpty() || column.equals(SKIPPED)) {
             return;
         }
         if (cell.indexOf(UNDECODABLE) >= 0) {
             throw new CliException(NOT_TEXT);
         }
-        String text = unescaped(cell);
         set(consumer, column, text);
         if (column.equals("api-key")) {
             words(text, "\\s+").forEach(key -> checkKey(key, line));
-        } else if ((column.equals("external-id") || column.equals("certificates"))
-                && !text.equals("[]")
-                && Placeholders.meansNothing(text)) {
+        } else if (isPlaceholder(column, text)) {
             throw new CliException(
                     "The " + column + " \"" + text + "\" is a placeholder. Leave the cell empty if there is none.");
         }
+    }
+
+    private static boolean isPlaceholder(String column, String text) {
+        return switch (column) {
+            case "external-id", "certificates" -> !text.equals("[]") && Placeholders.meansNothing(text);
+            case "name", "plan", "groups" -> NULLS.contains(text);
+            default -> false;
+        };
     }
 
     /** The messages do not quote the key, which may be in use. */
@@ -341,6 +387,9 @@ final class ConsumerCsv {
         if (SEVERAL_KEYS.matcher(key).matches()) {
             throw new CliException("The api-key has a comma or a semicolon. Separate keys by spaces."
                     + " For a key with such a character, put its hash into the column sha256.");
+        } else if (!placeholder && DECORATED_KEY.matcher(key).find()) {
+            throw new CliException("The api-key has quotes around it, or an invisible character. Remove them."
+                    + " If they belong to the key, put its hash into the column sha256.");
         } else if (!options.allowsShortKeys && (placeholder || key.length() < MIN_KEY_LENGTH)) {
             throw new CliException("The api-key "
                     + (placeholder
@@ -350,6 +399,8 @@ final class ConsumerCsv {
                     + " If it is a real key, add --allow-short-keys.");
         } else if (placeholder) {
             warnOnce("placeholder", line, "has an api-key that looks like a placeholder, and it is a valid key now");
+        } else if (key.startsWith("'")) {
+            warnOnce("apostrophe", line, "has an api-key that begins with an apostrophe, which is a part of the key");
         }
     }
 
@@ -365,6 +416,10 @@ final class ConsumerCsv {
     }
 
     private static String unescaped(String cell) {
+        Matcher formula = TEXT_FORMULA.matcher(cell);
+        if (formula.matches()) {
+            return formula.group(1);
+        }
         return cell.indexOf('\'') < 0 ? cell : ESCAPE.matcher(cell).replaceAll("");
     }
 
@@ -411,9 +466,10 @@ final class ConsumerCsv {
 
     private static JsonNode json(String column, String cell) {
         try {
-            return Json.parse(cell);
-        } catch (CliException e) {
-            throw new CliException("The " + column + " is not valid JSON.");
+            return Json.parseStrictly(cell);
+        } catch (IOException e) {
+            throw new CliException(
+                    "The " + column + " is not valid JSON (expected one value, without repeated names).");
         }
     }
 

@@ -55,6 +55,17 @@ final class Json {
         }
     }
 
+    /** For what people write: text after the value, or a repeated name, would be lost in silence. */
+    static JsonNode parseStrictly(String text) throws IOException {
+        try (JsonParser parser = FACTORY.createParser(text).enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)) {
+            JsonNode value = parser.nextToken() == null ? null : read(parser);
+            if (value == null || parser.nextToken() != null) {
+                throw new IOException("expected one JSON value");
+            }
+            return value;
+        }
+    }
+
     private static JsonNode read(JsonParser parser) throws IOException {
         return switch (parser.currentToken()) {
             case START_OBJECT -> {

@@ -44,6 +44,10 @@ class ConsumerCsvTest {
             strings = {
                 "name,groups,api-key,disabled,metadata.Tier\nacme,\"a, b\",KEY,true,x\n",
                 "Name;Groups;API Key;Disabled;metadata.Tier\r\nacme;a,b;KEY;WAHR;x\r\n;;;;\r\n",
+                "name, groups, api-key, disabled, metadata.Tier\n \"acme\" , \"a, b\", \"KEY\", t, \"x\"\n",
+                "name,groups,api-key,disabled,metadata.Tier\n\u200bacme,a b,KEY\u200b\u202f,true,x\n",
+                "name,groups,api-key,disabled,metadata.Tier\n=\"acme\",a b,\"=\"\"KEY\"\"\",true,x\n",
+                "\tname\tgroups\tapi-key\t\tdisabled\tmetadata.Tier\n\tacme\t \"a b\"\tKEY\t \t1\tx\n",
                 "name\tgroups\tapi_key\tdisabled\tmetadata.Tier\t\n acme\u00a0\ta b\tKEY\t1\tx\t",
                 "\"name\",\"groups\",\"api-key\",\"disabled\",\"metadata.Tier\"\r\"acme\",\"[\"\"a\"\",\"\"b\"\"]\",\"KEY\",\"TRUE\",\"x\"\r"
             })
@@ -101,7 +105,19 @@ class ConsumerCsvTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"=cmd()", "'=quoted", "a,\"b\"", "[x]", "-1", "a;=cmd()", "a;'+b; @c", "a;\"=b", "a;'b", "a\n=b"
+            strings = {
+                "=cmd()",
+                "=\"1\"",
+                "#1001",
+                "'=quoted",
+                "a,\"b\"",
+                "[x]",
+                "-1",
+                "a;=cmd()",
+                "a;'+b; @c",
+                "a;\"=b",
+                "a;'b",
+                "a\n=b"
             })
     void anExportRunsNoFormulaAndReadsBack(String name) throws IOException {
         ObjectNode consumer = Json.object().put("name", name).put("disabled", true);
@@ -120,6 +136,14 @@ class ConsumerCsvTest {
     void anEmptyCellRemovesItsField() throws IOException {
         assertThat(read("name,plan,api-key,metadata.tier\na,,,"))
                 .containsExactly("2 {'name':'a','plan':null,'api-keys':null,'metadata':{'tier':null}}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"name\tplan\tgroups\na\t\t", "name, plan, groups\r\na , , \r\n", "name, plan, groups\na, \"\", "
+            })
+    void trimmingLosesNoEmptyCell(String text) throws IOException {
+        assertThat(read(text)).containsExactly("2 {'name':'a','plan':null,'groups':null}");
     }
 
     @Test
@@ -182,6 +206,11 @@ class ConsumerCsvTest {
                 "Total,,|looks like a total",
                 "Summe:,1234,|looks like a total",
                 "Exported on Monday|only one cell",
+                "NULL,1,|is a placeholder",
+                "'#old,1,'|like a comment",
+                "a,,“" + KEY + "”|has quotes around it",
+                "a,,`" + KEY + "`|has quotes around it",
+                "a,," + KEY + "\u200e|an invisible character",
                 "a,n/a,|is a placeholder",
                 "a,1001.0,|saved as a decimal number",
                 "a,," + KEY + ";" + KEY + "|Separate keys by spaces"
@@ -199,6 +228,27 @@ class ConsumerCsvTest {
                 .containsExactly("3 {'name':'Total','plan':'gold'}");
         assertThat(read("name\n```\nAnything \"else?"))
                 .containsExactly("the table ends in line 2, and the text after it is not imported");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\ufeffname,plan,groups", "\ufeff\"name\",\"plan\",\"groups\""})
+    void findsTheHeaderOfAJoinedFile(String header) throws IOException {
+        assertThat(read("name,plan,groups\n" + header + "\n")).isEmpty();
+        assertThatThrownBy(() -> read("name,groups,plan\n" + header)).hasMessageContaining("a second header");
+    }
+
+    @Test
+    void theRuleOfAMarkdownTableIsNoConsumer() throws IOException {
+        assertThat(read("| name | plan |\n|---|:---:|\n| a | gold |")).containsExactly("3 {'name':'a','plan':'gold'}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'a':1} {'b':2}", "{'a':1},b", "{'a':1,'a':2}"})
+    void losesNoPartOfAJsonCell(String cell) throws IOException {
+        assertThat(read("name;metadata\na;" + cell.replace('\'', '"')))
+                .singleElement()
+                .asString()
+                .contains("is not valid JSON");
     }
 
     @Test
