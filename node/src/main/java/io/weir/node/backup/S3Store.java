@@ -87,7 +87,27 @@ public final class S3Store implements BackupStore {
     public void put(String name, Path file) throws IOException {
         try (InputStream content = Files.newInputStream(file)) {
             String md5 = Base64.getEncoder().encodeToString(DigestUtils.md5(content));
-            send(request(SdkHttpMethod.PUT, settings.prefix() + name).putHeader("Content-MD5", md5), Optional.of(file));
+            HttpCalls.Reply reply = send(
+                    request(SdkHttpMethod.PUT, settings.prefix() + name).putHeader("Content-MD5", md5),
+                    Optional.of(file));
+            // S3 confirms with an ETag and no body. A login page or a default host also responds with 200.
+            if (reply.body().length > 0 || !reply.fields().containsKey("etag")) {
+                requireListed(name, reply);
+            }
+        }
+    }
+
+    private void requireListed(String name, HttpCalls.Reply upload) throws IOException {
+        String problem = "PUT " + address(settings, settings.prefix() + name) + " got status " + upload.status()
+                + code(upload) + ", but the file is not listed; check that the endpoint is an S3 API";
+        List<String> names;
+        try {
+            names = list(name);
+        } catch (IOException e) {
+            throw new IOException(problem + ": " + e.getMessage(), e);
+        }
+        if (!names.contains(name)) {
+            throw new IOException(problem);
         }
     }
 
@@ -100,7 +120,7 @@ public final class S3Store implements BackupStore {
                     .putRawQueryParameter("list-type", "2")
                     .putRawQueryParameter("prefix", settings.prefix() + start);
             token.forEach(next -> request.putRawQueryParameter("continuation-token", next));
-            byte[] page = send(request, Optional.empty());
+            byte[] page = send(request, Optional.empty()).body();
             texts(page, "Key").stream()
                     .filter(key -> key.startsWith(settings.prefix() + start))
                     .forEach(key -> names.add(key.substring(settings.prefix().length())));
@@ -137,7 +157,7 @@ public final class S3Store implements BackupStore {
                 .port(ServerUrls.port(url));
     }
 
-    private byte[] send(SdkHttpRequest.Builder unsigned, Optional<Path> body) throws IOException {
+    private HttpCalls.Reply send(SdkHttpRequest.Builder unsigned, Optional<Path> body) throws IOException {
         // With http, the library would read the body again to hash it. The signature does not have the scheme.
         SdkHttpRequest plain = unsigned.build();
         Map<String, String> headers = new HashMap<>();
@@ -168,7 +188,7 @@ public final class S3Store implements BackupStore {
         if (reply.status() / 100 != 2) {
             throw new IOException(call + " got status " + reply.status() + code(reply));
         }
-        return reply.body();
+        return reply;
     }
 
     /** The rest of an error can quote credentials. */

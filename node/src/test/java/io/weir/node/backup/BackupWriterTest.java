@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BackupWriterTest {
     private static final Instant TIME = Instant.parse("2027-01-20T03:00:00Z");
@@ -106,10 +107,13 @@ class BackupWriterTest {
 
     @Test
     void uploadsAndReadsEveryPageOfTheBucket() throws IOException {
-        try (TestBackend bucket = TestBackend.answering(request -> TestBackend.ok(
-                request.target().contains("continuation-token=a%2Bb")
-                        ? listing("20270118", "")
-                        : listing("20270119", "<NextContinuationToken>a+b</NextContinuationToken>")))) {
+        try (TestBackend bucket =
+                TestBackend.answering(request -> request.method().equals("PUT")
+                        ? "HTTP/1.1 200 OK\r\nETag: \"1\"\r\nContent-Length: 0\r\n\r\n"
+                        : TestBackend.ok(
+                                request.target().contains("continuation-token=a%2Bb")
+                                        ? listing("20270118", "")
+                                        : listing("20270119", "<NextContinuationToken>a+b</NextContinuationToken>")))) {
             write(writer(S3 + "bucket: saved, prefix: prod, endpoint: 'http://" + bucket.address() + "' }"));
 
             assertThat(bucket.requests())
@@ -127,6 +131,25 @@ class BackupWriterTest {
             assertThat(put.field("Authorization").orElseThrow())
                     .contains("Credential=id/", "/eu-central-1/s3/", "SignedHeaders=content-md5;host;");
             assertThat(files()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "<html>It works</html>", "<p>Sign in", "<Error><Code>InternalError</Code></Error>"})
+    void status200AloneIsNoBackup(String page) {
+        try (TestBackend server = TestBackend.saying(page)) {
+            assertThatThrownBy(() -> write(writer(S3 + "bucket: saved, endpoint: 'http://" + server.address() + "' }")))
+                    .hasMessageContaining("the file is not listed");
+        }
+    }
+
+    @Test
+    void anUploadWithoutAnETagCountsIfItIsListed() throws IOException {
+        try (TestBackend bucket = TestBackend.answering(
+                request -> TestBackend.ok(request.method().equals("PUT") ? "" : listing("20270120", "")))) {
+            write(writer(S3 + "bucket: saved, prefix: prod, endpoint: 'http://" + bucket.address() + "' }"));
+
+            assertThat(bucket.requests()).extracting(WireMessage::method).containsExactly("PUT", "GET", "GET");
         }
     }
 
