@@ -55,7 +55,7 @@ final class BackupCommands {
     }
 
     private static int backup(Invocation call) {
-        Path path = call.terminal().folder().resolve(call.operand(0));
+        Path path = path(call);
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             throw new CliException(call.operand(0) + " exists; choose another name");
         }
@@ -99,8 +99,15 @@ final class BackupCommands {
     }
 
     private static BackupFile open(Invocation call) {
-        return BackupFile.open(
-                call.terminal().folder().resolve(call.operand(0)), Passphrase.candidates(savedPassphrase(call, false)));
+        return BackupFile.open(path(call), Passphrase.candidates(savedPassphrase(call, false)));
+    }
+
+    /** Other commands take {@code -} for a standard stream, so a file of that name would be a surprise. */
+    private static Path path(Invocation call) {
+        if (call.operand(0).equals("-")) {
+            throw new CliException("a backup cannot use the standard input or output; name a file");
+        }
+        return call.terminal().folder().resolve(call.operand(0));
     }
 
     /** Reads the whole file. */

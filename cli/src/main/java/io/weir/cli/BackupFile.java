@@ -167,6 +167,9 @@ public final class BackupFile {
 
     /** Derives the key from the first passphrase that fits. If none does, {@link #read} fails. */
     static BackupFile open(Path path, List<String> passphrases) {
+        if (Files.exists(path) && !Files.isRegularFile(path)) {
+            throw new CliException(path + " is not a regular file. A backup is read several times, so save it as one");
+        }
         try (InputStream file = Files.newInputStream(path)) {
             byte[] header = file.readNBytes(HEADER_BYTES);
             if (header.length < HEADER_BYTES || !Arrays.equals(header, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {

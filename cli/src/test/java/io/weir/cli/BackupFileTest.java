@@ -55,6 +55,12 @@ class BackupFileTest {
     }
 
     @Test
+    void isReadOnlyFromARegularFile() {
+        assertThatThrownBy(() -> BackupFile.open(folder, List.of(PASSPHRASE)))
+                .hasMessageContaining("is not a regular file");
+    }
+
+    @Test
     void needsThePassphraseInAnyNormalForm() throws IOException {
         byte[] bytes = write("a", List.of("é"));
         assertThat(read(bytes, PASSPHRASE.replace("ë", "e\u0308"))).containsExactly("é");
