@@ -49,6 +49,10 @@ record Charge(Map<String, Line> byModel, Set<String> gaps) {
                 gaps.add(field + " \"" + tier + "\" has no price; add it to tiers or factors");
             }
         });
+        TokenKind missing = usage.missing();
+        if (missing != null && price.standard().rate(missing, 0).signum() > 0) {
+            gaps.add("the usage has no count of the " + missing.field() + "; make the provider report it");
+        }
         for (Usage.Step step : usage.steps()) {
             boolean ofOther = step.isOther() && !step.model().isEmpty();
             Price own = ofOther ? terms.priceOf(step.model()) : price;

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The usage of a response, as its provider bills it. Pure. {@code UsageShapesTest} has the formats with their sources.
@@ -31,8 +32,14 @@ import java.util.regex.Pattern;
  * @param tiers the words other than the usual ones, by the field that has them
  * @param seconds of audio
  * @param others the counts above zero that are neither tokens nor a breakdown of them, by their field
+ * @param missing the input or the output, if the response has some but counts none
  */
-record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Map<String, BigDecimal> others) {
+record Usage(
+        List<Step> steps,
+        Map<String, String> tiers,
+        BigDecimal seconds,
+        Map<String, BigDecimal> others,
+        @Nullable TokenKind missing) {
     private static final List<String> TIER_FIELDS =
             List.of("service_tier", "speed", "inference_geo", "serviceTier", "trafficType");
     private static final Set<String> USUAL_TIERS = Set.of(
@@ -110,7 +117,7 @@ record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Ma
                 tiers.put(field, tier);
             }
         }
-        return new Usage(steps, tiers, amount(usage.path("seconds")), others);
+        return new Usage(steps, tiers, amount(usage.path("seconds")), others, null);
     }
 
     /** False if the operation generates text, and nothing says how much. Gemini leaves out counts that are zero. */
@@ -124,6 +131,15 @@ record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Ma
         return api.outputLimits.isEmpty();
     }
 
+    /** Notes each zero that cannot be true. Some servers write one for a count that they do not have. */
+    Usage withMissingCounts(ModelApi api, boolean hasContent) {
+        boolean generatesText = api.isGemini() || !api.outputLimits.isEmpty();
+        boolean lacksInput = sum(TokenKind::isInput) == 0;
+        return generatesText && (lacksInput || hasContent && sum(kind -> !kind.isInput()) == 0)
+                ? new Usage(steps, tiers, seconds, others, lacksInput ? INPUT : OUTPUT)
+                : this;
+    }
+
     /** With the words for its tiers that the price has. */
     Usage inWordsOf(Price price, ModelApi api) {
         if (tiers.isEmpty()) {
@@ -131,7 +147,7 @@ record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Ma
         }
         Map<String, String> words = new LinkedHashMap<>(tiers);
         words.replaceAll((field, tier) -> price.wordFor(api, tier));
-        return new Usage(steps, words, seconds, others);
+        return new Usage(steps, words, seconds, others, missing);
     }
 
     static boolean isUsual(String tier) {
@@ -166,8 +182,12 @@ record Usage(List<Step> steps, Map<String, String> tiers, BigDecimal seconds, Ma
                 || ofCache > stated
                 || total == stated + ofCache + output && total != stated + output + reasoning(usage);
         long input = isApart ? stated : stated - ofCache;
-        // Some servers count reasoning only in the total.
-        output = Math.max(output, total - input - ofCache);
+        // Some servers count reasoning, or the input of embeddings, only in the total.
+        if (api == ModelApi.EMBEDDINGS) {
+            input = Math.max(input, total - output - ofCache);
+        } else {
+            output = Math.max(output, total - input - ofCache);
+        }
 
         Map<TokenKind, Long> tokens = new EnumMap<>(TokenKind.class);
         tokens.put(INPUT, input);

@@ -135,7 +135,7 @@ final class UsageMeter implements ResponseTranslation {
         Usage usage = Usage.read(request.api(), read.usage());
         if (read.hasFinalUsage() && usage.sum(any -> true) > 0 && Usage.statesOutput(request.api(), read.usage())
                 || usage.seconds().signum() > 0) {
-            bill.settle(usage, read.model());
+            bill.settle(usage.withMissingCounts(request.api(), read.hasContent()), read.model());
         } else if (read.failure() != null) {
             bill.cancel();
         }

@@ -60,6 +60,7 @@ public final class ModelResponse implements JsonScanner.Members {
     private long eventStart;
     private String model = "";
     private boolean hasOutput;
+    private boolean hasContent;
     private boolean hasFinalUsage;
     private boolean eventHasUsage;
     private boolean eventHasError;
@@ -143,7 +144,7 @@ public final class ModelResponse implements JsonScanner.Members {
                 }
             }
             case "service_tier" -> usage.set(name, value);
-            case "duration" -> usage.putIfAbsent("seconds", value);
+            case "duration" -> usage.putIfAbsent("seconds", usage.numberNode(value.asDouble())); // also from text
             case "model", "modelVersion" -> model = ModelRequest.isModel(value.asText()) ? value.asText() : "";
             default -> current.set(name, value);
         }
@@ -194,6 +195,9 @@ public final class ModelResponse implements JsonScanner.Members {
             hasOutput = error == null
                     && !PRELUDE.contains(current.path("type").asText())
                     && !isEmpty(current.path("choices"));
+            hasContent = hasOutput
+                    && (current.path("type").asText().startsWith("response.output_")
+                            || current.path("choices").valueStream().anyMatch(ModelResponse::hasContent));
         }
         current.removeAll();
     }
@@ -229,11 +233,19 @@ public final class ModelResponse implements JsonScanner.Members {
     private static boolean isEmpty(JsonNode choices) {
         return choices.isArray()
                 && choices.valueStream()
-                        .allMatch(choice -> choice.has("delta")
-                                && isBlank(choice.path("finish_reason"))
-                                && choice.path("delta").properties().stream()
-                                        .allMatch(member ->
-                                                member.getKey().equals("role") || isBlank(member.getValue())));
+                        .allMatch(choice ->
+                                choice.has("delta") && isBlank(choice.path("finish_reason")) && !hasContent(choice));
+    }
+
+    private static boolean hasContent(JsonNode choice) {
+        return !isBlank(choice.path("text"))
+                || choice.path("delta").properties().stream()
+                        .anyMatch(member -> !member.getKey().equals("role") && !isBlank(member.getValue()));
+    }
+
+    /** Whether the output of a stream in one of OpenAI's formats is more than its end, so that it must have tokens. */
+    public boolean hasContent() {
+        return hasContent;
     }
 
     public boolean hasOutput() {

@@ -140,6 +140,9 @@ class BudgetOnTheWireTest {
             /messages         | data: {'delta':{'text':'a'}}~data: {'usage':{'input_tokens':9,'output_tokens':0}}~ | 41242
             /chat/completions | data: {'usage':{'prompt_tokens':20,'completion_tokens':1}}~data: {'error':'busy'}~ | 41137
             /responses        | data: {}~data: {'response':{'error':{'code':'a'},'usage':{'input_tokens':20,'output_tokens':5}}}~ | 70
+            /messages         | {'usage':{'input_tokens':0,'output_tokens':5}} | 41242
+            /chat/completions | data: {'choices':[{'delta':{'content':'a'}}]}~data: {'usage':{'prompt_tokens':20,'total_tokens':20}}~ | 41137
+            /chat/completions | data: {'choices':[{'delta':{},'finish_reason':'content_filter'}]}~data: {'usage':{'prompt_tokens':20,'total_tokens':20}}~ | 20
             /chat/completions | {'choices':[{'text':'no usage'}]}                                                                     | 41137
             """)
     void chargesTheUsageOrElseTheWholeReservation(String path, String body, long cost) {

@@ -87,6 +87,7 @@ class UsageShapesTest {
             LiteLLM, in two places | CHAT | 3420 | {'usage':{'prompt_tokens':1000,'completion_tokens':100,'total_tokens':1100,'prompt_tokens_details':{'cached_tokens':400},'cache_read_input_tokens':400}}
             the cache is beside the prompt | CHAT | 4620 | {'usage':{'prompt_tokens':1000,'completion_tokens':100,'total_tokens':1500,'cache_read_input_tokens':400}}
             xAI, reasoning beside the output | CHAT | 9420 | {'usage':{'prompt_tokens':1000,'completion_tokens':100,'total_tokens':1500,'prompt_tokens_details':{'cached_tokens':400},'completion_tokens_details':{'reasoning_tokens':400},'num_sources_used':0,'cost_in_usd_ticks':7}}
+            Voyage, only the total | EMBEDDINGS | 2700 | {'usage':{'total_tokens':900}}
             Groq | CHAT | 4500 | {'usage':{'queue_time':0.03,'prompt_tokens':1000,'prompt_time':0.1,'completion_tokens':100,'total_time':1},'service_tier':'on_demand'}
             OpenRouter | CHAT | 4500 | {'usage':{'prompt_tokens':1000,'completion_tokens':100,'cost':0.0045,'is_byok':false,'cost_details':{'upstream_inference_cost':1}}}
             Gemini | GEMINI | 8020 | {'usageMetadata':{'promptTokenCount':1000,'cachedContentTokenCount':400,'candidatesTokenCount':100,'thoughtsTokenCount':60,'totalTokenCount':1160,'promptTokensDetails':[{'modality':'AUDIO','tokenCount':100}],'trafficType':'ON_DEMAND'}}
@@ -104,6 +105,7 @@ class UsageShapesTest {
     @ValueSource(
             strings = {
                 "{'text':'a','usage':{'type':'duration','seconds':90}}",
+                "{'duration':'90.0'}",
                 "{'duration':90.0,'segments':[{'end':3}]}"
             })
     void chargesTheTimeOfATranscription(String body) {
