@@ -79,6 +79,7 @@ public final class ModelRequest {
     private final Map<String, Member> members;
     private final Set<String> parts;
     private final Set<String> tools;
+    private final Set<String> otherModels;
 
     /** @param text of a short scalar; of an object among {@link #SWITCHES}, that member; of {@code modalities}, {@code text} if that is all */
     private record Member(int start, int end, JsonToken token, String text) {}
@@ -99,7 +100,8 @@ public final class ModelRequest {
             byte[] bytes,
             Map<String, Member> members,
             Set<String> parts,
-            Set<String> tools) {
+            Set<String> tools,
+            Set<String> otherModels) {
         this.api = api;
         this.isForm = isForm;
         this.model = model;
@@ -107,6 +109,7 @@ public final class ModelRequest {
         this.members = members;
         this.parts = parts;
         this.tools = tools;
+        this.otherModels = otherModels;
     }
 
     public static ModelRequest parse(ModelApi api, String path, String contentType, byte[] body)
@@ -119,6 +122,7 @@ public final class ModelRequest {
                 "",
                 body,
                 new LinkedHashMap<>(),
+                new LinkedHashSet<>(),
                 new LinkedHashSet<>(),
                 new LinkedHashSet<>());
         if (boundary.isPresent()) {
@@ -144,7 +148,7 @@ public final class ModelRequest {
     }
 
     private ModelRequest with(String otherModel, byte[] otherBytes, Map<String, Member> otherMembers) {
-        return new ModelRequest(api, isForm, otherModel, otherBytes, otherMembers, parts, tools);
+        return new ModelRequest(api, isForm, otherModel, otherBytes, otherMembers, parts, tools, otherModels);
     }
 
     private void readJson() throws InvalidException {
@@ -199,6 +203,8 @@ public final class ModelRequest {
             text = parser.getTextLength() <= MAX_SCALAR ? parser.getText() : "";
         } else if (api.isGemini() && (GEMINI_CONTENT.contains(name) || name.equals("tools"))) {
             readGeminiParts(parser, name.equals("tools") ? tools : parts, name.equals("tools"));
+        } else if (name.equalsIgnoreCase("models") || name.equalsIgnoreCase("fallbacks")) {
+            readFallbacks(parser);
         } else if (LISTS.contains(name)) {
             readItems(parser, name.equals("tools") || name.equals("context_management") ? tools : parts);
         } else if (SWITCHES.containsKey(name) && token == JsonToken.START_OBJECT) {
@@ -218,6 +224,31 @@ public final class ModelRequest {
         members.put(name, new Member(start, (int) parser.currentLocation().getByteOffset(), token, text));
     }
 
+    /** Each is a name, or an object with a {@code model}. Any other form gets the empty name, which only {@code *} allows. */
+    private void readFallbacks(JsonParser parser) throws IOException, InvalidException {
+        if (parser.currentToken() == JsonToken.START_ARRAY) {
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                readFallbacks(parser);
+            }
+        } else if (parser.currentToken() == JsonToken.START_OBJECT) {
+            boolean named = false;
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                boolean isModel = parser.currentName().equalsIgnoreCase("model");
+                parser.nextToken();
+                if (isModel) {
+                    named = true;
+                    note(otherModels, parser.getValueAsString(""));
+                }
+                parser.skipChildren();
+            }
+            if (!named) {
+                note(otherModels, "");
+            }
+        } else {
+            note(otherModels, parser.getValueAsString(""));
+        }
+    }
+
     /** Notes the types of the objects in the current value. */
     private void readItems(JsonParser parser, Set<String> kinds) throws IOException, InvalidException {
         if (parser.currentToken() == JsonToken.START_ARRAY) {
@@ -229,6 +260,7 @@ public final class ModelRequest {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // the set tells tools from messages
     private void readItem(JsonParser parser, Set<String> kinds) throws IOException, InvalidException {
         boolean known = false;
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
@@ -237,6 +269,8 @@ public final class ModelRequest {
             known |= present && OF_ITEM.contains(name);
             if (present && name.equals("type")) {
                 note(kinds, parser.getText());
+            } else if (present && name.equals("model") && kinds == tools) {
+                note(otherModels, parser.getValueAsString(""));
             } else if (present && (name.equals("audio") || name.equals("images") || name.endsWith("_url"))) {
                 note(kinds, name);
             }
@@ -364,6 +398,11 @@ public final class ModelRequest {
     /** The types of the tools, and of the edits of the context. */
     public Set<String> tools() {
         return Collections.unmodifiableSet(tools);
+    }
+
+    /** The further models that the provider may run: fallbacks, and those of tools such as an advisor. */
+    Set<String> otherModels() {
+        return Collections.unmodifiableSet(otherModels);
     }
 
     public boolean asksForUsage() {

@@ -33,6 +33,8 @@ final class ModelsFilter implements Filter {
             "For this operation, the model needs its own item in routes, or a price in a budget.");
     private static final Problem NOT_ALLOWED = Problem.of(403, "model-not-allowed", "The model is not allowed")
             .withDetail("It is not among the models of this consumer or its plan.");
+    private static final Problem OTHER_NOT_ALLOWED = NOT_ALLOWED.withDetail(
+            "A fallback or a tool has a model that is not among those of this consumer or its plan.");
 
     /** The headers in which clients send their own key of a provider. */
     private static final List<HeaderName> KEYS = Stream.of("authorization", "x-api-key", "api-key", "x-goog-api-key")
@@ -114,6 +116,11 @@ final class ModelsFilter implements Filter {
         }
         if (!policy.allows(exchange.consumer(), request.model())) {
             return deny(exchange, NOT_ALLOWED);
+        }
+        for (String other : request.otherModels()) {
+            if (!policy.allows(exchange.consumer(), other)) {
+                return deny(exchange, OTHER_NOT_ALLOWED);
+            }
         }
         // A pattern such as gpt-* was not meant to open images and speech.
         if (request.api().isOptional() && !priced && !policy.routes().values().containsKey(request.model())) {

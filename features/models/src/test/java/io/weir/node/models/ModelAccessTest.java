@@ -136,6 +136,28 @@ class ModelAccessTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            403 | 'models':['cheap','dear']
+            403 | 'fallbacks':[{'model':'dear'}]
+            403 | 'fallbacks':[{'cheap':['dear']}]
+            403 | 'tools':[{'type':'advisor_20260301','model':'dear'}]
+            200 | 'models':['cheap'],'fallbacks':[{'stop':['a'],'model':'cheap'}]
+            200 | 'messages':[{'role':'assistant','model':'dear'}]
+            """)
+    void fallbacksAndToolsNeedAllowedModels(int status, String fields) {
+        try (TestGateway gateway = gateway("providers")) {
+            String body = "{'model':'cheap'," + fields + "}";
+
+            assertThat(post(gateway, "ann", "/v1/messages", body).status()).isEqualTo(status);
+            assertThat(post(gateway, "cy", "/v1/messages", body).status()).isEqualTo(200);
+        }
+    }
+
     @Test
     void everyOperationGetsTheProvidersNameAndPath() {
         try (TestGateway gateway = gateway("providers, prices")) {
