@@ -37,7 +37,7 @@ record OutputLimit(ModelRequest request, long tokens, long written, List<String>
         long written = asked > 0 || wantsNone || api.outputLimits.isEmpty() ? 0 : limits.maxOutput();
         ModelRequest request = sent;
         if (api == ModelApi.CHAT && limits.onlyMaxTokens() && !sent.has("max_tokens") && asked + written > 0) {
-            request = sent.withNumber("max_tokens", asked + written);
+            request = sent.withNumber("max_tokens", asked + written).without("max_completion_tokens");
         } else if (written > 0) {
             request = sent.withNumber(api.outputLimits.get(0), written);
         }

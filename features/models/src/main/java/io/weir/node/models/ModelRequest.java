@@ -271,6 +271,11 @@ public final class ModelRequest {
                 note(kinds, parser.getText());
             } else if (present && name.equals("model") && kinds == tools) {
                 note(otherModels, parser.getValueAsString(""));
+            } else if (name.equals("images") && parser.isExpectedStartArrayToken()) {
+                while (parser.nextToken() != JsonToken.END_ARRAY) {
+                    note(kinds, name);
+                    parser.skipChildren();
+                }
             } else if (present && (name.equals("audio") || name.equals("images") || name.endsWith("_url"))) {
                 note(kinds, name);
             }
@@ -437,6 +442,33 @@ public final class ModelRequest {
             }
         }
         return with("stream_options", options.put("include_usage", true).toString(), JsonToken.START_OBJECT, "true");
+    }
+
+    /** Writes spaces over a member and its comma, so that the others keep their positions. The field must not be the only one. */
+    public ModelRequest without(String field) {
+        Member old = members.get(field);
+        if (old == null) {
+            return this;
+        }
+        int previousEnd = 0;
+        for (Member member : members.values()) {
+            previousEnd = member.end <= old.start ? Math.max(previousEnd, member.end) : previousEnd;
+        }
+        boolean isFirst = previousEnd == 0;
+        byte[] changed = bytes.clone();
+        Arrays.fill(
+                changed, isFirst ? after('{', 0) : previousEnd, isFirst ? after(',', old.end) : old.end, (byte) ' ');
+        Map<String, Member> kept = new LinkedHashMap<>(members);
+        kept.remove(field);
+        return with(model, changed, kept);
+    }
+
+    private int after(char wanted, int from) {
+        int at = from;
+        while (bytes[at] != wanted) {
+            at++;
+        }
+        return at + 1;
     }
 
     /** A new member follows {@code model}, or else the first one. */

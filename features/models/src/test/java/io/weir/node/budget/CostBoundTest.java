@@ -92,6 +92,8 @@ class CostBoundTest {
             CHAT      | 'tools':[{'type':'function','function':{'parameters':{'type':'object'}}}]                  |                      |
             CHAT      | 'messages':[{'role':'user','content':[{'type':'image_url','image_url':{'url':'x'}}]}]      | image_url            |
             CHAT      | 'messages':[{'role':'user','content':[{'type':'text','Type':'input_audio'}]}]              | input_audio          | input_audio
+            CHAT      | 'messages':[{'images':[],'role':'assistant'}] | |
+            CHAT      | 'messages':[{'images':[{'a':[]},'b'],'role':'user'}] | images |
             CHAT      | 'n_predict':-1                                                                             | n_predict            | n_predict
             CHAT      | 'service_tier':'priority'                                                                  | service_tier         | service_tier
             CHAT      | 'modalities':['audio','text']                                                              | modalities           | modalities
@@ -155,13 +157,17 @@ class CostBoundTest {
                 .isInstanceOf(ModelRequest.InvalidException.class);
     }
 
-    @Test
-    void olderServersGetMaxTokens() throws Exception {
-        assertThat(sent(bound(
-                        ModelApi.CHAT,
-                        "{'model':'m','max_completion_tokens':7}",
-                        Terms.price("input: 1, output: 1, output-field: max_tokens"))))
-                .isEqualTo("{'model':'m','max_tokens':7,'max_completion_tokens':7}");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'model':'m','max_completion_tokens':7}",
+                "{ 'max_completion_tokens' : 7 , 'model':'m'}",
+                "{'model':'m' ,'max_completion_tokens':7,'max_tokens':null}"
+            })
+    void olderServersGetOnlyMaxTokens(String body) throws Exception {
+        Price price = Terms.price("input: 1, output: 1, output-field: max_tokens");
+
+        assertThat(sent(bound(ModelApi.CHAT, body, price))).isEqualToIgnoringWhitespace("{'model':'m','max_tokens':7}");
     }
 
     /** The body has 100 bytes, so that the input is 228 tokens, and the output 10. */
