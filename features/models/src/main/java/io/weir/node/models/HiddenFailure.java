@@ -31,7 +31,8 @@ final class HiddenFailure implements ResponseTranslation {
 
     private static final Pattern OF_CLIENT = Pattern.compile(
             "(?i)invalid_(request|prompt|argument|image)|context_length|content_(filter|policy)|\\b400\\b");
-    private static final Pattern LIMITED = Pattern.compile("(?i)rate_limit|resource_exhausted|\\b429\\b");
+    private static final Pattern LIMITED =
+            Pattern.compile("(?i)rate_limit|too_many_requests|resource_exhausted|\\b429\\b");
 
     private static final JsonNode NO_OUTPUT = JsonNodeFactory.instance
             .objectNode()
@@ -64,7 +65,8 @@ final class HiddenFailure implements ResponseTranslation {
         if (sent != 200) {
             return sent;
         }
-        return OF_CLIENT.matcher(kind).find() ? 400 : LIMITED.matcher(kind).find() ? 429 : 503;
+        // The code of a rate limit can come with the general type invalid_request_error.
+        return LIMITED.matcher(kind).find() ? 429 : OF_CLIENT.matcher(kind).find() ? 400 : 503;
     }
 
     @Override
