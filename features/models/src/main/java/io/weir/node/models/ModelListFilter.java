@@ -64,7 +64,7 @@ final class ModelListFilter implements Filter {
         ConsumerPlan caller = exchange.consumer();
         if (policy != null && !policy.hasPatternsFor(caller)) {
             exchange.response().addHeader("Cache-Control", PRIVATE);
-            exchange.response().send(200, "application/json", list(caller, MissingNode.getInstance()));
+            exchange.response().send(200, "application/json", list(caller, MissingNode.getInstance(), false));
             return Outcome.RESPONDED;
         }
         Optional.ofNullable(policy).flatMap(ModelsPolicy::movedCatchAll).ifPresent(provider -> {
@@ -73,7 +73,8 @@ final class ModelListFilter implements Filter {
             core.request().setTarget("GET", path, core.request().query());
             core.sendTo(core.upstreamNamed(provider.upstream()));
         });
-        exchange.response().translate(() -> new FilteredList(caller));
+        boolean isLaterPage = exchange.request().query().contains("after_id=");
+        exchange.response().translate(() -> new FilteredList(caller, isLaterPage));
         exchange.response().decode(Long.MAX_VALUE);
         return Outcome.CONTINUE;
     }
@@ -93,7 +94,7 @@ final class ModelListFilter implements Filter {
     }
 
     /** Has the members that the clients of OpenAI and of Anthropic require. */
-    private byte[] list(@Nullable ConsumerPlan caller, JsonNode ofProvider) {
+    private byte[] list(@Nullable ConsumerPlan caller, JsonNode ofProvider, boolean isLaterPage) {
         Map<String, JsonNode> models = new TreeMap<>();
         items(ofProvider).forEach(model -> models.put(model.path("id").asText(), model));
         (policy == null ? Stream.<String>empty() : policy.names(caller))
@@ -107,6 +108,9 @@ final class ModelListFilter implements Filter {
                                 .put("type", "model")
                                 .put("display_name", name)
                                 .put("created_at", Instant.EPOCH.toString())));
+        if (isLaterPage && policy != null) {
+            policy.names(caller).forEach(models::remove); // the first page has them
+        }
         models.keySet().removeIf(name -> !mayUse(caller, name));
         if (ofProvider.isArray()) {
             return JsonBody.bytes(JSON.createArrayNode().addAll(models.values()));
@@ -126,10 +130,12 @@ final class ModelListFilter implements Filter {
 
     private final class FilteredList implements ResponseTranslation {
         private final @Nullable ConsumerPlan caller;
+        private final boolean isLaterPage;
         private final ByteArrayOutputStream body = new ByteArrayOutputStream();
         private @Nullable ResponseHeaderLines lines;
 
-        FilteredList(@Nullable ConsumerPlan caller) {
+        FilteredList(@Nullable ConsumerPlan caller, boolean isLaterPage) {
+            this.isLaterPage = isLaterPage;
             this.caller = caller;
         }
 
@@ -141,7 +147,7 @@ final class ModelListFilter implements Filter {
             } else if (head.status() >= 400
                     && policy != null
                     && policy.names(caller).findAny().isPresent()) {
-                send(received, list(caller, MissingNode.getInstance()), to);
+                send(received, list(caller, MissingNode.getInstance(), isLaterPage), to);
             } else {
                 to.passThrough(head.status(), received.bytes());
             }
@@ -179,7 +185,7 @@ final class ModelListFilter implements Filter {
             try {
                 return Optional.of(JSON.readTree(sent))
                         .filter(tree -> items(tree).isArray())
-                        .map(tree -> list(caller, tree));
+                        .map(tree -> list(caller, tree, isLaterPage));
             } catch (IOException e) {
                 return Optional.empty();
             }

@@ -110,6 +110,16 @@ class ModelAccessTest {
     }
 
     @Test
+    void laterPagesDoNotRepeatTheModelsOfThePolicy() {
+        try (TestGateway gateway = gateway("providers");
+                WireClient client = gateway.client()) {
+            WireMessage page = client.get("/v1/models?after_id=a", "X-Key: cy\r\n");
+
+            assertThat(json(page.body()).path("data").findValuesAsText("id")).containsExactly("vendor/2", "vendor/9");
+        }
+    }
+
+    @Test
     void filtersAListThatIsAnArray() {
         try (TestBackend provider =
                         TestBackend.answering(request -> TestBackend.ok("[{\"id\":\"x-1\"},{\"id\":\"x-9\"}]"));
