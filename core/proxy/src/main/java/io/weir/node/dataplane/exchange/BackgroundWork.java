@@ -16,7 +16,7 @@ record BackgroundWork(Exchange exchange, LoopExchanges traffic) implements Filte
     public void repeat(Function<FilterContext, Filter.Outcome> instead) {
         Exchange again = traffic.begin(new DiscardingClientStream(exchange.client()));
         ((DiscardingClientStream) again.client()).serve(again);
-        again.beginAgain(exchange, instead);
+        again.decision.repeat(exchange, instead);
     }
 
     @Override

@@ -196,9 +196,10 @@ final class BufferedRequestBody implements RequestBody {
         }
         collector.begin((int) Math.min(max, Integer.MAX_VALUE), then);
         if (exchange.phase() == Phase.AWAIT) {
+            exchange.waiting.onBodyRequested();
             exchange.loop.events().execute(() -> {
                 if (exchange.phase() == Phase.AWAIT && collector.isActive()) {
-                    exchange.awaitOthersOrBody();
+                    exchange.waiting.forFilter();
                 }
             });
         }
@@ -240,16 +241,14 @@ final class BufferedRequestBody implements RequestBody {
         if (!collector.isActive()) {
             return;
         }
-        ClientStream client = exchange.client();
         switch (collector.read(
                 in, exchange.bodyReader(), exchange.request.headers().contentLength())) {
-            case MORE ->
-                client.setDeadline(System.nanoTime() + client.settings().bodyNanos());
-            case TOO_LARGE -> exchange.respondWithProblem(DataPlaneProblems.BODY_TOO_LARGE);
-            case NO_ROOM -> exchange.rejectBody();
-            case MALFORMED -> exchange.respondWithProblem(DataPlaneProblems.BAD_BODY);
+            case MORE -> exchange.waiting.forMoreOfBody();
+            case TOO_LARGE -> exchange.responder.sendProblem(DataPlaneProblems.BODY_TOO_LARGE);
+            case NO_ROOM -> exchange.responder.rejectBody();
+            case MALFORMED -> exchange.responder.sendProblem(DataPlaneProblems.BAD_BODY);
             case WHOLE, MESSAGE -> {
-                exchange.awaitDecision(0);
+                exchange.waiting.onBodyRead();
                 boolean ended = exchange.bodyReader().ended();
                 Runnable then = ended ? collector.finish() : collector.pause();
                 if (ended && exchange.bodyReader().data() == 0) {

@@ -146,9 +146,9 @@ public final class ConnectionAdmission {
         }
         long[] next = {Long.MAX_VALUE};
         connection.forEachExchange(exchange -> {
-            long due = revoked ? nowMillis : exchange.credentialDeadline(end, nowMillis);
+            long due = revoked ? nowMillis : exchange.credential.deadline(end, nowMillis);
             if (nowMillis >= due) {
-                exchange.onCredentialInvalid();
+                exchange.credential.onLost();
             } else {
                 next[0] = Math.min(next[0], due);
             }

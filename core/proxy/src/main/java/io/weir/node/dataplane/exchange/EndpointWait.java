@@ -59,7 +59,7 @@ final class EndpointWait {
 
     /** Takes a free slot, or waits at the endpoints that may take the request now. */
     private void look() {
-        List<EndpointPlan> candidates = new ArrayList<>(forwarder.candidates(picked));
+        List<EndpointPlan> candidates = new ArrayList<>(forwarder.attempts.candidates(picked));
         EndpointSlots current = forwarder.slots();
         if (candidates.isEmpty()) {
             cancel();
@@ -122,7 +122,7 @@ final class EndpointWait {
     private void onAdmission(EndpointStatus endpoint, Admission admission) {
         Slot slot = Objects.requireNonNull(queues.remove(endpoint));
         if (admission == Admission.ADMITTED) {
-            for (EndpointPlan candidate : forwarder.candidates(picked)) {
+            for (EndpointPlan candidate : forwarder.attempts.candidates(picked)) {
                 if (candidate.status().equals(endpoint)) {
 
                     proceed(candidate, slot);

@@ -29,7 +29,6 @@ import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
-import io.weir.protocol.http.UpgradeOffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -64,8 +63,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Nullable
     PluginCall plugin;
 
-    @Nullable
-    Consumer<ParsedResponse> headListener;
+    private @Nullable Consumer<ParsedResponse> headListener;
 
     @Nullable
     Consumer<ParsedResponse> untranslatedHeadListener;
@@ -83,7 +81,6 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
 
     private int failoverHeaders;
     private int failoverSlots;
-    long extraWaitNanos;
     long tunnelIdleNanos;
     long tunnelLifetimeNanos;
 
@@ -131,7 +128,6 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
         timesSentElsewhere = timesSent;
         once = false;
         followsRedirect = false;
-        extraWaitNanos = 0;
         tunnelIdleNanos = TUNNEL_IDLE.toNanos();
         tunnelLifetimeNanos = 0;
     }
@@ -305,7 +301,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Override
     public void identify(Identity newIdentity) {
         identity = callerPlace == null ? newIdentity : newIdentity.in(callerPlace);
-        exchange.watchCredential(newIdentity.lifetime());
+        exchange.credential.onIdentified(newIdentity.lifetime());
     }
 
     /** For a request that repeats another. */
@@ -340,24 +336,22 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
 
     @Override
     public void beginCredentialCheck(long version) {
-        exchange.progress.checkedVersion = version;
-        exchange.progress.checkedRevision = exchange.snapshot.revision();
+        exchange.credential.onCheck(version);
     }
 
     @Override
     public boolean isWebSocket() {
-        return exchange.webSocket;
+        return exchange.upgrade.isWebSocket();
     }
 
     @Override
     public boolean isUpgrade() {
-        return exchange.webSocket || exchange.upgrade != null;
+        return exchange.upgrade.isRequested();
     }
 
     @Override
     public boolean allowUpgrade(List<String> protocols) {
-        exchange.upgrade = exchange.webSocket ? null : UpgradeOffer.of(exchange.request, protocols);
-        return exchange.upgrade != null;
+        return exchange.upgrade.allow(exchange.request, protocols);
     }
 
     @Override
@@ -436,7 +430,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
 
     @Override
     public void extendWait(long nanos) {
-        extraWaitNanos = nanos;
+        exchange.waiting.extendNext(nanos);
     }
 
     @Override
@@ -476,6 +470,13 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Override
     public void onUpstreamHead(Consumer<ParsedResponse> listener) {
         headListener = headListener == null ? listener : headListener.andThen(listener);
+    }
+
+    /** Shows the head that is not retried to the filters that have asked for it. */
+    void showUpstreamHead(ParsedResponse head) {
+        if (headListener != null) {
+            headListener.accept(head);
+        }
     }
 
     @Override
@@ -644,8 +645,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
 
     @Override
     public void mapLocations(@Nullable LocationRewriter rewriter) {
-        exchange.response.ownRelocation = rewriter;
-        exchange.response.hasOwnRelocation = true;
+        exchange.response.relocateWith(rewriter);
     }
 
     @Override
@@ -656,7 +656,7 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Override
     public void onUpstreamError(Failover next) {
         failover = next;
-        failoverFilter = exchange.currentFilter();
+        failoverFilter = exchange.progress.nextFilter() - 1;
         failoverHeaders = exchange.response.extraLength();
         failoverSlots = slots.size();
     }
@@ -664,6 +664,18 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     /** Whether another upstream is to be tried. Not for a client that has left. */
     boolean failsOver(@Nullable ParsedResponse head) {
         return failover != null && failover.triesAnother(head) && !exchange.isOnlyMetered();
+    }
+
+    /** A response has been accepted. */
+    void endFailover() {
+        failover = null;
+    }
+
+    /** The filter that the request waits for has not replied in time. */
+    void onPolicyTimeout() {
+        if (plugin != null) {
+            plugin.timedOut(this);
+        }
     }
 
     /** Forgets what was decided for the upstream that has failed. */

@@ -90,7 +90,7 @@ final class HedgedRequest implements ConnectionRequester {
             exchange.record.hedge = HedgeResult.NO_BUDGET;
             return;
         }
-        EndpointPlan endpoint = forwarder.otherEndpoint();
+        EndpointPlan endpoint = forwarder.attempts.beside(forwarder.use.endpoint());
         if (endpoint == null) {
             exchange.record.hedge = HedgeResult.NO_ENDPOINT;
         } else {

@@ -335,7 +335,7 @@ public final class LoopExchanges {
                 CredentialLifetime credentialLifetime = exchange.credentialLifetime;
                 long end = credentialLifetime == null
                         ? Long.MAX_VALUE
-                        : exchange.credentialDeadline(credentialLifetime.endMillis(), now);
+                        : exchange.credential.deadline(credentialLifetime.endMillis(), now);
                 if (credentialLifetime != null && traffic.isRevoked(credentialLifetime) || now >= end) {
                     over.add(exchange);
                 } else {
@@ -344,7 +344,7 @@ public final class LoopExchanges {
             }
             for (Exchange exchange : over) {
                 if (exchange.credentialLifetime != null) { // otherwise it ended along with another exchange
-                    exchange.onCredentialInvalid();
+                    exchange.credential.onLost();
                 }
             }
         }

@@ -14,10 +14,15 @@ enum Phase {
     DRAIN,
     DONE;
 
+    /** Whether it is still open who responds. */
+    boolean isUndecided() {
+        return this == DECIDE || this == AWAIT;
+    }
+
     boolean mayFollow(Phase before) {
         return switch (this) {
             case READ_HEAD -> before == DONE;
-            // From CONNECT and FORWARD only in a failover.
+            // From CONNECT and FORWARD only in a failover or an internal redirect.
             case DECIDE -> before.compareTo(FORWARD) <= 0;
             case AWAIT -> before == DECIDE;
             case CONNECT -> before == DECIDE || before == CONNECT || before == FORWARD;

@@ -1,49 +1,97 @@
 package io.weir.node.dataplane.exchange;
 
-/** How far a request has come, within its {@link Phase}. Reused; confined to its loop. */
+/** What has happened to a request so far, beside its {@link Phase}. Reused; confined to its loop. */
 final class Progress {
-    int nextFilter;
-    boolean expectsContinue;
-    boolean keepAlive;
-
-    /** The head is complete and well-formed. */
-    boolean decided;
-
-    /** The node itself had room for the request. */
-    boolean accepted;
-
-    /** A policy has rejected it for lack of time, and the response waits for the deadline. */
-    boolean rejectionDelayed;
-
-    /** Something may still call back, so the exchange must not be reused. */
-    boolean awaited;
-
-    /** The admission of the upstream has run. */
-    boolean admitted;
-
-    /** The version of the revocations and the revision against which its credential was checked; -1 if they are not known. */
-    long checkedVersion;
-
-    long checkedRevision;
-
-    /** Its mirrors have been drawn. */
-    boolean mirrored;
-
-    /** The request is the gateway's own, and is not logged. */
-    boolean background;
+    private int nextFilter;
+    private boolean hasHead;
+    private boolean hadTurn;
+    private boolean reachedUpstream;
+    private boolean mirrored;
+    private boolean callbackPending;
+    private boolean ownTraffic;
 
     void clear() {
-        nextFilter = 0;
-        expectsContinue = false;
-        keepAlive = false;
-        decided = false;
-        accepted = false;
-        rejectionDelayed = false;
-        awaited = false;
-        admitted = false;
-        checkedVersion = -1;
-        checkedRevision = -1;
+        hasHead = false;
+        hadTurn = false;
+        callbackPending = false;
+        ownTraffic = false;
+        onNewRoute();
+    }
+
+    void onHeadParsed() {
+        hasHead = true;
+    }
+
+    /** Whether the head is complete and well-formed. */
+    boolean hasHead() {
+        return hasHead;
+    }
+
+    void onTurn() {
+        hadTurn = true;
+    }
+
+    /** Whether the loop has had time for the request, so that its policies have begun. */
+    boolean hadTurn() {
+        return hadTurn;
+    }
+
+    /** The index of the filter that runs next. */
+    int nextFilter() {
+        return nextFilter;
+    }
+
+    /** Returns the index of the filter that begins. */
+    int onFilter() {
+        return nextFilter++;
+    }
+
+    /** The request goes on with this filter, and then enters the queue of its upstream anew. */
+    void continueAt(int filter) {
+        nextFilter = filter;
+        reachedUpstream = false;
+    }
+
+    void onNewRoute() {
+        continueAt(0);
         mirrored = false;
-        background = false;
+    }
+
+    void onUpstreamReached() {
+        reachedUpstream = true;
+    }
+
+    /** Whether all policies have passed the request, and it has entered or passed the queue of its upstream. */
+    boolean hasReachedUpstream() {
+        return reachedUpstream;
+    }
+
+    /** Returns true only once for a route, so that a failover sends no second copy. */
+    boolean takeMirrors() {
+        boolean first = !mirrored;
+        mirrored = true;
+        return first;
+    }
+
+    void onSuspended() {
+        callbackPending = true;
+    }
+
+    void onResumed() {
+        callbackPending = false;
+    }
+
+    /** Whether something may still call back, so that the exchange must not be reused. */
+    boolean isCallbackPending() {
+        return callbackPending;
+    }
+
+    void markAsOwnTraffic() {
+        ownTraffic = true;
+    }
+
+    /** Whether the gateway itself has made the request, which is then not logged. */
+    boolean isOwnTraffic() {
+        return ownTraffic;
     }
 }

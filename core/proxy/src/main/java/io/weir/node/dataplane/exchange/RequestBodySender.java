@@ -123,7 +123,7 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
         } else {
             forwarding.deadlines.set(
                     System.nanoTime() + exchange.client().settings().bodyNanos());
-            exchange.sendContinue();
+            exchange.clientConnection.sendContinue();
             resume();
         }
     }
@@ -166,8 +166,7 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
         forwarding.requestSent();
     }
 
-    /** Called when the upstream becomes writable. */
-    void resume() {
+    private void resume() {
         TranslatedRequestBody translation = translated;
         if (translation == null) {
             exchange.client().resume();
@@ -196,18 +195,18 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
         body.read(in, plain);
         in.writerIndex(end);
         if (body.isMalformed() || body.data() > exchange.held.maxBytes()) {
-            forwarding.rejectBody(body.isMalformed() ? DataPlaneProblems.BAD_BODY : DataPlaneProblems.BODY_TOO_LARGE);
+            rejectBody(body.isMalformed() ? DataPlaneProblems.BAD_BODY : DataPlaneProblems.BODY_TOO_LARGE);
             return;
         }
         int length = in.readerIndex() - start;
         boolean ended = body.ended();
         if (translation != null) {
-            forwarding.awaitMoreOfBody();
+            awaitMoreOfBody();
             translation.feed(plain == null ? in.slice(start, length) : plain, ended);
         } else if (length > 0 || ended) {
             send(in.retainedSlice(start, length), ended, body.trailers());
         } else {
-            forwarding.awaitMoreOfBody();
+            awaitMoreOfBody();
         }
     }
 
@@ -220,7 +219,7 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
         if (last) {
             complete();
         } else {
-            forwarding.awaitMoreOfBody();
+            awaitMoreOfBody();
         }
     }
 
@@ -241,7 +240,33 @@ final class RequestBodySender implements TranslatedRequestBody.Sink {
 
     @Override
     public void rejected(Problem problem) {
-        forwarding.rejectBody(problem);
+        rejectBody(problem);
+    }
+
+    /** Sets the timeout for whichever side stalls the upload. Once the response has started, activity on either counts. */
+    private void awaitMoreOfBody() {
+        boolean forClient = exchange.phase() == Phase.FORWARD && forwarding.isBackendWritable();
+        forwarding.deadlines.set(
+                System.nanoTime() + (forClient ? exchange.client().settings().bodyNanos() : forwarding.idleNanos()));
+    }
+
+    /** Aborts the upload, so that the upstream cannot mistake a partial body for a complete one. */
+    private void rejectBody(Problem problem) {
+        boolean begun = exchange.phase() == Phase.RESPOND;
+        forwarding.abandon();
+        if (begun) {
+            exchange.client().abort();
+        } else {
+            exchange.responder.sendProblem(problem);
+        }
+    }
+
+    void onUpstreamWritable() {
+        if (exchange.phase() == Phase.FORWARD && !sent) {
+            forwarding.deadlines.set(
+                    System.nanoTime() + exchange.client().settings().bodyNanos());
+        }
+        resume();
     }
 
     /** Whether the whole body has been sent. */

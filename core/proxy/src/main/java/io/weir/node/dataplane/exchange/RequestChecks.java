@@ -81,12 +81,14 @@ final class RequestChecks {
     /** Checks an upgrade request and records whether it is a WebSocket. Returns the problem, or null. */
     static @Nullable Problem checkUpgrade(Exchange exchange, RoutePlan plan) {
         ParsedRequest request = exchange.request;
-        exchange.webSocket = plan.action() instanceof Action.Forward && WebSocketHandshake.isRequested(request);
-        WebSocketHandshake.Fault fault = exchange.webSocket ? WebSocketHandshake.fault(request) : null;
-        if (fault == null) {
+        if (!(plan.action() instanceof Action.Forward) || !WebSocketHandshake.isRequested(request)) {
             return null;
         }
-        exchange.webSocket = false;
+        WebSocketHandshake.Fault fault = WebSocketHandshake.fault(request);
+        if (fault == null) {
+            exchange.upgrade.onWebSocket();
+            return null;
+        }
         if (fault == WebSocketHandshake.Fault.VERSION) {
             exchange.response.addHeader("Sec-WebSocket-Version", "13");
             exchange.response.addHeader("Upgrade", "websocket");

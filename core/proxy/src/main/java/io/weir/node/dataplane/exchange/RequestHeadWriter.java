@@ -7,7 +7,6 @@ import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
-import io.weir.protocol.http.WebSocketHandshake;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -20,7 +19,6 @@ final class RequestHeadWriter {
     private static final byte[] VERSION = Octets.ascii(" HTTP/1.1\r\n");
     private static final byte[] HOST = Octets.ascii("Host: ");
     private static final byte[] CHUNKED = Octets.ascii("Transfer-Encoding: chunked\r\n");
-    private static final byte[] UPGRADE = Octets.ascii(WebSocketHandshake.UPGRADE_LINES);
     private static final byte[] TE = Octets.ascii("TE: trailers\r\n");
     private static final byte[] TRAILERS = Octets.ascii("trailers");
     private static final byte[] TRACEPARENT = Octets.ascii("traceparent: ");
@@ -72,9 +70,7 @@ final class RequestHeadWriter {
         if (chunked) {
             out.add(CHUNKED);
         }
-        if (exchange.webSocket) {
-            out.add(UPGRADE);
-        } else if (exchange.upgrade != null) {
+        if (exchange.upgrade.isRequested()) {
             out.add(exchange.upgrade.lines());
         }
         if (http2 && (exchange.call.needsTrailers() || asksForTrailers(request))) {

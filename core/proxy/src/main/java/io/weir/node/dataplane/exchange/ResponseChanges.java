@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -56,11 +57,10 @@ final class ResponseChanges implements ClientResponse {
     @Nullable
     UnaryOperator<String> linesByCacheOutcome;
 
-    /** In place of the route's. */
-    @Nullable
-    LocationRewriter ownRelocation;
+    /** A filter's way to map URLs back, in place of the route's. */
+    private @Nullable LocationRewriter ownRelocation;
 
-    boolean hasOwnRelocation;
+    private boolean hasOwnRelocation;
 
     private final Exchange exchange;
 
@@ -68,7 +68,7 @@ final class ResponseChanges implements ClientResponse {
     private int meters;
 
     /** Whether a meter reads the response, or may do so. */
-    boolean metered;
+    private boolean metered;
 
     private long meteredUntilNanos;
 
@@ -116,6 +116,33 @@ final class ResponseChanges implements ClientResponse {
     @Override
     public void addCacheOutcome(String header) {
         cacheOutcomeHeader = header;
+    }
+
+    /** Call when the exchange is recycled, because these may hold a whole body. */
+    void release() {
+        live = null;
+        watched = null;
+    }
+
+    /** Hands the response that a filter has passed to {@code serve} over to the sender, which releases it. */
+    void startServing(StoredResponseSender sender) {
+        if (live != null) {
+            sender.start(live);
+        } else {
+            ServedResponse stored = Objects.requireNonNull(served, "nothing is served");
+            served = null;
+            sender.start(stored);
+        }
+    }
+
+    void endMetering() {
+        metered = false;
+    }
+
+    /** @param rewriter null keeps the URLs */
+    void relocateWith(@Nullable LocationRewriter rewriter) {
+        ownRelocation = rewriter;
+        hasOwnRelocation = true;
     }
 
     /** Null if the URLs in response headers stay as they are. */
@@ -214,7 +241,7 @@ final class ResponseChanges implements ClientResponse {
 
     @Override
     public void sendProcessing() {
-        if ((exchange.phase() == Phase.DECIDE || exchange.phase() == Phase.AWAIT) && !exchange.request.http10()) {
+        if (exchange.phase().isUndecided() && !exchange.request.http10()) {
             exchange.client().sendInterim(ResponseHeadWriter.PROCESSING);
         }
     }

@@ -10,7 +10,6 @@ import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.RequestHead;
-import io.weir.protocol.http.WebSocketHandshake;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -51,9 +50,10 @@ public final class ResponseHeadWriter {
 
     /** Writes an upstream head; {@code chunked} if the body is forwarded in chunks. */
     public static void write(HeadBuffer out, ParsedResponse received, boolean chunked, Exchange exchange) {
-        ParsedResponse head = exchange.redirect == null
+        InternalRedirect redirect = exchange.decision.redirect();
+        ParsedResponse head = redirect == null
                 ? received
-                : exchange.redirect.amend(received, exchange.progress.admitted || exchange.record.cache != null);
+                : redirect.amend(received, exchange.progress.hasReachedUpstream() || exchange.record.cache != null);
         PreparedRoute preparedRoute = exchange.preparedRoute;
         byte[] buffer = head.buffer();
         HeaderTable fields = head.headers();
@@ -174,17 +174,17 @@ public final class ResponseHeadWriter {
             out.add(lines.apply(Objects.requireNonNullElse(exchange.record.cache, "")));
         }
         out.add(edits);
-        if (exchange.redirect != null) {
-            exchange.redirect.addLines(out);
+        InternalRedirect redirect = exchange.decision.redirect();
+        if (redirect != null) {
+            redirect.addLines(out);
         }
         if (exchange.client().settings().http3() && !exchange.isOwnTraffic()) {
             advertiseHttp3(out, exchange.request);
         }
-        switch (exchange.persistence()) {
+        switch (exchange.clientConnection.persistence()) {
             case CLOSE -> out.add(CLOSE);
             case KEEP_ALIVE -> out.add(KEEP_ALIVE);
-            case UPGRADE ->
-                out.add(exchange.upgrade == null ? WebSocketHandshake.UPGRADE_LINES : exchange.upgrade.lines());
+            case UPGRADE -> out.add(exchange.upgrade.lines());
             case USUAL -> {}
         }
         out.line();

@@ -7,12 +7,14 @@ import io.weir.node.dataplane.exchange.LoopExchanges.UpstreamState;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.Snapshot;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,7 @@ final class RetryState {
     static final int MAX_LATE_REPEATS = 10;
 
     private final Exchange exchange;
+    private final LoopExchanges traffic;
     private final LoopContext loop;
     private @Nullable UpstreamState upstreamState;
     private @Nullable EndpointPlan next;
@@ -34,6 +37,12 @@ final class RetryState {
     private long excluded;
     private long pushbackNanos;
     private @Nullable ForwardingRules rules;
+    /** The revision from which the next attempt takes its endpoints. */
+    private long endpointsRevision;
+
+    /** The upstream's count of requests without a response, while it includes this one. */
+    private @Nullable LongAdder unanswered;
+
     private int failures;
     /** Failed connections after which another address of the same name was tried. */
     private int otherAddresses;
@@ -52,9 +61,10 @@ final class RetryState {
     private boolean reused;
     private boolean lostReused;
 
-    RetryState(Exchange exchange, LoopContext loop) {
+    RetryState(Exchange exchange, LoopExchanges traffic) {
         this.exchange = exchange;
-        this.loop = loop;
+        this.traffic = traffic;
+        this.loop = traffic.loop();
     }
 
     void clear() {
@@ -77,10 +87,24 @@ final class RetryState {
         lostReused = false;
     }
 
-    void begin(UpstreamState entered) {
+    void begin(UpstreamPlan upstream) {
+        UpstreamState entered = traffic.upstreamState(upstream);
+        endpointsRevision = exchange.snapshot.revision();
+        if (exchange.route().targets().upstreams().length > 1) {
+            unanswered = upstream.unanswered();
+            unanswered.increment();
+        }
         upstreamState = entered;
         rules = entered.rules(exchange.route().overrides());
         entered.active++;
+    }
+
+    /** The request no longer waits for a response of its upstream. */
+    void onAnswered() {
+        if (unanswered != null) {
+            unanswered.decrement();
+            unanswered = null;
+        }
     }
 
     ForwardingRules rules() {
@@ -175,16 +199,44 @@ final class RetryState {
         UpstreamPlan plan = rules().plan;
         long mask = plan.endpoints().length == 1 ? 0 : excluded | plan.bit(slow);
         EndpointPlan other = loop.picker().pick(plan, exchange.context, loop.counters(), mask, (int) loop.random());
-        return other != null && other.origin().tier() <= slow.origin().tier() ? other : null;
+        // A change may have removed the endpoint, or ruled out hedging, since the request began.
+        UpstreamPlan current = loop.snapshots().current().upstreams().get(plan.name());
+        boolean usable = other != null
+                && other.origin().tier() <= slow.origin().tier()
+                && current != null
+                && current.model().allowsHedging()
+                && current.bit(other) != 0;
+        return usable ? other : null;
     }
 
+    /** The endpoints at which a request may wait for a slot. */
     List<EndpointPlan> candidates(EndpointPlan picked) {
+        followRevision();
         return loop.picker()
                 .candidates(rules().plan, picked, exchange.context, loop.counters(), excluded, (int) loop.random());
     }
 
-    /** Goes on with the upstream of a newer revision. Endpoints that have failed stay excluded. */
-    void follow(UpstreamState newer) {
+    /**
+     * A request that has waited, or is retried, goes to the endpoints of the current revision. One with secrets does not: they were
+     * meant for the old endpoints.
+     */
+    void followRevision() {
+        Snapshot current = loop.snapshots().current();
+        if (current.revision() == endpointsRevision) {
+            return;
+        }
+        endpointsRevision = current.revision();
+        UpstreamPlan newer = current.upstreams().get(rules().plan.name());
+        if (newer != null
+                && newer.model().protocol() == rules().plan.model().protocol()
+                && exchange.route().edits().request().secrets().isEmpty()) {
+            exchange.context.sendTo(newer);
+            follow(traffic.upstreamState(newer));
+        }
+    }
+
+    /** Endpoints that have failed stay excluded. */
+    private void follow(UpstreamState newer) {
         EndpointPlan[] before = rules().plan.endpoints();
         long failed = excluded;
         excluded = 0;

@@ -142,7 +142,7 @@ final class StoredResponseSender {
             if (trailers != null) {
                 exchange.client().sendTrailers(trailers);
             }
-            exchange.end(exchange.keepAlive(), !exchange.bodyReader().ended());
+            exchange.endAfterResponse();
             return;
         }
         ClientStream client = exchange.client();

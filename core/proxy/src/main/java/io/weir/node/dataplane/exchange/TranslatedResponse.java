@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates a response between the upstream connection and {@link Forwarder}, so that retries, limits, counters and
+ * Translates a response between the upstream connection and {@link ResponseReceiver}, so that retries, limits, counters and
  * the cache see what the client sees. Pull-based: translation and upstream reads pause while the client is not
  * writable. One attempt; confined to its loop.
  */
@@ -30,7 +30,7 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
     private static final int COPIES = 3;
 
     private final Exchange exchange;
-    private final Forwarder to;
+    private final ResponseReceiver to;
     private final UpstreamStream from;
 
     /** Ordered from the client side to the upstream side. */
@@ -53,7 +53,10 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
     private boolean complete;
 
     TranslatedResponse(
-            Exchange exchange, Forwarder to, UpstreamStream from, List<Supplier<ResponseTranslation>> translations) {
+            Exchange exchange,
+            ResponseReceiver to,
+            UpstreamStream from,
+            List<Supplier<ResponseTranslation>> translations) {
         this.exchange = exchange;
         this.to = to;
         this.from = from;

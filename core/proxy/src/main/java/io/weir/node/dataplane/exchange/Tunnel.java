@@ -72,7 +72,7 @@ final class Tunnel {
     private void touch() {
         if (!leaving) {
             // Other protocols go on after one direction has ended, as docker exec does after the end of its input.
-            boolean closes = exchange.webSocket && (toBackend.ended || toClient.ended);
+            boolean closes = exchange.upgrade.isWebSocket() && (toBackend.ended || toClient.ended);
             long patience = closes ? Math.min(idleNanos, CLOSING_NANOS) : idleNanos;
             exchange.client().setDeadline(Math.min(System.nanoTime() + patience, lastNanos));
         }
@@ -121,7 +121,7 @@ final class Tunnel {
 
     /** Scans all the bytes and returns how many to forward. */
     private int pass(Direction way, ByteBuf in, int start, int end) {
-        if (!exchange.webSocket) {
+        if (!exchange.upgrade.isWebSocket()) {
             return end - start;
         }
         WebSocketFrameScanner frames = way.frames;
@@ -186,7 +186,7 @@ final class Tunnel {
             return;
         }
         leaving = true;
-        if (!exchange.webSocket) {
+        if (!exchange.upgrade.isWebSocket()) {
             exchange.client().abort();
             return;
         }
@@ -223,7 +223,7 @@ final class Tunnel {
 
     /** Handles the idle, lifetime and closing timeouts. */
     void onDeadline() {
-        if (leaving || toClient.ended || toBackend.ended && exchange.webSocket) {
+        if (leaving || toClient.ended || toBackend.ended && exchange.upgrade.isWebSocket()) {
             finish();
         } else {
             startClose();

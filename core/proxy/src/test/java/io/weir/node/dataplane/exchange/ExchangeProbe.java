@@ -63,7 +63,7 @@ public final class ExchangeProbe implements Filter {
     /** Passes on so many bytes of the response body at once, as an HTTP/2 endpoint with a large window does. */
     public void receiveFromBackend(int count) {
         onLoop(exchange -> {
-            forwarder(exchange).onBody(Unpooled.wrappedBuffer(new byte[count]), 0, count, false);
+            forwarder(exchange).receiver.onBody(Unpooled.wrappedBuffer(new byte[count]), 0, count, false);
             return count;
         });
     }
