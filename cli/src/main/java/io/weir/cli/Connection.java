@@ -18,6 +18,7 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
 import org.yaml.snakeyaml.resolver.Resolver;
@@ -66,7 +67,7 @@ record Connection(String server, String token, Optional<SSLContext> tls) {
         String token = tokenFile.isEmpty() && identity.isPresent()
                 ? ""
                 : checkedToken(tokenFile
-                        .map(terminal::read)
+                        .map(terminal::readValue)
                         .or(() -> local.map(LocalNode::token))
                         .orElseGet(() -> prompt(terminal, server)));
         if (server.startsWith("http:")) {
@@ -130,6 +131,9 @@ record Connection(String server, String token, Optional<SSLContext> tls) {
             root = mapping(yaml(terminal.read(file.toString())), file.toString(), "current", "contexts");
         } catch (MarkedYAMLException e) {
             throw new CliException(file + ":" + (e.getProblemMark().getLine() + 1) + ": " + e.getProblem());
+        } catch (YAMLException e) {
+            throw new CliException(file + ": "
+                    + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
         }
         String name = named.orElse(Objects.toString(root.get("current"), ""));
         if (name.isEmpty()) {
@@ -142,6 +146,9 @@ record Connection(String server, String token, Optional<SSLContext> tls) {
         Map<String, String> settings = new HashMap<>();
         mapping(contexts.get(name), file + ": " + name, "server", "token-file", "ca-file", "cert-file")
                 .forEach((key, value) -> {
+                    if (value == null) {
+                        throw new CliException(file + ": " + name + ": " + key + " has no value");
+                    }
                     String text = String.valueOf(value);
                     settings.put(
                             key,

@@ -42,10 +42,8 @@ final class Invocation {
     }
 
     private void readOption(String word, Iterator<String> rest) {
-        String name = word.startsWith("--") ? word.split("=")[0] : word.substring(0, 2);
-        Command.Option option = command.options().stream()
-                .filter(each -> each.matches(name))
-                .findFirst()
+        String name = optionName(word);
+        Command.Option option = findOption(name)
                 .orElseThrow(() -> usage(
                         name.equals("--token")
                                 ? "other users can read arguments: give the token by --token-file"
@@ -58,6 +56,11 @@ final class Invocation {
         } else {
             if (value.isEmpty() && rest.hasNext()) {
                 value = rest.next();
+                // An empty variable of the shell leaves no word, and the next option may be --dry-run.
+                if (isOption(value)) {
+                    throw usage(name + " needs a value: " + option.value() + ". For one that looks like the option "
+                            + optionName(value) + ", write " + name + "=VALUE");
+                }
             } else if (value.startsWith("=")) {
                 value = value.substring(1);
             }
@@ -70,6 +73,19 @@ final class Invocation {
             throw usage(name + " is given twice");
         }
         options.computeIfAbsent(option.name(), unused -> new ArrayList<>()).add(value);
+    }
+
+    private static String optionName(String word) {
+        return word.startsWith("--") ? word.split("=")[0] : word.substring(0, 2);
+    }
+
+    private Optional<Command.Option> findOption(String name) {
+        return command.options().stream().filter(each -> each.matches(name)).findFirst();
+    }
+
+    /** A short option counts only by itself, because values such as {@code -old} begin like one. */
+    private boolean isOption(String word) {
+        return word.matches("(?s)--.+|-.") && findOption(optionName(word)).isPresent();
     }
 
     private void checkOperands() {

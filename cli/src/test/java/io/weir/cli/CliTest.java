@@ -144,6 +144,11 @@ class CliTest {
                 "status --token=hunter2; --token-file",
                 "status --server http://a:hunter2@127.0.0.1; without user",
                 "logs --route; needs a value",
+                "apply x -m --dry-run; -m needs a value",
+                "apply x --part --confirm=5m; --part needs a value",
+                "apply x --message -y; --message needs a value",
+                "apply x -m=--dry-run; no such file",
+                "apply x -m -old; no such file",
                 "logs --route a --route b; twice",
                 "apply x --yes=no; takes no value",
                 "apply x; no such file",
@@ -266,6 +271,22 @@ class CliTest {
         Files.writeString(file, "contexts: { no: &a { server: '" + url + "' }, 1.10: { <<: *a } }");
         assertThat(run("status --context c").err).contains("[1.10, no]");
         assertThat(run("status --context 1.10").err).doesNotContain("<<", "is missing");
+    }
+
+    @Test
+    void readsATokenBehindAByteOrderMark() throws IOException {
+        Files.writeString(folder.resolve("admin-token"), "\ufefft\r\n");
+        run("token whoami");
+        assertThat(requests).containsExactly("GET /v1/whoami Bearer t");
+    }
+
+    @Test
+    void namesTheFileOfAnInvalidContext() throws IOException {
+        Path file = Files.createDirectory(folder.resolve("weir")).resolve("config.yaml");
+        Files.writeString(file, "contexts: { a: { server: '" + url + "', ca-file: ~ } }");
+        assertThat(run("status --context a").err).contains(file + ": a: ca-file has no value");
+        Files.writeString(file, "current: a\1");
+        assertThat(run("status --context a").err).contains(file + ": ").doesNotContain("unexpected");
     }
 
     @Test
