@@ -29,7 +29,27 @@ public final class TextBody {
         return bytes(request, system, max).thenApply(TextBody::text);
     }
 
-    /** The same, without decoding. The part beyond the limit is read and dropped, for the reason given at {@link #discard}. */
+    /** For a body that is stored as it is, where no parser would notice that it is a form, compressed or incomplete. */
+    public static void requireWholeValue(HttpRequest request) {
+        if (request.entity().getContentType().mediaType().isMultipart()) {
+            throw AdminException.badRequest(
+                    "Content-Type",
+                    "The body is a form. Nothing was changed.",
+                    "the value itself, as curl --data-binary sends it");
+        }
+        if (request.getHeader("Content-Encoding")
+                .filter(coding -> !coding.value().equalsIgnoreCase("identity"))
+                .isPresent()) {
+            throw AdminException.badRequest(
+                    "Content-Encoding", "The body is encoded. Nothing was changed.", "the value itself");
+        }
+        if (request.getHeader("Content-Range").isPresent()) { // RFC 9110 §14.5
+            throw AdminException.badRequest(
+                    "Content-Range", "The body is partial. Nothing was changed.", "the whole value");
+        }
+    }
+
+    /** Reads without decoding. The part beyond the limit is read and dropped, for the reason given at {@link #discard}. */
     public static CompletionStage<ByteString> bytes(HttpRequest request, ActorSystem<?> system, long max) {
         if (request.entity().getContentLengthOption().orElse(0) > max) {
             boolean waitsForPermission = request.getHeader("Expect").isPresent();

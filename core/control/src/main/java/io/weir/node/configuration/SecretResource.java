@@ -148,6 +148,7 @@ final class SecretResource implements AdminExtension {
                     "Too many secrets",
                     "The limit is " + MAX_SECRETS + ". Delete unused ones.");
         }
+        TextBody.requireWholeValue(call.request());
         return TextBody.bytes(call.request(), system, NamedSecrets.MAX_VALUE_BYTES)
                 .thenComposeAsync(
                         body -> {
