@@ -61,6 +61,10 @@ public record AdminRequest(
         if (!value.equals("true") && !value.equals("false")) {
             throw AdminException.badRequest(name, "\"" + value + "\" is not a boolean.", "true or false");
         }
+        if (parameters().stream()
+                .anyMatch(other -> other.first().equals(name) && !other.second().equals(value))) {
+            throw AdminException.badRequest(name, "The query parameter is repeated with another value.", "one value");
+        }
         return value.equals("true");
     }
 

@@ -109,7 +109,9 @@ public final class AdminRoutes {
     }
 
     boolean acceptsPreview(Resource resource, AdminRequest call) {
-        return forPreviews.contains(resource) || forDryRuns.contains(resource) && call.flag("dry-run");
+        return forPreviews.contains(resource)
+                || forDryRuns.contains(resource)
+                        && call.query("dry-run").orElse("").equals("true");
     }
 
     boolean acceptsConsumerRole(Resource resource) {
