@@ -3,6 +3,7 @@ package io.weir.node.state;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.NamedFiles;
+import io.weir.node.support.Daemons;
 import io.weir.protocol.bundle.Bundle;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,9 +11,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +31,7 @@ public final class LocalSecrets implements Secrets {
     };
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalSecrets.class);
+    private static final Duration PIPE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Path folder;
     private final Map<String, String> environment;
@@ -31,6 +39,9 @@ public final class LocalSecrets implements Secrets {
 
     /** The variables of which the log has warned. */
     private final Set<String> undecodable = ConcurrentHashMap.newKeySet();
+
+    /** The reads that still wait for a writer. */
+    private final Map<Path, FutureTask<byte[]>> pipeReads = new ConcurrentHashMap<>();
 
     /** @param folder the base for relative paths */
     public LocalSecrets(Path folder, Map<String, String> environment) {
@@ -88,7 +99,42 @@ public final class LocalSecrets implements Secrets {
         } catch (InvalidPathException e) {
             throw new IOException(ref + " is not a path on this node", e);
         }
-        return read(path);
+        return Files.exists(path) && !Files.isRegularFile(path) && !Files.isDirectory(path)
+                ? readPipe(path, PIPE_TIMEOUT)
+                : read(path);
+    }
+
+    /**
+     * Opening a pipe blocks until it has a writer, and cannot be interrupted. That would hold up every later change, so another thread
+     * does it. Repeated attempts share that thread.
+     */
+    byte[] readPipe(Path path, Duration timeout) throws IOException {
+        FutureTask<byte[]> fresh = new FutureTask<>(() -> {
+            try {
+                return read(path);
+            } finally {
+                pipeReads.remove(path);
+            }
+        });
+        FutureTask<byte[]> pending = pipeReads.putIfAbsent(path, fresh);
+        if (pending == null) {
+            Daemons.start("weir-pipe-reader", fresh);
+        }
+        try {
+            return (pending == null ? fresh : pending)
+                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                    .clone();
+        } catch (TimeoutException e) {
+            throw new IOException(
+                    path + " is a pipe or a device, and has not delivered its content within " + timeout.toSeconds()
+                            + " s",
+                    e);
+        } catch (ExecutionException e) {
+            throw new IOException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while reading " + path, e);
+        }
     }
 
     private static byte[] read(Path path) throws IOException {

@@ -3,6 +3,7 @@ package io.weir.node.state;
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.NamedFiles;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -32,12 +33,22 @@ public final class SecretText {
         }
     }
 
-    /** ASCII text with a byte-order mark, as Notepad and PowerShell save it. Random bytes do not decode to ASCII. */
+    /**
+     * Text with a byte-order mark, as Notepad and PowerShell save it, becomes UTF-8 without one. Random bytes are often valid UTF-16, so
+     * that counts as text only if at least half of it is ASCII.
+     */
     private static byte[] withoutMark(byte[] saved) {
-        String text = NamedFiles.decodeAny(saved);
-        return saved.length > 0 && saved[0] < 0 && text.matches("[\\p{Print}\\s]+")
-                ? text.getBytes(StandardCharsets.US_ASCII)
-                : saved;
+        if (saved.length == 0 || saved[0] >= 0) {
+            return saved;
+        }
+        try {
+            String text = NamedFiles.decode(saved);
+            boolean isText = NamedFiles.charset(saved).equals(StandardCharsets.UTF_8)
+                    || 2 * text.chars().filter(c -> c < 128).count() >= text.length();
+            return isText && !BINARY.matcher(text).find() ? text.getBytes(StandardCharsets.UTF_8) : saved;
+        } catch (CharacterCodingException binary) {
+            return saved;
+        }
     }
 
     /** Removes trailing newlines left by editors. */
