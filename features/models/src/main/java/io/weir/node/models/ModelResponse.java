@@ -62,6 +62,10 @@ public final class ModelResponse implements JsonScanner.Members {
     private boolean hasOutput;
     private boolean hasContent;
     private boolean hasFinalUsage;
+
+    /** The latest usage has come before or with the first output. */
+    private boolean hasEarlyUsage;
+
     private boolean eventHasUsage;
     private boolean eventHasError;
     private @Nullable JsonNode failure;
@@ -117,7 +121,7 @@ public final class ModelResponse implements JsonScanner.Members {
         return switch (pointer.substring(pointer.lastIndexOf('/') + 1)) {
             case "usage", "usageMetadata", "service_tier", "duration", "error" -> true;
             case "model", "modelVersion" -> model.isEmpty();
-            case "choices" -> events && !hasOutput;
+            case "choices" -> events && (!hasOutput || hasEarlyUsage);
             default -> !hasOutput;
         };
     }
@@ -140,7 +144,10 @@ public final class ModelResponse implements JsonScanner.Members {
                 if (!pointer.startsWith("/message")) {
                     hasFinalUsage = true;
                     eventHasUsage = true;
+                    hasEarlyUsage = !hasOutput;
                     keepZeroOutput(value);
+                } else if (value.path("output_tokens").asLong() == 1) {
+                    usage.remove("output_tokens"); // the placeholder of message_start
                 }
             }
             case "service_tier" -> usage.set(name, value);
@@ -188,6 +195,10 @@ public final class ModelResponse implements JsonScanner.Members {
         if (error != null && hasOutput && (isArray || !eventHasUsage)) {
             hasFinalUsage = false;
         }
+        if (hasEarlyUsage && precedesOutput()) {
+            hasFinalUsage = false;
+            hasEarlyUsage = false;
+        }
         eventHasUsage = false;
         eventHasError = error != null;
         if (hasData && !hasOutput && failure == null) {
@@ -200,6 +211,13 @@ public final class ModelResponse implements JsonScanner.Members {
                             || current.path("choices").valueStream().anyMatch(ModelResponse::hasContent));
         }
         current.removeAll();
+    }
+
+    /** Whether the current event shows that an early usage does not cover the output. */
+    private boolean precedesOutput() {
+        return eventHasUsage
+                ? PRELUDE.contains(current.path("type").asText())
+                : current.path("choices").valueStream().anyMatch(ModelResponse::hasContent);
     }
 
     private boolean endsIn(String text) {
@@ -267,7 +285,7 @@ public final class ModelResponse implements JsonScanner.Members {
         return usage;
     }
 
-    /** False while a stream of Anthropic has only stated its input, and if an error has followed a running count. */
+    /** False while a stream has only the usage of its start, and if an error has followed a running count. */
     public boolean hasFinalUsage() {
         return hasFinalUsage;
     }

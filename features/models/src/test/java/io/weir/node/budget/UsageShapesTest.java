@@ -162,6 +162,28 @@ class UsageShapesTest {
         assertThat(read(body).failure() != null).isEqualTo(failed);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            false | {'type':'response.created','response':{'usage':{'output_tokens':0}}}~{'type':'response.output_text.delta'}~
+            true  | {'type':'response.created','response':{'usage':{}}}~{'type':'response.completed','response':{'usage':{'output_tokens':5}}}~
+            false | {'choices':[{'text':'a'}],'usage':{'completion_tokens':1}}~{'choices':[{'text':'b'}]}~[DONE]~
+            true  | {'choices':[{'text':'a'}],'usage':{'completion_tokens':1}}~{'choices':[{'text':'b'}],'usage':{'completion_tokens':2}}~
+            true  | {'choices':[{'text':'a'}],'usage':{'completion_tokens':1}}~{'choices':[{'finish_reason':'stop'}]}~[DONE]~
+            false | {'type':'message_start','message':{'usage':{'output_tokens':1}}}~{'type':'content_block_delta'}~{'usage':{'output_tokens':0}}~
+            true  | {'type':'message_start','message':{'usage':{'output_tokens':1}}}~{'type':'content_block_delta'}~{'usage':{'output_tokens':1}}~
+            true  | {'type':'message_start','message':{'usage':{'output_tokens':1}}}~{'usage':{'output_tokens':0}}~
+            """)
+    void aCountFromTheStartDoesNotCoverLaterOutput(boolean known, String body) {
+        ModelResponse response = read(body);
+
+        assertThat(response.hasFinalUsage() && Usage.statesOutput(ModelApi.CHAT, response.usage()))
+                .isEqualTo(known);
+    }
+
     @Test
     void anErrorInGeminisArrayLeavesTheUsageUnknown() {
         ModelResponse response = read("[{'usageMetadata':{'promptTokenCount':9}},{'error':{'code':503}}]");
