@@ -31,6 +31,7 @@ final class HiddenFailure implements ResponseTranslation {
 
     private static final Pattern OF_CLIENT = Pattern.compile(
             "(?i)invalid_(request|prompt|argument|image)|context_length|content_(filter|policy)|\\b400\\b");
+    private static final Pattern OF_PROVIDER = Pattern.compile("(?i)overloaded|server_error");
     private static final Pattern LIMITED =
             Pattern.compile("(?i)rate_limit|too_many_requests|resource_exhausted|\\b429\\b");
 
@@ -65,8 +66,11 @@ final class HiddenFailure implements ResponseTranslation {
         if (sent != 200) {
             return sent;
         }
-        // The code of a rate limit can come with the general type invalid_request_error.
-        return LIMITED.matcher(kind).find() ? 429 : OF_CLIENT.matcher(kind).find() ? 400 : 503;
+        // The code of a rate limit or an overload can come with the general type invalid_request_error.
+        if (LIMITED.matcher(kind).find()) {
+            return 429;
+        }
+        return OF_CLIENT.matcher(kind).find() && !OF_PROVIDER.matcher(kind).find() ? 400 : 503;
     }
 
     @Override

@@ -25,7 +25,15 @@ public final class ModelResponse implements JsonScanner.Members {
                     Stream.of("", "/response", "/message")
                             .flatMap(root -> Stream.of("/usage", "/service_tier", "/model", "/error")
                                     .map(member -> root + member)),
-                    Stream.of("/usageMetadata", "/modelVersion", "/duration", "/type", "/choices", "/code", "/message"))
+                    Stream.of(
+                            "/usageMetadata",
+                            "/modelVersion",
+                            "/duration",
+                            "/type",
+                            "/object",
+                            "/choices",
+                            "/code",
+                            "/message"))
             .toList());
 
     /** Events that precede any output. */
@@ -135,6 +143,9 @@ public final class ModelResponse implements JsonScanner.Members {
             return; // without its usage, a request costs its reservation
         }
         if (value.isNull()) {
+            if (pointer.equals("/choices")) {
+                current.putArray("choices");
+            }
             return;
         }
         String name = pointer.substring(pointer.lastIndexOf('/') + 1);
@@ -186,7 +197,7 @@ public final class ModelResponse implements JsonScanner.Members {
     }
 
     private void judge() {
-        boolean hasData = scanner.taken() > eventStart && (hasOutput || !(endsIn(":[DONE]") || endsIn(":null")));
+        boolean hasData = scanner.taken() > eventStart && (hasOutput || !isFiller());
         eventStart = scanner.taken();
         JsonNode error = error();
         // Gemini's array is judged as a whole, and only its items with output have a usage.
@@ -220,6 +231,11 @@ public final class ModelResponse implements JsonScanner.Members {
                 : current.path("choices").valueStream().anyMatch(ModelResponse::hasContent);
     }
 
+    /** Whether the event's data is empty, null or the end mark. Empty data is at most a space and the end of the line. */
+    private boolean isFiller() {
+        return endsIn(":[DONE]") || endsIn(":null") || (endsIn("data:") && scanner.taken() - eventStart <= 2);
+    }
+
     private boolean endsIn(String text) {
         for (int i = 0; i < text.length(); i++) {
             if ((byte) (tail >> i * Byte.SIZE) != text.charAt(text.length() - 1 - i)) {
@@ -236,7 +252,11 @@ public final class ModelResponse implements JsonScanner.Members {
             return error.isObject() ? error : JSON.createObjectNode().set("message", error);
         }
         String type = current.path("type").asText();
-        return type.equals("error") || type.equals("response.failed") ? current.deepCopy() : null;
+        return type.equals("error")
+                        || type.equals("response.failed")
+                        || current.path("object").asText().equals("error")
+                ? current.deepCopy()
+                : null;
     }
 
     /** Some servers write every member of their types, with an empty value where it does not apply. */
@@ -247,12 +267,13 @@ public final class ModelResponse implements JsonScanner.Members {
         return value.isTextual() ? value.textValue().isEmpty() : value.asDouble() == 0;
     }
 
-    /** A chat's first chunks may have only the role, or no choice at all. */
+    /** A chat's first chunks may have only the role or the results of a content filter, or no choice at all. */
     private static boolean isEmpty(JsonNode choices) {
         return choices.isArray()
                 && choices.valueStream()
-                        .allMatch(choice ->
-                                choice.has("delta") && isBlank(choice.path("finish_reason")) && !hasContent(choice));
+                        .allMatch(choice -> isBlank(choice.path("message"))
+                                && isBlank(choice.path("finish_reason"))
+                                && !hasContent(choice));
     }
 
     private static boolean hasContent(JsonNode choice) {

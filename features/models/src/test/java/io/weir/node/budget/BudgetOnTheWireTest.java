@@ -390,6 +390,7 @@ class BudgetOnTheWireTest {
                     """
             200 | 200 | : wait~data: {'type':'message_start','message':{'usage':{'input_tokens':9}}}~data: {'type':'error','error':{'type':'overloaded_error'}}~
             200 | 200 | data: {'error':{'type':'invalid_request_error','code':'rate_limit_exceeded'}}~
+            200 | 200 | data:~data: {'error':{'type':'invalid_request_error','code':'server_is_overloaded'}}~
             200 | 200 | {'error':{'code':502}}
             400 | 200 | {'error':{'type':'invalid_request_error','message':'Your credit balance is too low to access the API.'}}
             200 | 400 | data: {'type':'error','code':'context_length_exceeded','message':'too long'}~

@@ -152,6 +152,10 @@ class UsageShapesTest {
             false | {'choices':[{'message':{'content':'a'}}],'error':{'message':'','code':null}}
             false | {'choices':[{'delta':{'content':'a'}}],'error':''}~
             false | {'data':[],'error':{'code':0}}
+            true  | {'choices':[{'index':0,'content_filter_results':{}}]}~{'error':'busy'}~
+            true  | {'choices':null}~{'error':'busy'}~
+            true  | {'object':'error','type':'InternalServerError','code':500}~
+            false | {'choices':[{'message':{'content':'a'}}]}~{'error':'busy'}~
             true  | null~{'error':'busy'}~
             false | {'choices':[{'delta':{'content':'a'}}]}~{'error':{'code':502}}~
             false | {'type':'content_block_start'}~{'type':'error','error':{}}~
