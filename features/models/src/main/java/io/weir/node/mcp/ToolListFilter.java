@@ -67,6 +67,9 @@ final class ToolListFilter implements Filter {
         private boolean ended;
         private long reserved;
 
+        /** Whether the stream has had anything that a client can read. */
+        private boolean hasEvents;
+
         /** The message whose tools are being judged. */
         private @Nullable Judged judged;
 
@@ -140,7 +143,9 @@ final class ToolListFilter implements Filter {
                 readEvent(events, to);
                 return true;
             }
-            if (ended) {
+            if (ended && lists && events != null && !hasEvents) {
+                fail(MALFORMED, to);
+            } else if (ended) {
                 to.end(); // clients drop an incomplete event too
             } else if (events != null) {
                 input = NOTHING;
@@ -157,6 +162,7 @@ final class ToolListFilter implements Filter {
             while (data == null && position < input.length && reader.held() <= maxBytes) {
                 data = reader.take(input[position++], pass);
             }
+            hasEvents |= data != null || passed.size() > 0;
             to.body(passed.toByteArray());
             if (data != null) {
                 read(data, to);

@@ -312,6 +312,8 @@ class McpTest {
                         .doesNotEndWith("0\r\n\r\n");
             }
         }
+        respond(EVENTS, quoted("{'result':{'tools':[{'name':'drop'}]}}\n"));
+        assertUnreadable(post(LIST).body().substring("data: ".length()));
         respond(JSON + "Content-Encoding: unknown\r\n", "drop");
         assertUnreadable(post(LIST).body());
     }
