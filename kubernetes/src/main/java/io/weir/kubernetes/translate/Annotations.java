@@ -154,6 +154,11 @@ final class Annotations {
         return value;
     }
 
+    /** A {@link #value} that must match the regex. */
+    Optional<String> matching(String name, String regex, String expected) {
+        return value(name, text -> Optional.of(text).filter(one -> one.matches(regex)), expected);
+    }
+
     /** With the spellings of Go's {@code ParseBool}. */
     boolean flag(String name, boolean normal) {
         return value(name, Annotations::truth, "true or false").orElse(normal);

@@ -8,9 +8,11 @@ import io.weir.config.model.PasswordHash;
 import io.weir.config.parse.ServerUrls;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -167,8 +169,14 @@ final class IngressPolicies {
                     "the origin null, which any page can use, needs cors-allow-credentials: false");
             origins = origins.stream().filter(origin -> !origin.equals("null")).toList();
         }
+        origins = origins.stream().filter(this::isOrigin).toList();
+        if (origins.isEmpty()) {
+            annotations.warn("InvalidAnnotation", "CORS is not enabled: cors-allow-origin has no valid origin");
+            return Optional.empty();
+        }
         // ingress-nginx responds to every preflight, and browsers allow these methods even if they are not listed.
         List<String> methods = new ArrayList<>(annotations.list("cors-allow-methods", CORS_METHODS));
+        methods.replaceAll(method -> method.toUpperCase(Locale.ROOT));
         methods.addAll(List.of("GET", "HEAD", "POST"));
         ObjectNode fields = HttpFilters.cors(
                 origins,
@@ -178,14 +186,29 @@ final class IngressPolicies {
                 annotations.number("cors-max-age").orElse(1_728_000),
                 credentials);
         try {
-            Fragment trial = new Fragment();
-            trial.add(Item.POLICIES, path.ingress().itemName("cors"), path.ingress(), mapping("cors", fields));
-            trial.check(inputs);
+            checkCors(fields);
             return Optional.of(own("cors", "cors", fields));
         } catch (Problem.Failure e) {
             annotations.warn("InvalidAnnotation", "CORS is not enabled: " + e.getMessage());
             return Optional.empty();
         }
+    }
+
+    /** As in ingress-nginx, an invalid origin does not affect the others. */
+    private boolean isOrigin(String origin) {
+        try {
+            checkCors(HttpFilters.cors(List.of(origin), List.of("GET"), List.of(), List.of(), 1, false));
+            return true;
+        } catch (Problem.Failure e) {
+            annotations.warn("InvalidAnnotation", "an origin is ignored: " + e.getMessage());
+            return false;
+        }
+    }
+
+    private void checkCors(ObjectNode fields) {
+        Fragment trial = new Fragment();
+        trial.add(Item.POLICIES, path.ingress().itemName("cors"), path.ingress(), mapping("cors", fields));
+        trial.check(inputs);
     }
 
     private Optional<ObjectNode> authentication() {
@@ -241,13 +264,19 @@ final class IngressPolicies {
         }
         return mapping(
                 "realm",
-                annotations.text("auth-realm"),
+                annotations.matching("auth-realm", "[ -~&&[^\"\\\\]]+", "printable ASCII text without \" and \\"),
                 "users",
-                fragment.addSecret(Secrets.id(inputs, secret, map ? "@map" : "auth"), users));
+                fragment.addSecret(Secrets.id(inputs, secret, map ? "@map" : "auth"), firstOfEachUser(users)));
+    }
+
+    /** nginx uses the first line of a user, and the policy rejects a second. */
+    private static String firstOfEachUser(String users) {
+        Set<String> seen = new HashSet<>();
+        return users.lines().filter(line -> seen.add(line.split(":", 2)[0])).collect(Collectors.joining("\n"));
     }
 
     private ObjectNode external(String url) {
-        String target = Hosts.remoteUrl(withHost("auth-url", url));
+        String target = Hosts.remoteUrl(Literals.url(withHost("auth-url", url)));
         // ingress-nginx verifies no server. Such names cannot have a public certificate.
         boolean isInternal =
                 ServerUrls.host(URI.create(target)).matches("(?i)[^.]+|[\\d.]+|.*\\.(svc|local|internal)\\.?");
@@ -273,8 +302,7 @@ final class IngressPolicies {
     /** As in ingress-nginx, the address of the request is added as a parameter unless the URL has it. */
     private String login(String url) {
         String parameter = annotations.text("auth-signin-redirect-param").orElse("rd");
-        String text = url.replace("{", "%7B")
-                .replace("}", "%7D")
+        String text = Literals.url(url)
                 .replaceAll(
                         "=(\\$scheme|https?)(://|%3A%2F%2F)\\$(best_http_|http_)?host\\$(escaped_)?request_uri",
                         "={url}")

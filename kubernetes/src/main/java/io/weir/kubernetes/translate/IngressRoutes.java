@@ -308,9 +308,7 @@ record IngressRoutes(
     }
 
     private String location(String annotation, String text) {
-        return plain(
-                annotation,
-                groups(text.replace("{", "%7B").replace("}", "%7D")).replace("$request_uri", "{path}?{query}"));
+        return plain(annotation, groups(Literals.url(text)).replace("$request_uri", "{path}?{query}"));
     }
 
     /** Replaces {@code $1} to {@code $9}. In nginx, a group that the path lacks is empty. */

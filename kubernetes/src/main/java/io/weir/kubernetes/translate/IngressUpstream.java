@@ -181,14 +181,20 @@ final class IngressUpstream {
                         "cookie",
                         mapping(
                                 "name", balancing.text("session-cookie-name").orElse("INGRESSCOOKIE"),
-                                "path", balancing.text("session-cookie-path").orElse(ownPath),
+                                "path",
+                                        balancing
+                                                .matching("session-cookie-path", "/[!-:<-~]*", "a path")
+                                                .orElse(ownPath),
                                 "domain",
                                         balancing
                                                 .text("session-cookie-domain")
                                                 .map(domain -> domain.replaceFirst("^\\.", "")),
                                 "same-site",
                                         balancing
-                                                .text("session-cookie-samesite")
+                                                .matching(
+                                                        "session-cookie-samesite",
+                                                        "(?i)lax|strict|none",
+                                                        "Lax, Strict or None")
                                                 .map(value -> value.toLowerCase(Locale.ROOT)),
                                 "max-age",
                                         balancing

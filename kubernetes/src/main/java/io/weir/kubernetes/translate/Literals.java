@@ -13,12 +13,18 @@ import java.util.regex.Pattern;
 /** Writes the text of users so that the configuration does not read it as a pattern or a template. */
 final class Literals {
     private static final Pattern ESCAPE = Pattern.compile("%([0-9A-Fa-f]{2})|[^A-Za-z0-9/._~!$&'()*+,;=:@-]");
+    private static final Pattern NOT_IN_URL = Pattern.compile("[ \"<>^`{|}]|\\P{ASCII}");
 
     private Literals() {}
 
     /** In the normal form in which requests are matched (RFC 3986 §6.2.2). It has no braces and no segment {@code **}. */
     static String path(String text) {
         return ESCAPE.matcher(text).replaceAll(Literals::normal).replaceAll("(?<=/)\\*\\*(?=/|$)", "%2A%2A");
+    }
+
+    /** Encodes the printable characters that a URL cannot have, which include braces. */
+    static String url(String text) {
+        return NOT_IN_URL.matcher(text).replaceAll(found -> path(found.group()));
     }
 
     private static String normal(MatchResult found) {
