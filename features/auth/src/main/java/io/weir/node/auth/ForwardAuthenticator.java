@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
 final class ForwardAuthenticator implements Authenticator {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardAuthenticator.class);
     private static final HeaderName AUTHORIZATION = HeaderName.of("authorization");
+    private static final HeaderName COOKIE = HeaderName.of("cookie");
     private static final int MAX_BYTES = 64 * 1024;
     /** Limit on concurrent calls. */
     private static final int MAX_CONCURRENT_CALLS = 5_000;
@@ -54,6 +55,9 @@ final class ForwardAuthenticator implements Authenticator {
     private final AuthRequestBuilder question;
     private final HeaderName[] identityHeaders;
     private final boolean usesAuthorization;
+    /** Whether the server gets the client's cookies, and its own replace them for the backend. */
+    private final boolean exchangesCookies;
+
     private final CredentialStripper stripping;
     private final AtomicInteger activeCalls = new AtomicInteger();
     private final LogThrottle failureLog = new LogThrottle();
@@ -65,6 +69,9 @@ final class ForwardAuthenticator implements Authenticator {
         this.question = new AuthRequestBuilder(policy.requestFields(), policy.sendsOriginalUrl());
         this.usesAuthorization = policy.requestFields().stream()
                 .anyMatch(name -> name.equalsIgnoreCase("Authorization") || name.equals(Credential.ForwardAuth.ALL));
+        this.exchangesCookies = policy.responseFields().stream().anyMatch("Cookie"::equalsIgnoreCase)
+                && policy.requestFields().stream()
+                        .anyMatch(name -> name.equalsIgnoreCase("Cookie") || name.equals(Credential.ForwardAuth.ALL));
         this.stripping = parts.stripping();
         this.identityHeaders =
                 policy.responseFields().stream().map(HeaderName::loose).toArray(HeaderName[]::new);
@@ -72,21 +79,26 @@ final class ForwardAuthenticator implements Authenticator {
 
     @Override
     public Result authenticate(FilterContext exchange, AuthCallback later) {
+        String cookies = exchangesCookies ? exchange.request().header(COOKIE) : null;
         strip(exchange);
         if (activeCalls.incrementAndGet() > MAX_CONCURRENT_CALLS) {
             activeCalls.decrementAndGet();
             return undecided("too many requests wait for it");
         }
         CoreContext.of(exchange).extendWait(policy.timeout().toNanos());
-        ask(exchange).whenComplete((reply, failure) -> exchange.loop().execute(() -> {
+        ask(exchange, cookies).whenComplete((reply, failure) -> exchange.loop().execute(() -> {
             activeCalls.decrementAndGet();
             later.onResult(reply == null ? failed(exchange, failure) : decided(exchange, reply));
         }));
         return Result.PENDING;
     }
 
-    private CompletionStage<HttpCalls.Reply> ask(FilterContext exchange) {
+    private CompletionStage<HttpCalls.Reply> ask(FilterContext exchange, @Nullable String cookies) {
         try {
+            Map<String, String> fields = question.fields(exchange);
+            if (cookies != null) {
+                fields.put("Cookie", cookies);
+            }
             return CoreContext.of(exchange)
                     .callContext()
                     .send(
@@ -94,7 +106,7 @@ final class ForwardAuthenticator implements Authenticator {
                             new HttpCalls.Call(
                                             "GET",
                                             policy.url(),
-                                            question.fields(exchange),
+                                            fields,
                                             new byte[0],
                                             policy.timeout(),
                                             MAX_BYTES,
