@@ -34,7 +34,7 @@ final class AccelRedirectTest {
     private static final String HEADERS = WireMessage.lines(
                     "Content-Type: application/pdf",
                     "Content-Disposition: attachment",
-                    "Cache-Control: private, max-age=60",
+                    "Cache-Control: private, no-transform",
                     "Set-Cookie: seen=1",
                     "ETag: \"of-the-application\"",
                     "X-Runtime: 7")
@@ -48,6 +48,7 @@ final class AccelRedirectTest {
     @BeforeEach
     void start(@TempDir Path root) throws IOException {
         Files.writeString(root.resolve("a.txt"), "0123456789");
+        Files.writeString(root.resolve("large.txt"), "text".repeat(1000));
         Files.writeString(root.resolve("a b.txt"), "spaces");
         app = TestBackend.playing(connection -> {
             while (true) {
@@ -79,6 +80,7 @@ final class AccelRedirectTest {
                   - name: files
                     internal: true
                     match: { path: /files/**, not: { query: [excluded] } }
+                    policies: [small]
                     path-rewrite: { strip-prefix: /files }
                     files: { root: "%s" }
                   - { name: store, internal: true, match: { path: /store/** }, policies: [pages], to: store }
@@ -113,15 +115,18 @@ final class AccelRedirectTest {
         WireMessage response = get("/app/x?to=/files/a.txt", "Accept-Encoding: gzip\r\nOrigin: https://a.example\r\n");
 
         assertThat(response.body()).isEqualTo("0123456789");
+        assertThat(get("/app/x?to=/files/large.txt", "Accept-Encoding: gzip\r\n")
+                        .values("Content-Encoding"))
+                .isEmpty();
         assertThat(response.values("Content-Type")).containsExactly("application/pdf");
         assertThat(response.values("Content-Disposition")).containsExactly("attachment");
-        assertThat(response.values("Cache-Control")).containsExactly("private, max-age=60");
+        assertThat(response.values("Cache-Control")).containsExactly("private, no-transform");
         assertThat(response.values("Set-Cookie")).containsExactly("seen=1");
         assertThat(response.values("Access-Control-Allow-Origin")).containsExactly("https://a.example");
         assertThat(response.values("ETag")).singleElement().isNotEqualTo("\"of-the-application\"");
         assertThat(response.fields()).noneMatch(line -> line.startsWith("X-Accel") || line.startsWith("X-Runtime"));
-        Await.until(() -> "recorded", () -> !gateway.ended().isEmpty());
-        assertThat(gateway.ended()).extracting(EndedExchange::route).containsExactly("app");
+        Await.until(() -> "recorded", () -> gateway.ended().size() == 2);
+        assertThat(gateway.ended()).extracting(EndedExchange::route).containsOnly("app");
         assertThat(gateway.inFlight()).isZero();
     }
 
@@ -145,19 +150,20 @@ final class AccelRedirectTest {
     @Test
     void anotherUpstreamGetsAGetWithoutTheBody() {
         try (WireClient client = gateway.client()) {
-            WireMessage response = client.send("POST /app/x?to=/store/b?v=1 HTTP/1.1\r\nHost: a\r\nRange: bytes=0-\r\n"
-                            + "Origin: https://a.example\r\nContent-Length: 4\r\n\r\nbody")
+            WireMessage response = client.send(
+                            "POST /app/x?to=/store/b?v=1 HTTP/1.1\r\nHost: a\r\nRange: bytes=0-\r\n"
+                                    + "X-Accel-Mapping: /=/\r\nContent-Type: text/plain\r\nOrigin: https://a.example\r\nContent-Length: 4\r\n\r\nbody")
                     .answer();
 
             assertThat(response.body()).isEqualTo("stored");
             assertThat(response.values("Content-Type")).containsExactly("image/png");
-            assertThat(response.values("Cache-Control")).containsExactly("private, max-age=60");
+            assertThat(response.values("Cache-Control")).containsExactly("private, no-transform");
             assertThat(response.values("Set-Cookie")).containsExactlyInAnyOrder("store=1", "seen=1");
             assertThat(response.values("Access-Control-Allow-Origin")).hasSize(1);
             WireMessage forwarded = store.request();
             assertThat(forwarded.start()).isEqualTo("GET /store/b?v=1 HTTP/1.1");
             assertThat(forwarded.values("Range")).containsExactly("bytes=0-");
-            assertThat(forwarded.values("Content-Length")).isEmpty();
+            assertThat(forwarded.fields()).noneMatch(line -> line.matches("(Content|X-Accel)-.*"));
             assertThat(client.get("/store/b").status()).as("the next request").isEqualTo(403);
         }
     }
@@ -214,7 +220,7 @@ final class AccelRedirectTest {
 
         assertThat(response.problem()).isEqualTo("no-file");
         assertThat(response.values("Set-Cookie")).containsExactly("seen=1");
-        assertThat(response.fields()).noneMatch(line -> line.contains("attachment") || line.contains("max-age"));
+        assertThat(response.fields()).noneMatch(line -> line.contains("attachment") || line.contains("private"));
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -32,6 +33,10 @@ final class InternalRedirect {
     /** With {@code Set-Cookie}, these are the headers that nginx keeps. */
     private static final Set<String> KEPT =
             Set.of(CONTENT_TYPE, "content-disposition", "cache-control", "expires", "accept-ranges");
+
+    /** The client's headers that describe its body, or could cause another redirect. */
+    private static final Pattern DROPPED = Pattern.compile(
+            "content-(length|type|encoding)|transfer-encoding|expect|x.accel.(redirect|mapping)|x.sendfile.type");
 
     private static final Set<String> REPEATABLE = Set.of("set-cookie", "vary");
 
@@ -52,7 +57,7 @@ final class InternalRedirect {
     InternalRedirect(ParsedRequest request, RoutePlan route) {
         this.route = route;
         String query = request.hasQuery() ? "?" + request.text(request.queryStart(), request.queryEnd()) : "";
-        clientHead = head(request, request.methodText(), request.sentPath() + query, true);
+        clientHead = head(request, request.methodText(), request.sentPath() + query, name -> true);
         RequestParser.acceptingHiddenParents(client).parseWhole(clientHead);
         client.from(request);
         client.locateAs(request);
@@ -97,7 +102,7 @@ final class InternalRedirect {
         List<String> targets = targets(head);
         String method = client.method() == Method.HEAD ? "HEAD" : "GET";
         return (targets.size() == 1 ? RedirectTarget.of(targets.get(0)) : Optional.<String>empty())
-                .map(target -> head(client, method, target, false));
+                .map(target -> head(client, method, target, this::isForwarded));
     }
 
     private static void replace(List<String> lines, List<String> newer) {
@@ -146,17 +151,24 @@ final class InternalRedirect {
                 .forEach(line -> out.add(line).line());
     }
 
-    private static byte[] head(ParsedRequest request, String method, String target, boolean withBody) {
+    /** Whether the internal request has the client's header with this name. */
+    private boolean isForwarded(String name) {
+        if (name.equals("accept-encoding")) {
+            // The internal route decides about compression before its response gets the kept headers.
+            return select(replacing, "cache-control"::equals).stream()
+                    .noneMatch(line -> line.toLowerCase(Locale.ROOT).contains("no-transform"));
+        }
+        return !DROPPED.matcher(name).matches();
+    }
+
+    private static byte[] head(ParsedRequest request, String method, String target, Predicate<String> byName) {
         StringBuilder head = new StringBuilder(method + " " + target + (request.http10() ? " HTTP/1.0" : " HTTP/1.1"));
         head.append("\r\nHost: ").append(request.text(request.authorityStart(), request.authorityEnd()));
         HeaderTable fields = request.headers();
         for (int field = 0; field < fields.count(); field++) {
-            int known = fields.known(field);
-            boolean ofBody = known == KnownHeader.CONTENT_LENGTH
-                    || known == KnownHeader.TRANSFER_ENCODING
-                    || known == KnownHeader.EXPECT;
-            if (known != KnownHeader.HOST && (withBody || !ofBody)) {
-                head.append("\r\n").append(request.text(fields.nameStart(field), fields.valueEnd(field)));
+            String line = request.text(fields.nameStart(field), fields.valueEnd(field));
+            if (fields.known(field) != KnownHeader.HOST && byName.test(name(line))) {
+                head.append("\r\n").append(line);
             }
         }
         return head.append("\r\n\r\n").toString().getBytes(StandardCharsets.ISO_8859_1);
