@@ -251,13 +251,18 @@ final class ContentReader {
                 if (!inBranch) {
                     members.put(name, member(at));
                 } else if (!members.containsKey(name) && types.find(at) != null) {
-                    FormCheck.Member own = member(at);
-                    FormCheck.Member other = ofBranches.put(name, own);
-                    if (other != null && !other.isReadLike(own)) {
-                        throw new SchemaException(
-                                at, "has another type in another branch, which is not supported for form fields");
-                    }
+                    ofBranches.merge(
+                            name, memberOrText(at), (first, next) -> first.isReadLike(next) ? first : FormCheck.TEXT);
                 }
+            }
+        }
+
+        /** A field of one branch must not turn off the checks of the whole form. */
+        private FormCheck.Member memberOrText(String pointer) {
+            try {
+                return member(pointer);
+            } catch (SchemaException nested) {
+                return FormCheck.TEXT;
             }
         }
 

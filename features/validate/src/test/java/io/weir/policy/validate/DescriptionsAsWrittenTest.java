@@ -125,7 +125,8 @@ final class DescriptionsAsWrittenTest {
             3.0.3 | requestBody: { content: { "a/b+json; v=1": {}, "a/b+json; v=2": {} } }          | a/b+json;v=1;v=2 | 1    | false | ``
             3.0.3 | requestBody: { content: { FORM: { schema: { oneOf: [{ properties: { a: { type: integer } } }, { required: [b], properties: { a: {} } }] } } } } | FORM | a=1 | true | ``
             3.0.3 | requestBody: { content: { FORM: { schema: { anyOf: [{ properties: { a: { type: integer } } }, { properties: { a: { enum: [1] } } }] } } } } | FORM | a=b | false | ``
-            3.0.3 | requestBody: { content: { FORM: { schema: { anyOf: [{ properties: { a: { type: integer } } }, { properties: { a: { type: boolean } } }] } } } } | FORM | a=1 | true | another type in another branch
+            3.0.3 | requestBody: { content: { FORM: { schema: { anyOf: [{ properties: { a: { type: integer } } }, { properties: { a: { type: string } } }] } } } } | FORM | a=x | true | ``
+            3.0.3 | requestBody: { content: { FORM: { schema: { required: [b], anyOf: [{ properties: { a: { type: object } } }] } } } } | FORM | c=1 | false | ``
             3.0.3 | requestBody: { content: { FORM: { schema: { additionalProperties: { type: integer } } } } } | FORM | a=1  | true  | ``
             3.0.3 | requestBody: { $ref: other.yaml }                                               | text/plain       | a    | true  | is an external reference
             3.0.3 | requestBody: { content: { FORM: { schema: { properties: { a: { type: object } } } } } } | FORM     | a=1  | true  | not supported for form fields
