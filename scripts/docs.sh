@@ -7,34 +7,15 @@ need_site_tools() {
     mkdocs build --help 2>/dev/null | grep -q material || missing="$missing mkdocs-material"
 }
 
-# section TITLE FOLDER...: the pages of these folders for the navigation, in the order in which the index names them.
-section() {
-    echo "  - $1:"
-    shift
-    for folder; do
-        grep -o "]($folder/[^)#]*\.md" docs/README.md | awk '!seen[$0]++ { print "    - docs/" substr($0, 3) }'
-    done
-}
-
-# Builds target/site from the pages that the package has too. MkDocs fails on a link to any other file.
+# Builds target/site from the pages that the package has too, and a front page. MkDocs fails on a link to any other file.
 build_site() (
     cd "$root"
     rm -rf target/site-source
     mkdir -p target/site-source
     tar -c --exclude=target ./*.md docs examples | tar -x -C target/site-source
-    cp scripts/site.css target/site-source
-    {
-        cat scripts/mkdocs.yml
-        echo "nav:"
-        echo "  - Weir: README.md"
-        echo "  - Contents: docs/README.md"
-        section Guides start guides
-        section Concepts concepts
-        section Operate operate
-        section Reference reference
-        section Development dev
-    } >target/mkdocs.yml
-    mkdocs build --strict -f target/mkdocs.yml
+    cp scripts/site.css scripts/site/front.md scripts/site/cluster.svg target/site-source
+    cp core/control/src/main/resources/io/weir/node/admin/ui/icon.svg target/site-source
+    PYTHONDONTWRITEBYTECODE=1 mkdocs build --strict -f scripts/mkdocs.yml
 )
 
 # run_docs [--update | --pictures]
