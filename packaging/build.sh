@@ -1,5 +1,6 @@
 #!/bin/sh
 # Builds a tar.gz, a .deb, a .rpm and their checksums from an unpacked distribution. Run it as ./weir package.
+# It leaves out a package whose tool is missing, and says so.
 # The result depends only on the content of the files, and on the versions of tar, gzip, dpkg and rpm.
 # usage: build.sh DISTRIBUTION VERSION OUTPUT-FOLDER
 set -eu
@@ -22,6 +23,8 @@ mkdir -p "$tree/usr/lib" "$tree/usr/bin"
 cp -RL "$1" "$tree/usr/lib/weir"
 # Class archives differ each time, and fit only one Java.
 find "$tree/usr/lib/weir/jvm" -mindepth 1 -maxdepth 1 ! -name '*.args' -exec rm -rf {} +
+install -D -m 644 -t "$tree/usr/lib/weir/monitoring/grafana" "$here"/../docker/grafana/boards/*.json
+install -D -m 644 -t "$tree/usr/lib/weir/monitoring/prometheus" "$here/../docker/prometheus/rules.yml"
 cp "$tree/usr/lib/weir/sbom.cdx.json" "$output/weir-$version.cdx.json"
 printf '#!/bin/sh\nexec /usr/lib/weir/weir "$@"\n' >"$tree/usr/bin/weir"
 install -D -m 644 "$here/weir.service" "$tree/usr/lib/systemd/system/weir.service"
@@ -36,15 +39,19 @@ tar -c -f "$work/tar" -C "$tree/usr/lib" --format=gnu --sort=name --owner=0 --gr
     --transform "s:^weir:weir-$version:" weir
 gzip -n <"$work/tar" >"$output/weir-$version.tar.gz"
 
-rpmbuild --quiet -bb --define "_topdir $work/rpm" --define "_dbpath $work/db" --define "_rpmdir $output" \
-    --define "weir_version $version" --define "weir_tree $tree" --define "weir_scripts $here" "$here/weir.spec"
+build_rpm() {
+    rpmbuild --quiet -bb --define "_topdir $work/rpm" --define "_dbpath $work/db" --define "_rpmdir $output" \
+        --define "weir_version $version" --define "weir_tree $tree" --define "weir_scripts $here" "$here/weir.spec"
+}
 
-# The result of du would depend on the file system.
-size=$(find "$tree" -type f -printf '%s\n' | awk '{ kib += int(($1 + 1023) / 1024) } END { print kib }')
-install -D -m 755 -t "$tree/DEBIAN" "$here/postinst" "$here/prerm" "$here/postrm"
-(cd "$tree" && find etc -type f | sort | sed 's:^:/:') >"$tree/DEBIAN/conffiles"
-echo 'interest-noawait /usr/lib/jvm' >"$tree/DEBIAN/triggers"
-cat >"$tree/DEBIAN/control" <<CONTROL
+# It adds its own files to the tree, so it comes last.
+build_deb() {
+    # The result of du would depend on the file system.
+    size=$(find "$tree" -type f -printf '%s\n' | awk '{ kib += int(($1 + 1023) / 1024) } END { print kib }')
+    install -D -m 755 -t "$tree/DEBIAN" "$here/postinst" "$here/prerm" "$here/postrm"
+    (cd "$tree" && find etc -type f | sort | sed 's:^:/:') >"$tree/DEBIAN/conffiles"
+    echo 'interest-noawait /usr/lib/jvm' >"$tree/DEBIAN/triggers"
+    cat >"$tree/DEBIAN/control" <<CONTROL
 Package: weir
 Version: $version
 Architecture: all
@@ -57,9 +64,26 @@ Priority: optional
 Description: clustered API gateway and load balancer
  Its nodes share rate limits, sessions and configuration without a database.
 CONTROL
-find "$tree" -exec touch -d "@$SOURCE_DATE_EPOCH" {} +
-# Jars are compressed already.
-dpkg-deb --root-owner-group -Zgzip -z1 --build "$tree" "$output/weir_${version}_all.deb" >/dev/null
+    find "$tree" -exec touch -d "@$SOURCE_DATE_EPOCH" {} +
+    # Jars are compressed already.
+    dpkg-deb --root-owner-group -Zgzip -z1 --build "$tree" "$output/weir_${version}_all.deb" >/dev/null
+}
+
+# build FILE TOOL FUNCTION
+build() {
+    rm -f "$output/$1"
+    if command -v "$2" >/dev/null; then
+        "$3"
+        echo "$1" >>"$work/built"
+    else
+        echo "weir: $1 is left out, because $2 is not installed" >&2
+    fi
+}
+
+echo "weir-$version.tar.gz" >"$work/built"
+build "weir-$version-1.noarch.rpm" rpmbuild build_rpm
+build "weir_${version}_all.deb" dpkg-deb build_deb
+echo "weir-$version.cdx.json" >>"$work/built"
 
 cd "$output"
-sha256sum "weir-$version.tar.gz" "weir_${version}_all.deb" "weir-$version-1.noarch.rpm" "weir-$version.cdx.json" >SHA256SUMS
+xargs sha256sum <"$work/built" >SHA256SUMS
