@@ -293,7 +293,7 @@ class ImportComparisonTest {
         if (request.contains(RandomProxyConfigs.DOWNLOAD) && report.contains("drops the request's body")) {
             expected.computeIfPresent("body", (part, body) -> "");
         }
-        if (original.getOrDefault("file", "").endsWith("index.html") && explainsCaching(report)) {
+        if (explainsCaching(weir, report)) {
             expected.remove("Cache-Control");
             actual.remove("Cache-Control");
         }
@@ -316,8 +316,9 @@ class ImportComparisonTest {
         return expected.equals(actual);
     }
 
-    private static boolean explainsCaching(String report) {
-        return report.contains("the fallback of try_files") || report.contains("the index of a folder");
+    private static boolean explainsCaching(Map<String, String> weir, String report) {
+        return "no-cache".equals(weir.get("Cache-Control")) && report.contains("has Cache-Control: no-cache")
+                || weir.getOrDefault("file", "").endsWith("index.html") && report.contains("the index of a folder");
     }
 
     private static boolean explainsResponseHeader(Map<String, String> original, String report) {
