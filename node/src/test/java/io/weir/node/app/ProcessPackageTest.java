@@ -92,7 +92,12 @@ class ProcessPackageTest {
                         "weir_1.2.3_all.deb: OK",
                         "weir-1.2.3.cdx.json: OK");
         assertThat(run("tar", "tzf", second + ".out/weir-1.2.3.tar.gz").lines())
-                .contains("weir-1.2.3/weir", "weir-1.2.3/sbom.cdx.json", "weir-1.2.3/jvm/node.args", "weir-1.2.3/monitoring/grafana/overview.json", "weir-1.2.3/monitoring/prometheus/rules.yml");
+                .contains(
+                        "weir-1.2.3/weir",
+                        "weir-1.2.3/sbom.cdx.json",
+                        "weir-1.2.3/jvm/node.args",
+                        "weir-1.2.3/monitoring/grafana/overview.json",
+                        "weir-1.2.3/monitoring/prometheus/rules.yml");
         // Two builds within a second would hide the time of the build.
         assertThat(run(
                         "rpm",
@@ -110,7 +115,8 @@ class ProcessPackageTest {
         String withoutTools = "mkdir $1/bin; ln -s /usr/bin/* $1/bin; rm $1/bin/rpmbuild $1/bin/dpkg-deb;"
                 + " PATH=$1/bin ../packaging/build.sh $0 1.2.3 $1/out 2>&1; cut -c 67- $1/out/SHA256SUMS";
 
-        assertThat(run("sh", "-ec", withoutTools, distribution().toString(), folder.toString()).lines())
+        assertThat(run("sh", "-ec", withoutTools, distribution().toString(), folder.toString())
+                        .lines())
                 .containsExactly(
                         "weir: weir-1.2.3-1.noarch.rpm is left out, because rpmbuild is not installed",
                         "weir: weir_1.2.3_all.deb is left out, because dpkg-deb is not installed",
