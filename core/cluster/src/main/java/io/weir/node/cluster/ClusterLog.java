@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -358,10 +359,25 @@ public final class ClusterLog implements Extension {
         return report(position, false);
     }
 
+    /** A node that returns during the wait is no longer listed as cut off, but may serve without the command. So it is asked too. */
     private CompletionStage<ReplicationResult> report(Position position, boolean onArrival) {
-        Members members = Members.of(system());
         Map<String, CompletableFuture<Boolean>> replies = new TreeMap<>();
+        return askOthers(replies, position, onArrival)
+                .thenCompose(done -> CutOffNodes.get(system()).names())
+                .thenCompose(cutOff -> askOthers(replies, position, onArrival)
+                        .thenApply(done -> new ReplicationResult(names(replies, true), names(replies, false), true)
+                                .missingAlso(cutOff)));
+    }
+
+    /** Adds the replies of the members that have not been asked, and waits for them. */
+    private CompletionStage<Void> askOthers(
+            Map<String, CompletableFuture<Boolean>> replies, Position position, boolean onArrival) {
+        Members members = Members.of(system());
+        Set<String> asked = Set.copyOf(replies.keySet());
         for (Member member : members.expected()) {
+            if (asked.contains(Members.name(member))) {
+                continue;
+            }
             CompletableFuture<Boolean> reply = members.isReachable(member)
                     ? client.await(
                                     member.address().toString(),
@@ -372,10 +388,7 @@ public final class ClusterLog implements Extension {
                     : CompletableFuture.completedFuture(false);
             replies.merge(Members.name(member), reply, (one, other) -> one.thenCombine(other, Boolean::logicalAnd));
         }
-        return CompletableFuture.allOf(replies.values().toArray(CompletableFuture<?>[]::new))
-                .thenCompose(done -> CutOffNodes.get(system()).names())
-                .thenApply(cutOff ->
-                        new ReplicationResult(names(replies, true), names(replies, false), true).missingAlso(cutOff));
+        return CompletableFuture.allOf(replies.values().toArray(CompletableFuture<?>[]::new));
     }
 
     private static List<String> names(Map<String, CompletableFuture<Boolean>> replies, boolean applied) {

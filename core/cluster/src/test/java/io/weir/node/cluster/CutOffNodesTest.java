@@ -2,7 +2,9 @@ package io.weir.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.log.Position;
 import io.weir.node.support.Daemons;
+import io.weir.node.support.ReplicationResult;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import java.net.InetAddress;
@@ -105,6 +107,30 @@ final class CutOffNodesTest {
                     assertThat(report.get(Await.SECONDS, TimeUnit.SECONDS)).containsExactly(name);
                 }
             }
+        }
+    }
+
+    /** It is no member when the wait begins, and not cut off when it ends. */
+    @Test
+    void aNodeThatJoinsWhileAChangeWaitsIsAskedToo(@TempDir Path directory) throws Exception {
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory, CutOffNodes::get)) {
+            ClusterLog log = ClusterLog.get(cluster.system(0));
+            Position later =
+                    new Position(log.position().history(), log.position().index() + 100);
+            CompletableFuture<ReplicationResult> report = log.report(later).toCompletableFuture();
+
+            ActorSystem<Void> edge = cluster.startEdge(0);
+            Await.until(
+                    () -> "it has joined",
+                    () -> ClusterLog.get(edge).caughtUp()
+                            && Members.of(cluster.system(0)).expected().size() == 2);
+            assertThat(report).isNotDone();
+            SharedEntries entries = SharedEntries.start(cluster.system(0), "test", changed -> {});
+            for (int write = 0; !log.position().includes(later); write++) {
+                entries.put("id", "text " + write).toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
+            }
+
+            assertThat(report.get(Await.SECONDS, TimeUnit.SECONDS).applied()).contains("edge-0");
         }
     }
 

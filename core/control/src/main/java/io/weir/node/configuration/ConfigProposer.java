@@ -20,6 +20,8 @@ import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -375,24 +377,33 @@ final class ConfigProposer {
                             new Outcome.Unknown(mark.base(), "no majority of the voters has confirmed it in time"));
         }
 
+        /** A node that returns during the wait is no longer listed as cut off, but may still compile. So it is asked too. */
         private CompletionStage<Outcome> confirm(ConfigMark mark, Position position, Set<String> away) {
-            Duration timeout = left().plus(REPLY_GRACE);
-            ConfigFollower.Confirm request = new ConfigFollower.Confirm(mark.number(), position, timeout.toMillis());
-            return calls.gather(node -> away.contains(node)
-                            ? CompletableFuture.completedFuture(false)
-                            : calls.call(node, ConfigFollower.CONFIRM, request, timeout)
-                                    .exceptionally(failure -> !StagingWait.isAway(calls, node, failure)))
-                    .thenApply(replies -> new Outcome.Accepted(
+            Set<String> asked = new HashSet<>(away);
+            return unconfirmed(mark, position, asked).thenCompose(first -> unconfirmed(mark, position, asked)
+                    .thenApply(late -> new Outcome.Accepted(
                             mark.number(),
                             hash,
-                            Stream.concat(
-                                            away.stream(),
-                                            replies.byNode().entrySet().stream()
-                                                    .filter(reply -> !reply.getValue())
-                                                    .map(Map.Entry::getKey))
-                                    .distinct()
+                            Stream.of(away, first, late)
+                                    .flatMap(Collection::stream)
                                     .sorted()
-                                    .toList()));
+                                    .toList())));
+        }
+
+        /** Asks the members that are not among those asked, and adds them there. */
+        private CompletionStage<List<String>> unconfirmed(ConfigMark mark, Position position, Set<String> asked) {
+            List<String> nodes = calls.members().stream()
+                    .filter(node -> !asked.contains(node))
+                    .toList();
+            asked.addAll(nodes);
+            Duration timeout = left().plus(REPLY_GRACE);
+            ConfigFollower.Confirm request = new ConfigFollower.Confirm(mark.number(), position, timeout.toMillis());
+            return calls.gather(nodes, node -> calls.call(node, ConfigFollower.CONFIRM, request, timeout)
+                            .exceptionally(failure -> !StagingWait.isAway(calls, node, failure)))
+                    .thenApply(replies -> replies.byNode().entrySet().stream()
+                            .filter(reply -> !reply.getValue())
+                            .map(Map.Entry::getKey)
+                            .toList());
         }
     }
 }
