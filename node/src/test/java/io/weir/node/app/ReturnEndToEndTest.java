@@ -53,6 +53,7 @@ class ReturnEndToEndTest {
         try (EmbeddedCluster cluster = start(folder, 3)) {
             cutOff(cluster, 2);
             assertThat(change(cluster, 0, "second")).contains("\"missing\":[\"node-2\"]");
+            assertThat(get(cluster, 2, STORED).body()).isEqualTo("first");
             String leaked = "{\"kind\":\"api-key\",\"value\":\"" + Hashes.sha256(LEAKED) + "\"}";
             assertThat(cluster.post(0, "/v1/revocations", leaked, cluster.token())
                             .statusCode())
@@ -63,9 +64,10 @@ class ReturnEndToEndTest {
                 secondCut.await();
             }
             Await.until(() -> "it is ready without a cluster", () -> cluster.isReady(2));
-            IntStream.range(0, 20)
-                    .forEach(i -> assertThat(get(cluster, 2, STORED).body()).isEqualTo("first"));
             assertThat(change(cluster, 0, "third")).contains("\"missing\":[\"node-2\"]");
+            // Its voter can catch up between the two cuts, before the node learns of its removal.
+            IntStream.range(0, 20)
+                    .forEach(i -> assertThat(get(cluster, 2, STORED).body()).isIn("first", "second"));
 
             cluster.links.heal();
             Await.until(() -> "it has caught up", () -> {
