@@ -300,16 +300,25 @@ public final class LogJoin {
         }
     }
 
-    /** The members of another cluster that has the voters on its side, while this node has not. */
+    /**
+     * The members of another cluster that has the voters on its side, while this node's cluster has not. A node that has just been promoted
+     * does not vote yet, and may hear a removed member that it has never known and that still reports a majority.
+     */
     private List<Peer> otherCluster(LogStatus status, View view) {
-        if (!view.isolated && status.votes()) {
-            return List.of();
-        }
-        return (status.hasLog() ? status.withSameLog() : status.alive())
+        List<Peer> members = (status.hasLog() ? status.withSameLog() : status.alive())
                 .stream()
                         .filter(peer -> peer.history().exists() && isRunningMember(peer))
-                        .filter(peer -> peer.presence().majority() || peer.role() == Peer.Role.LEADER)
-                        .filter(peer -> !knownMembers.contains(peer.presence().uid()))
                         .toList();
+        boolean hasVoters = status.votes()
+                || members.stream()
+                        .anyMatch(peer -> peer.presence().majority()
+                                && view.cores.contains(peer.presence().uid()));
+        if (!view.isolated && hasVoters) {
+            return List.of();
+        }
+        return members.stream()
+                .filter(peer -> peer.presence().majority() || peer.role() == Peer.Role.LEADER)
+                .filter(peer -> !knownMembers.contains(peer.presence().uid()))
+                .toList();
     }
 }

@@ -2,6 +2,7 @@ package io.weir.node.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.cluster.decide.NodeLife.Standing;
 import io.weir.node.log.Frame;
 import io.weir.node.log.History;
 import io.weir.node.log.LogStatus;
@@ -12,7 +13,9 @@ import io.weir.node.log.Peer.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Two of three nodes have crashed and start again, while the third one serves alone. */
@@ -109,6 +112,53 @@ class LogJoinTest {
         assertThat(LogJoin.givesWay(survivor, List.of(leader), 0)).isFalse();
         assertThat(LogJoin.givesWay(survivor, List.of(leader, serving), 0)).isTrue();
         assertThat(LogJoin.givesWay(survivor, List.of(leader), LONG_NANOS)).isTrue();
+    }
+
+    @Test
+    void aPromotedNodeDoesNotFollowTheRemovedMemberThatItReplaces() {
+        Peer removed = peer(new Presence(6, true, true, true), Role.FOLLOWER, Phase.RUNNING);
+        Peer own = peer(SERVING, Role.LEADER, Phase.RUNNING);
+
+        assertThat(joinsAgain(false, own, removed)).isFalse();
+        assertThat(joinsAgain(true, own, removed))
+                .as("cut off from its cluster")
+                .isTrue();
+        assertThat(joinsAgain(false, peer(ALONE, Role.APART, Phase.RUNNING), removed))
+                .as("in a cluster without the voters")
+                .isTrue();
+    }
+
+    /** Whether a member that does not vote ends its actor system, when it hears a node of its cluster and one that it does not know. */
+    private static boolean joinsAgain(boolean isolated, Peer own, Peer unknown) {
+        AtomicBoolean again = new AtomicBoolean();
+        LogJoin.Effects effects = new LogJoin.Effects() {
+            @Override
+            public void join(String address) {}
+
+            @Override
+            public void formAlone() {}
+
+            @Override
+            public void joinAgain() {
+                again.set(true);
+            }
+
+            @Override
+            public void waitFor(String reason) {}
+
+            @Override
+            public void warn(String message) {}
+        };
+        Peer self = peer(new Presence(7, true, true, true), Role.APART, Phase.RUNNING);
+        new LogJoin(Optional.empty(), Duration.ofSeconds(10), false, effects, 0)
+                .onStatus(
+                        new LogStatus(self, List.of(), List.of(own, unknown), Set.of(), ""),
+                        new LogJoin.View(
+                                Standing.MEMBER,
+                                isolated,
+                                List.of(7L, own.presence().uid())),
+                        0);
+        return again.get();
     }
 
     @Test
