@@ -1,6 +1,5 @@
 package io.weir.protocol.http;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,8 +42,7 @@ public record UpgradeOffer(List<String> protocols) {
         List<String> protocols = new ArrayList<>();
         for (int field = 0; field < fields.count(); field++) {
             if (fields.known(field) == KnownHeader.UPGRADE) {
-                int start = fields.valueStart(field);
-                String value = new String(buffer, start, fields.valueEnd(field) - start, StandardCharsets.ISO_8859_1);
+                String value = Octets.latin1(buffer, fields.valueStart(field), fields.valueEnd(field));
                 protocols.addAll(List.of(value.split("[ \t]*,[ \t]*")));
             }
         }

@@ -9,6 +9,7 @@ import io.weir.policy.api.Identity;
 import io.weir.protocol.http.ClientLocation;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
+import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
@@ -272,9 +273,8 @@ public final class CompiledTemplate {
     }
 
     private static String value(ParsedResponse response, int field) {
-        int start = response.headers().valueStart(field);
-        return new String(
-                response.buffer(), start, response.headers().valueEnd(field) - start, StandardCharsets.ISO_8859_1);
+        HeaderTable fields = response.headers();
+        return Octets.latin1(response.buffer(), fields.valueStart(field), fields.valueEnd(field));
     }
 
     /** The context of a template value, which determines its encoding. */

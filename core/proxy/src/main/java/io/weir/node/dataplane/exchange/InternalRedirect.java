@@ -7,6 +7,7 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.Method;
+import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.RequestParser;
@@ -73,7 +74,7 @@ final class InternalRedirect {
         for (int field = 0; field < fields.count(); field++) {
             if (REDIRECT.matches(head.buffer(), fields.nameStart(field), fields.nameEnd(field))
                     && fields.valueStart(field) < fields.valueEnd(field)) {
-                values.add(text(head.buffer(), fields.valueStart(field), fields.valueEnd(field)));
+                values.add(Octets.latin1(head.buffer(), fields.valueStart(field), fields.valueEnd(field)));
             }
         }
         return values;
@@ -94,7 +95,9 @@ final class InternalRedirect {
         replace(replacing, select(lines, KEPT::contains));
         replace(
                 added,
-                text(changes.extraLines(), 0, changes.extraLength()).lines().toList());
+                Octets.latin1(changes.extraLines(), 0, changes.extraLength())
+                        .lines()
+                        .toList());
         added.addAll(select(lines, "set-cookie"::equals));
         if (changes.sessionCookie != null) {
             added.add("Set-Cookie: " + changes.sessionCookie);
@@ -137,7 +140,8 @@ final class InternalRedirect {
         List<String> lines = new ArrayList<>(lines(head));
         boolean hasType = forwarded && names(lines).contains(CONTENT_TYPE);
         replace(lines, select(replacing, name -> !hasType || !name.equals(CONTENT_TYPE)));
-        lines.add(0, text(head.buffer(), 0, head.headers().lineStart(0)).strip());
+        lines.add(
+                0, Octets.latin1(head.buffer(), 0, head.headers().lineStart(0)).strip());
         byte[] bytes = (String.join("\r\n", lines) + "\r\n\r\n").getBytes(StandardCharsets.ISO_8859_1);
         ParsedResponse amended = new ParsedResponse();
         return amended.parse(bytes, bytes.length) > 0 ? amended : head;
@@ -145,8 +149,8 @@ final class InternalRedirect {
 
     /** Adds the cookies to the head in {@code out}, and those lines of earlier policies that it lacks. */
     void addLines(HeadBuffer out) {
-        Set<String> present =
-                names(text(out.bytes(), 0, out.length()).lines().skip(1).toList());
+        Set<String> present = names(
+                Octets.latin1(out.bytes(), 0, out.length()).lines().skip(1).toList());
         select(added, name -> REPEATABLE.contains(name) || !present.contains(name))
                 .forEach(line -> out.add(line).line());
     }
@@ -175,7 +179,10 @@ final class InternalRedirect {
     }
 
     private static List<String> lines(ParsedResponse head) {
-        return text(head.buffer(), head.headers().lineStart(0), head.headers().end())
+        return Octets.latin1(
+                        head.buffer(),
+                        head.headers().lineStart(0),
+                        head.headers().end())
                 .lines()
                 .toList();
     }
@@ -190,9 +197,5 @@ final class InternalRedirect {
 
     private static String name(String line) {
         return line.substring(0, line.indexOf(':')).toLowerCase(Locale.ROOT);
-    }
-
-    private static String text(byte[] bytes, int start, int end) {
-        return new String(bytes, start, end - start, StandardCharsets.ISO_8859_1);
     }
 }
