@@ -97,14 +97,32 @@ record VoterPlan(String self, Group group, List<Heard> heard, UnaryOperator<Stri
 
     private Optional<Step> forLearners() {
         for (VoterId learner : learners()) {
-            if (!is(learner, Peer.Phase.RUNNING)) {
+            if (!is(learner, Peer.Phase.RUNNING) || hasLostAppointment(learner)) {
                 return Optional.of(new Step(Action.REMOVE, learner));
             }
-            if (stored(learner) >= group.index()) {
+            if (stored(learner) >= group.index() && !waitsForPredecessor(learner)) {
                 return Optional.of(seat(learner));
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * Whether the voter that this learner was to replace runs again. Their region could have half of the votes with both of them, so
+     * that its loss would end the majority. The learner resigns when that voter is back in the cluster.
+     */
+    private boolean waitsForPredecessor(VoterId learner) {
+        String predecessor = candidacy(learner).succeeds();
+        return !region(learner).isEmpty() && staying().stream().map(this::name).anyMatch(predecessor::equals);
+    }
+
+    /** A learner that has restarted does not know whom it replaces. In a region it has to ask for its role again. */
+    private boolean hasLostAppointment(VoterId learner) {
+        return !region(learner).isEmpty() && !candidacy(learner).stands();
+    }
+
+    private Peer.Candidacy candidacy(VoterId node) {
+        return of(node).map(one -> one.peer().presence().candidacy()).orElse(Peer.Candidacy.NONE);
     }
 
     /**
@@ -125,7 +143,7 @@ record VoterPlan(String self, Group group, List<Heard> heard, UnaryOperator<Stri
                 .filter(one -> one.alive()
                         && one.admissible()
                         && one.peer().presence().candidacy().stands()
-                        && learners().isEmpty())
+                        && learners().stream().allMatch(this::waitsForPredecessor))
                 .map(Heard::peer)
                 .filter(peer -> peer.stored() == 0 && peer.phase() == Peer.Phase.RUNNING && !group.has(peer.id()))
                 .min(Comparator.comparing(Peer::name))

@@ -55,6 +55,15 @@ class VoterPlanTest {
             a b c:gone:eu d:learner:eu       | RETIRE c
             a b c:gone:eu d:learner:us       | PROMOTE d
             a b:leaving:us c:away:eu d:us    | REMOVE b
+            a b c:eu d:learner:for-c:eu      | none
+            a b c:eu d:learner:for-c:eu e:new | ADMIT e
+            a b c:eu d:learner:for-c:eu e:learner | PROMOTE e
+            a b c:eu d:learner:for-c:eu:away | REMOVE d
+            a b c:eu:away d:learner:for-c:eu | REMOVE c
+            a b c:eu:stopping d:learner:for-c:eu | PROMOTE d
+            a b c:eu d:learner:eu            | PROMOTE d
+            a b c:eu d:learner:eu:undecided  | REMOVE d
+            a b c d:learner:undecided        | PROMOTE d
             a b c d:leaving:resigns          | REMOVE d
             """)
     void choosesTheNextStep(String nodes, String step) {
