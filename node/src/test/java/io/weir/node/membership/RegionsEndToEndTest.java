@@ -72,6 +72,37 @@ class RegionsEndToEndTest {
         }
     }
 
+    /** The core node is no seed, and has left the members in order, so the edge node knows only its address. */
+    @Test
+    void anEdgeNodeFindsTheCoreNodeOfItsRegionThatStartsInACut(@TempDir Path folder) throws IOException {
+        try (EmbeddedCluster cluster = EmbeddedCluster.prepare(
+                folder,
+                4,
+                "0:weir.node.region=eu",
+                "1:weir.node.region=ap",
+                "2:weir.node.region=us",
+                "3:weir.node.region=us",
+                "3:weir.node.role=edge",
+                "2:pekko.cluster.weir.start-alone-after=1s")) {
+            Files.writeString(folder.resolve("weir.yaml"), cluster.document(DOCUMENT));
+            cluster.set(
+                    "weir.cluster.seeds=127.0.0.1:" + cluster.clusterPort(0) + ",127.0.0.1:" + cluster.clusterPort(1));
+            cluster.startAll();
+            awaitVoters(cluster, "node-0 eu, node-1 ap, node-2 us");
+            cluster.node(2).terminate();
+            cluster.node(3).terminate();
+            cluster.startAgain(3);
+
+            cluster.links.cut((from, to) -> (from < 2) != (to < 2));
+            cluster.startAgain(2);
+
+            Await.until(() -> "the edge node has that node as a member", () -> json(cluster.get(3, "/v1/cluster"))
+                    .path("members")
+                    .findValuesAsText("name")
+                    .contains("node-2"));
+        }
+    }
+
     private void changeRegions(EmbeddedCluster cluster) {
         stop(cluster, 2);
         cluster.set("2:weir.node.region=us");

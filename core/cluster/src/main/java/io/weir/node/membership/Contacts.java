@@ -54,6 +54,9 @@ final class Contacts {
     private final Set<String> replied = new HashSet<>();
     private volatile KnownCores known;
     private volatile List<String> referred = List.of();
+    /** The core nodes that have replied without a majority since a member has last replied. */
+    private volatile List<String> isolated = List.of();
+
     private volatile boolean clusterExists;
     private @Nullable Applicant applicant;
     private CompletableFuture<Verdict> verdict = new CompletableFuture<>();
@@ -114,6 +117,15 @@ final class Contacts {
     /** Any thread. The core nodes that a member has named last. */
     List<Address> referred() {
         return referred.stream().map(AddressFromURIString::parse).toList();
+    }
+
+    /** Any thread. The nodes that an edge node asks for a home. In a region that is cut off, no member can name its core node. */
+    CompletionStage<List<Address>> homes() {
+        return seeds().thenApply(seeds -> Stream.of(
+                        referred().stream(), isolated.stream().map(AddressFromURIString::parse), seeds.stream())
+                .flatMap(addresses -> addresses)
+                .distinct()
+                .toList());
     }
 
     /** Any thread. The configured seeds and the nodes behind the discovery service. */
@@ -258,6 +270,9 @@ final class Contacts {
         List<String> cores = reply.cores();
         clusterExists = clusterExists || reply.founded();
         CoreLog.get(system).meet(cores);
+        isolated = reply.member()
+                ? List.of()
+                : Stream.concat(isolated.stream(), cores.stream()).distinct().toList();
         List<String> before = referred;
         if (reply.member() || before.isEmpty()) {
             referred = cores;

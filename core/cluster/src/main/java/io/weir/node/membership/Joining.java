@@ -33,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -237,7 +236,7 @@ final class Joining {
             if (!settings.region().isEmpty() && settings.isolated() != NodeSettings.IsolationMode.STOP) {
                 ClusterLog.get(system).startAlone();
             }
-            EdgeLink.join(system, () -> contacts.seeds().thenApply(this::withReferred));
+            EdgeLink.join(system, contacts::homes);
             return;
         }
         logOpened.join();
@@ -260,12 +259,6 @@ final class Joining {
     /** Whether the member system ends because the node becomes an edge node. */
     boolean changesRole() {
         return changesRole;
-    }
-
-    private List<Address> withReferred(List<Address> seeds) {
-        return Stream.concat(contacts.referred().stream(), seeds.stream())
-                .distinct()
-                .toList();
     }
 
     private void followLog(boolean forced, Consumer<String> waiting) {
