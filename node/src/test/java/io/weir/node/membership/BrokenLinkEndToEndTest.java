@@ -155,6 +155,22 @@ class BrokenLinkEndToEndTest {
         assertThat(cluster.node(member).output()).doesNotContain("joins again");
     }
 
+    /** The third node has restarted, so no node that the removed end reaches knows it as a former member. */
+    @Test
+    void aRemovedEndLearnsOfItsRemovalFromANodeThatHasNeverKnownIt() {
+        cluster = EmbeddedCluster.start(folder, 3, document("first"));
+        cluster.links.isolate(2);
+        Await.until(() -> "its removal", () -> cluster.node(0).output().contains("has been removed from the cluster"));
+        cluster.node(1).kill();
+        cluster.startAgain(1);
+        change(0, "second");
+
+        cluster.links.heal((from, to) -> from + to == 3);
+
+        Await.until(() -> "it starts over", () -> cluster.node(2).output().contains("joins again"));
+        Await.until(() -> "it has the change", () -> text(2).equals("second"));
+    }
+
     @Test
     void anEdgeNodeWithoutALinkToTheLeaderWorksThroughItsHome() {
         cluster = EmbeddedCluster.start(folder, 4, document("first"), "3:weir.node.role=edge");

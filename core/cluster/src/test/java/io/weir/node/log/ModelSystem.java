@@ -30,6 +30,9 @@ final class ModelSystem {
 
     private final World world;
     private final Set<ModelSystem> removed = new HashSet<>();
+    /** The removed ones that this system has had as members. Pekko passes no quarantine on to a node that joins later. */
+    private final Set<ModelSystem> quarantined = new HashSet<>();
+
     private final Map<ModelSystem, Long> heardMillis = new HashMap<>();
     private long tickMillis;
     private String joining = "";
@@ -64,11 +67,11 @@ final class ModelSystem {
         return members.getOrDefault(this, Standing.OUTSIDE);
     }
 
-    /** No message passes between a member and one that has removed it. */
+    /** No message passes between a member and one that has seen its removal. */
     boolean reaches(String address) {
         return runs()
                 && at(world, address)
-                        .filter(other -> !removed.contains(other) && !other.removed.contains(this))
+                        .filter(other -> !quarantined.contains(other) && !other.quarantined.contains(this))
                         .isPresent();
     }
 
@@ -181,6 +184,7 @@ final class ModelSystem {
             }
         } else if (other.members.containsKey(this) && members.containsKey(this)) {
             removed.addAll(other.removed);
+            members.keySet().stream().filter(removed::contains).forEach(quarantined::add);
             other.members.forEach((member, standing) ->
                     members.merge(member, standing, (own, theirs) -> own == Standing.MEMBER ? own : theirs));
             members.keySet().removeAll(removed);
@@ -245,5 +249,6 @@ final class ModelSystem {
         world.trace(machine().name + " removes " + member.machine().name);
         members.remove(member);
         removed.add(member);
+        quarantined.add(member);
     }
 }
