@@ -794,6 +794,14 @@ public final class ClusterLog implements Extension {
                 present.network.send(address, frame);
             }
         }
+
+        @Override
+        public void reconnect(String address) {
+            Attachment present = attachment();
+            if (!present.ended) {
+                present.network.reconnect(address);
+            }
+        }
     }
 
     private final class MailboxLoop implements Loop {

@@ -2,6 +2,7 @@ package io.weir.node.cluster;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.weir.node.internals.pekko.OutboundStreams;
 import io.weir.node.log.Frame;
 import io.weir.node.log.Network;
 import java.io.ByteArrayOutputStream;
@@ -10,6 +11,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -76,6 +79,16 @@ final class LogNetwork implements Network {
             } else {
                 SystemActors.at(system, path).tell(part);
             }
+        }
+    }
+
+    /** A seed that is an edge node replies to no greeting, although its connections work. */
+    @Override
+    public void reconnect(String address) {
+        Members members = Members.of(system);
+        Address node = AddressFromURIString.parse(address);
+        if (members.edges().stream().noneMatch(edge -> edge.address().equals(node) && members.isReachable(edge))) {
+            OutboundStreams.abort(system, node);
         }
     }
 

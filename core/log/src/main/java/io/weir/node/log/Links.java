@@ -27,10 +27,16 @@ final class Links {
     /** Longer than the pause between two searches of a leader for a silent voter. */
     private static final long UNHEARD_MILLIS = 5_000;
 
+    /** Shorter outages lose no message, and TCP recovers from them in time. */
+    private static final long STALLED_MILLIS = 10_000;
+
     private static final long FORGET_MILLIS = 60_000;
 
     private final Loop loop;
     private final Map<String, Long> repliedMillis = new HashMap<>();
+    /** The time of the first greeting that has had no reply. */
+    private final Map<String, Long> askedMillis = new HashMap<>();
+
     private final Map<String, Report> reports = new HashMap<>();
     private OptionalLong betterLeaderSince = OptionalLong.empty();
     private long nextHandOverMillis = Long.MIN_VALUE;
@@ -68,6 +74,21 @@ final class Links {
     /** The node has received a message of this one, and this one has its reply. */
     void replied(String address) {
         repliedMillis.put(address, loop.millis());
+        askedMillis.remove(address);
+    }
+
+    /** This node has asked for a reply. The task runs if none comes, because the connection may be one that TCP retries only rarely. */
+    void asked(String address, Runnable onSilence) {
+        long now = loop.millis();
+        if (askedMillis.putIfAbsent(address, now) == null) {
+            loop.schedule(
+                    () -> {
+                        if (askedMillis.remove(address, now)) {
+                            onSilence.run();
+                        }
+                    },
+                    STALLED_MILLIS);
+        }
     }
 
     boolean works(String address) {
@@ -135,7 +156,7 @@ final class Links {
                 .count();
     }
 
-    /** An attempt fails if it meets a new entry. The leader accepts no writes meanwhile, so the next one waits. */
+    /** The leader accepts no writes during an attempt, so the next one waits if it fails. */
     void handingOver() {
         nextHandOverMillis = loop.millis() + CONFIRM_MILLIS;
     }

@@ -870,6 +870,9 @@ public final class LogServer {
     private void greet(String address, boolean asks) {
         if (!address.equals(network.self())) {
             peers.greeted(address);
+            if (asks) {
+                links.asked(address, () -> network.reconnect(address));
+            }
             Frame.Seen you = peers.seen(peers.at(address).map(Peer::id).orElse(""));
             Group group = store.voter()
                     .filter(Voter::leads)

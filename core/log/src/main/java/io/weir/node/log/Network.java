@@ -7,4 +7,7 @@ public interface Network {
 
     /** Never blocks. The address may be {@link #self}. */
     void send(String address, Frame frame);
+
+    /** Replaces the connections to a node that has long been silent. Never blocks. */
+    default void reconnect(String address) {}
 }

@@ -79,6 +79,11 @@ final class RaftGuards {
         }
     }
 
+    /** The index of the last entry that the follower has acknowledged in this term. */
+    long acknowledgedBy(RaftEndpoint follower) {
+        return matchedTerm == node.getTerm().getTerm() ? matched.getOrDefault(follower, 0L) : 0;
+    }
+
     /** The leader counts, because it queued its own sync when it sent the entry. */
     private boolean isSafe(AppendEntriesSuccessResponse ack) {
         Collection<RaftEndpoint> voters = node.getEffectiveMembers().getVotingMembers();

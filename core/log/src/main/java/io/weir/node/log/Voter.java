@@ -49,6 +49,9 @@ final class Voter {
     private static final int LEADER_TIMEOUT_SECONDS = 2;
     private static final int REPORT_SECONDS = 3600;
 
+    /** The longest time for which a hand-over waits for the entries under way. */
+    private static final int DRAIN_MILLIS = 1_000;
+
     /** A query that only shows that a majority answers. */
     private static final String ROLL_CALL = "roll call";
 
@@ -72,12 +75,17 @@ final class Voter {
     /** Handed to the library, and not yet in its log. */
     private int queuedParts;
 
+    private @Nullable HandOver handOver;
+
     private boolean closed;
     private boolean timerStarted;
     private boolean tidying;
 
     /** The next task of the library runs at once, so that no entry is applied before it. */
     private boolean inline;
+
+    /** @param ready completes when that voter has all entries, and they are committed */
+    private record HandOver(VoterId to, CompletableFuture<Void> ready) {}
 
     interface Effects {
         void send(VoterId to, RaftWire.Message message);
@@ -193,6 +201,9 @@ final class Voter {
 
     void receive(RaftWire.Message message, long sendersLast) {
         guards.deliver(RaftWire.model(message), sendersLast);
+        if (handOver != null) {
+            later(this::checkHandOver);
+        }
     }
 
     /** The tables whose bases must be fetched before this message can be received. */
@@ -294,7 +305,8 @@ final class Voter {
     void propose(Frame.Propose batch, Consumer<Frame> reply) {
         List<LogState.Part> parts = LogState.Part.of(batch);
 
-        if (underWay.getOrDefault(batch.session(), 0L) >= batch.sequence()
+        if (handOver != null
+                || underWay.getOrDefault(batch.session(), 0L) >= batch.sequence()
                 || file.lastIndex() - applied + queuedParts + parts.size() > MAX_PENDING) {
             return;
         }
@@ -339,9 +351,27 @@ final class Voter {
                                 step.node(), MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER, from.index());
                     case REMOVE, RETIRE ->
                         node.changeMembership(step.node(), MembershipChangeMode.REMOVE_MEMBER, from.index());
-                    case HAND_OVER -> node.transferLeadership(step.node());
+                    case HAND_OVER -> handOver(step.node());
                 };
         return done.handle((result, failure) -> failure == null);
+    }
+
+    /** The library tries once, and fails if an entry is under way. So new proposals are refused until none is left. */
+    private CompletableFuture<?> handOver(VoterId to) {
+        CompletableFuture<Void> ready = new CompletableFuture<>();
+        handOver = new HandOver(to, ready);
+        loop.schedule(() -> ready.complete(null), DRAIN_MILLIS);
+        later(this::checkHandOver);
+        return ready.thenCompose(any -> {
+            handOver = null;
+            return node.transferLeadership(to);
+        });
+    }
+
+    private void checkHandOver() {
+        if (handOver != null && underWay.isEmpty() && guards.acknowledgedBy(handOver.to) >= file.lastIndex()) {
+            handOver.ready.complete(null);
+        }
     }
 
     private final class Ports implements RaftNodeExecutor, Transport, StateMachine {

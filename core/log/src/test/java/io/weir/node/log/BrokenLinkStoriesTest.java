@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Seeds;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +55,46 @@ class BrokenLinkStoriesTest {
                 assertThat(core.voters()).hasSize(voters);
                 assertThat(world.checks.writes(core, 1_000)).isTrue();
             }
+        });
+    }
+
+    /** With long round trips, a leader that gets writes always has an entry that is not committed yet. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void theLeadAlsoMovesUnderConstantWritesBetweenRegions(int voters) {
+        story(voters, world -> {
+            world.roundTripMillis = 100;
+            List<Machine> ends = List.of(world.leader(), world.any(world.followers()));
+            BrokenLink.BOTH_WAYS.cut(world, ends.get(0), ends.get(1));
+            List<CompletableFuture<?>> writes = new ArrayList<>();
+            for (long end = world.now + HAND_OVER_MILLIS; world.now < end; world.run(50)) {
+                world.machines.forEach(writer -> writes.add(world.checks.write(writer, 0, Duration.ofSeconds(20))));
+            }
+
+            assertThat(world.leader()).isNotIn(ends);
+            world.run(3_000);
+            assertThat(writes).allSatisfy(write -> assertThat(write).isCompleted());
+        });
+    }
+
+    /** After a long outage, TCP can leave a connection silent for minutes, also one to a process that has ended. */
+    @Test
+    void aConnectionThatCarriesNothingIsReplaced() {
+        story(3, world -> {
+            Machine leader = world.leader();
+            Machine returning = world.any(world.followers());
+            returning.crash();
+            world.cores().forEach(core -> world.stalled.add(List.of(core, returning)));
+            returning.start();
+
+            assertThat(world.runUntil(16_000, () -> returning.status().hasLeader()))
+                    .isTrue();
+            world.stalled.clear();
+            world.run(20_000);
+            int reconnects = leader.run().reconnects;
+            world.run(60_000);
+            assertThat(leader.run().reconnects).isEqualTo(reconnects);
+            assertThat(returning.run().reconnects).isLessThanOrEqualTo(4);
         });
     }
 

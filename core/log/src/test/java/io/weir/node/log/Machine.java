@@ -148,6 +148,7 @@ final class Machine {
         Position position = Position.NONE;
         Consumer<Upcoming> observer = change -> {};
         boolean stopping;
+        int reconnects;
         Peer.Candidacy candidacy = world.roles == null ? Peer.Candidacy.ANY_SEAT : Peer.Candidacy.NONE;
         private final long clockOffset = world.random.nextInt();
         private long voters;
@@ -423,6 +424,13 @@ final class Machine {
             } else if (isCurrent() && (life == null || life.reaches(to))) {
                 world.carry(Machine.this, to, frame);
             }
+        }
+
+        @Override
+        public void reconnect(String to) {
+            reconnects++;
+            world.stalled.removeIf(link ->
+                    link.get(0).equals(Machine.this) && link.get(1).address.equals(to));
         }
 
         /** Runs nothing after its voter has been retired. */

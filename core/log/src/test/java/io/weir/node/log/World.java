@@ -35,6 +35,9 @@ final class World {
     /** From and to. */
     final Set<List<Machine>> cut = new HashSet<>();
 
+    /** From and to: connections that carry nothing until their sender replaces them. */
+    final Set<List<Machine>> stalled = new HashSet<>();
+
     long now;
     double loss;
     double duplication;
@@ -174,6 +177,7 @@ final class World {
         for (Machine to : machines) {
             if (to.address.equals(address)
                     && connects(from, to)
+                    && !stalled.contains(List.of(from, to))
                     && !drops.test(to, frame)
                     && random.nextDouble() >= loss) {
                 byte[] bytes = Frame.encode(frame);

@@ -4,6 +4,7 @@ import io.weir.node.internals.Library;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -26,6 +27,15 @@ public final class OutboundStreams {
      * except system messages.
      */
     public static void abort(ActorSystem<?> system, Address address, long uid) {
+        abort(system, address, known -> known == uid);
+    }
+
+    /** Closes them whichever process has replied there last. Before the first reply, the timeout of Artery's handshake applies. */
+    public static void abort(ActorSystem<?> system, Address address) {
+        abort(system, address, known -> true);
+    }
+
+    private static void abort(ActorSystem<?> system, Address address, LongPredicate uid) {
         var provider = (RemoteActorRefProvider) ((ExtendedActorSystem) system.classicSystem()).provider();
         ArteryTransport transport = (ArteryTransport) provider.transport();
         if (!transport.remoteAddresses().contains(address)) {
@@ -34,7 +44,7 @@ public final class OutboundStreams {
         Association association = transport.association(address);
         AssociationState state = association.associationState();
         // Also those to a removed member: Artery keeps them while the log searches for that voter.
-        if (state.uniqueRemoteAddress().exists(peer -> peer.uid() == uid)) {
+        if (state.uniqueRemoteAddress().exists(peer -> uid.test(peer.uid()))) {
             abortMessageStreams(association);
             SharedKillSwitch control = state.controlIdleKillSwitch();
             if (control != null) {

@@ -52,6 +52,11 @@ class OutboundStreamsTest {
 
                 OutboundStreams.abort(sender, peer.address(), uid);
                 Await.until(() -> "a reply over a new connection", () -> replies(guardian));
+
+                relay.stall();
+                assertThat(replies(guardian)).isFalse();
+                OutboundStreams.abort(sender, peer.address());
+                Await.until(() -> "a reply without knowing the uid", () -> replies(guardian));
             } finally {
                 sender.terminate();
                 peer.terminate();
