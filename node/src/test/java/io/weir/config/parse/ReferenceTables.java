@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,6 +37,31 @@ final class ReferenceTables {
 
     /** Fewer shared fields are repeated, which is shorter to read than a link. */
     private static final int MIN_SHARED = 4;
+
+    /** Mappings that have many fields of another one. A single row names the equal fields, and links to that other mapping. */
+    private static final Map<String, String> SIMILAR = Map.ofEntries(
+            Map.entry("apis.versions", "routes"),
+            Map.entry("apis.versions.adapt.request.copy", "apis.versions.adapt.request.move"),
+            Map.entry("apis.versions.adapt.request.rename", "apis.versions.adapt.request.move"),
+            Map.entry("listeners.passthrough", "listeners.tcp.to"),
+            Map.entry("listeners.tcp.sni", "listeners.tcp.to"),
+            Map.entry("policies.authenticate.any-of.introspection", "policies.authenticate.any-of.jwt"),
+            Map.entry("policies.authenticate.any-of.oidc", "policies.authenticate.any-of.jwt"),
+            Map.entry("policies.authorize.all-of", "policies.authorize"),
+            Map.entry("policies.budget.prices.long-context", "policies.budget.prices"),
+            Map.entry("policies.budget.prices.tiers", "policies.budget.prices"),
+            Map.entry("policies.concurrency.plans", "policies.concurrency"),
+            Map.entry("policies.headers.response", "routes.response-headers"),
+            Map.entry("policies.rate-limit.plans", "policies.rate-limit"),
+            Map.entry("policies.rewrite.request.query", "policies.rewrite.request.headers"),
+            Map.entry("policies.rewrite.response.headers", "policies.rewrite.request.headers"),
+            Map.entry("policies.transform.response.body", "policies.transform.request.body"),
+            Map.entry("routes.match.cookies", "routes.match.headers"),
+            Map.entry("routes.match.query", "routes.match.headers"),
+            Map.entry("routes.to.response-headers", "routes.response-headers"),
+            Map.entry("routes.to", "routes"),
+            Map.entry("routes.token-endpoint.failure-limit", "policies.authenticate.failure-limit"),
+            Map.entry("upstreams.paths", "defaults.paths"));
 
     private final Field root = Field.root();
     private final Map<Path, String> pages = new TreeMap<>();
@@ -152,9 +178,13 @@ final class ReferenceTables {
                     .findFirst()
                     .orElseThrow();
             StringBuilder text = new StringBuilder(mark.group(1) + FieldText.TABLE_HEAD);
-            table.base().children().stream()
-                    .filter(field -> table.names().isEmpty() || table.names().contains(field.name()))
-                    .forEach(field -> addRows(text, table, table.base(), field));
+            if (table.names().isEmpty()) {
+                addChildren(text, table, table.base());
+            } else {
+                table.base().children().stream()
+                        .filter(field -> table.names().contains(field.name()))
+                        .forEach(field -> addRows(text, table, table.base(), field));
+            }
             return Matcher.quoteReplacement(text.toString());
         });
     }
@@ -178,8 +208,47 @@ final class ReferenceTables {
                 field.meaning() + elsewhere.orElse(""),
                 target -> link(table.page(), target)));
         if (elsewhere.isEmpty()) {
-            field.children().forEach(child -> addRows(text, table, field, child));
+            addChildren(text, table, field);
         }
+    }
+
+    private void addChildren(StringBuilder text, Table table, Field parent) {
+        Optional<Field> similar =
+                Optional.ofNullable(SIMILAR.get(plainPath(parent))).map(path -> FieldHelp.find(root, path));
+        List<List<String>> described = similar.stream()
+                .flatMap(other -> other.children().stream())
+                .map(ReferenceTables::description)
+                .toList();
+        List<String> equal = new ArrayList<>();
+        for (Field child : parent.children()) {
+            if (described.contains(description(child))) {
+                equal.add(FieldText.label(table.base(), child));
+            } else {
+                addRows(text, table, parent, child);
+            }
+        }
+        similar.ifPresent(other -> {
+            if (equal.isEmpty()) {
+                throw new IllegalStateException(parent.path() + " has no field of " + other.path());
+            }
+            text.append(FieldText.row(
+                            String.join("`, `", equal),
+                            "",
+                            "",
+                            "As in [`" + other.path() + "`](" + listing(other).target() + ").",
+                            target -> link(table.page(), target))
+                    .replace("|  |  |", "| | |"));
+        });
+    }
+
+    private static List<String> description(Field field) {
+        List<String> rows = new ArrayList<>(rowsBelow(field));
+        rows.add(FieldText.row(field.name(), field, field.meaning(), UnaryOperator.identity()));
+        return rows;
+    }
+
+    private static String plainPath(Field field) {
+        return field.path().replace("[]", "").replace(".*", "");
     }
 
     private Optional<Table> naming(Field parent, String name) {
@@ -198,7 +267,7 @@ final class ReferenceTables {
     private Table listing(Field field) {
         Field at = root;
         Table table = whole(root).orElseThrow();
-        for (String step : field.path().replace("[]", "").replace(".*", "").split("\\.", -1)) {
+        for (String step : plainPath(field).split("\\.", -1)) {
             Field parent = at;
             at = parent.children().stream()
                     .filter(child -> child.name().equals(step))
