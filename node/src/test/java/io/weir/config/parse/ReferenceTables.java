@@ -45,6 +45,7 @@ final class ReferenceTables {
             Map.entry("apis.versions.adapt.request.rename", "apis.versions.adapt.request.move"),
             Map.entry("listeners.passthrough", "listeners.tcp.to"),
             Map.entry("listeners.tcp.sni", "listeners.tcp.to"),
+            Map.entry("plans.budget", "policies.budget"),
             Map.entry("policies.authenticate.any-of.introspection", "policies.authenticate.any-of.jwt"),
             Map.entry("policies.authenticate.any-of.oidc", "policies.authenticate.any-of.jwt"),
             Map.entry("policies.authorize.all-of", "policies.authorize"),
@@ -53,6 +54,7 @@ final class ReferenceTables {
             Map.entry("policies.concurrency.plans", "policies.concurrency"),
             Map.entry("policies.headers.response", "routes.response-headers"),
             Map.entry("policies.rate-limit.plans", "policies.rate-limit"),
+            Map.entry("policies.rewrite.request.headers.set", "routes.request-headers.set"),
             Map.entry("policies.rewrite.request.query", "policies.rewrite.request.headers"),
             Map.entry("policies.rewrite.response.headers", "policies.rewrite.request.headers"),
             Map.entry("policies.transform.response.body", "policies.transform.request.body"),
@@ -61,6 +63,7 @@ final class ReferenceTables {
             Map.entry("routes.to.response-headers", "routes.response-headers"),
             Map.entry("routes.to", "routes"),
             Map.entry("routes.token-endpoint.failure-limit", "policies.authenticate.failure-limit"),
+            Map.entry("upstreams.health.active.headers", "routes.request-headers.set"),
             Map.entry("upstreams.paths", "defaults.paths"));
 
     private final Field root = Field.root();
@@ -71,7 +74,7 @@ final class ReferenceTables {
     private final Map<List<String>, Field> listed = new HashMap<>();
 
     /** @param names empty for all that no other table has */
-    private record Table(Path page, int offset, String heading, String target, Field base, List<String> names) {
+    private record Table(Path page, int offset, String target, Field base, List<String> names) {
         boolean isOf(Field field) {
             return base.path().equals(field.path());
         }
@@ -130,7 +133,6 @@ final class ReferenceTables {
         return new Table(
                 page,
                 mark.start(),
-                heading.group(2),
                 DOCS.relativize(page) + (heading.group(1).length() == 1 ? "" : "#" + anchor),
                 mark.group(2).equals("configuration") ? root : FieldHelp.find(root, mark.group(2)),
                 mark.group(3) == null ? List.of() : List.of(mark.group(3).split(" ", -1)));
@@ -194,19 +196,19 @@ final class ReferenceTables {
         if (named.filter(other -> other.page().equals(table.page())).isPresent()) {
             return;
         }
-        Optional<String> elsewhere = named.or(() -> whole(field))
-                .map(other -> field.meaning().contains("(" + other.target())
-                        ? ""
-                        : " See [" + other.heading() + "](" + other.target() + ").")
+        Optional<Table> own = named.or(() -> whole(field));
+        Optional<String> elsewhere = own.map(other -> "")
                 .or(() -> repeated(field).map(outer -> " It has the same fields as the mapping around it."))
                 .or(() -> twin(field)
                         .map(other -> " It has the fields of [`" + other.path() + "`]("
                                 + listing(other).target() + ")."));
-        text.append(FieldText.row(
-                FieldText.label(table.base(), field),
-                field,
-                field.meaning() + elsewhere.orElse(""),
-                target -> link(table.page(), target)));
+        String label = FieldText.label(table.base(), field);
+        String row = FieldText.row(
+                label, field, field.meaning() + elsewhere.orElse(""), target -> link(table.page(), target));
+        // The name of a field that has a table of its own links to it.
+        text.append(own.map(other -> "| [`" + label + "`](" + link(table.page(), other.target()) + ")"
+                        + row.substring(row.indexOf(" | ")))
+                .orElse(row));
         if (elsewhere.isEmpty()) {
             addChildren(text, table, field);
         }
