@@ -230,7 +230,10 @@ public record Route(
             cookies = List.copyOf(cookies);
         }
 
-        /** Requests for another path from where this route can be reached, whatever headers and methods it requires. */
+        /**
+         * Requests for another path from where this route can be reached, whatever headers and methods it requires. They come from
+         * clients also if this route is internal, because its responses name public documents there.
+         */
         public Match beside(String otherPath) {
             return new Match(
                     hosts,

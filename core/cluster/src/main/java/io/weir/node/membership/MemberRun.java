@@ -147,8 +147,8 @@ final class MemberRun {
         // Unless the node has ended the system itself, the others have removed it.
         addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "notice-removal", () -> life.on(system, Event.REMOVED));
         // Pekko waits without a timeout for its streams to other nodes before it stops its own actors. If one never
-        // completes, the
-        // node could neither end nor join again. Without the actor that waits, the streams are stopped with all others.
+        // completes, the node could neither end nor join again. Without the actor that waits, the streams are stopped
+        // with all others.
         Duration timeout = system.settings().config().getDuration("pekko.remote.weir.shutdown-timeout");
         addTask(
                 CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
