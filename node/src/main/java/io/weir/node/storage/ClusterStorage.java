@@ -78,13 +78,6 @@ public final class ClusterStorage {
         if (!kept.isEmpty()) {
             found.add(StorageProblem.ofKept(calls.self(), kept, Quarantine.reason(kept.get(kept.size() - 1))));
         }
-        List<String> unchecked = tables(system).stream()
-                .flatMap(files -> files.withoutChecksums().stream())
-                .distinct()
-                .toList();
-        if (!unchecked.isEmpty()) {
-            found.add(StorageProblem.ofUnchecked(calls.self(), unchecked));
-        }
         return found;
     }
 

@@ -15,6 +15,7 @@ record StorageProblem(String node, Kind kind, String text) {
         DAMAGED,
         DIFFERENT,
         KEPT,
+        /** Tables without checksums. Only nodes of release 0.6.0 report them. */
         UNCHECKED
     }
 
@@ -74,13 +75,5 @@ record StorageProblem(String node, Kind kind, String text) {
                                 : folders.size() == 2
                                         ? " and the folder beside it"
                                         : " and the " + (folders.size() - 1) + " folders beside it"));
-    }
-
-    static StorageProblem ofUnchecked(String node, List<String> tables) {
-        return new StorageProblem(
-                node,
-                Kind.UNCHECKED,
-                "tables without checksums: " + String.join(", ", tables)
-                        + ". They get them when all voters run, and no member has release 0.4.0");
     }
 }

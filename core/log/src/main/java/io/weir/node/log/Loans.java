@@ -121,9 +121,6 @@ final class Loans {
     TableDisk.Block read(StoredBase base, Frame.Fetch fetch) throws IOException {
         List<String> key = List.of(fetch.origin() + fetch.forServer(), fetch.table());
         Loan loan = loans.get(key);
-        if (loan == null && !base.hasChecksums()) {
-            return base.readUnchecked(fetch.offset(), BLOCK_BYTES);
-        }
         // A node that gets no reply asks again, for example while a large copy is verified.
         if (loan == null || fetch.offset() == 0 && loan.finished) {
             if (loan != null && loan.copy.isPresent()) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * What the blocks of one of the {@link Loans} add up to: a head, and then either the files of a copy or a series of merges. Part of the
- * protocol. A file of release 0.4.0 comes without a head.
+ * protocol. A file of LMDB comes without a head; see {@link LmdbConverter}.
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 final class Parcel {
@@ -47,7 +47,7 @@ final class Parcel {
         }
     }
 
-    static void apply(InputStream in, TableFile to) throws IOException {
+    static void apply(InputStream in, RocksFile to) throws IOException {
         for (byte[] content = Records.read(in); content != null; content = Records.read(in)) {
             Merge merge = Cbor.decode(content, Merge.class);
             to.merge(Row.unpack(merge.rows), merge.to);

@@ -35,9 +35,10 @@ import org.rocksdb.util.StdErrLogger;
 
 /**
  * A table as a database of RocksDB, which verifies a checksum for each block that it reads. Each merge adds one sorted file, so the
- * database needs no log of its own and no write buffer.
+ * database needs no log of its own and no write buffer. Reads throw an {@link UncheckedIOException} if they meet damage. Thread-safe,
+ * but nothing may be under way when it is closed; {@link StoredBase} sees to that.
  */
-final class RocksFile implements TableFile {
+final class RocksFile implements Table {
     /** No row has the empty key. */
     private static final byte[] POSITION = {};
 
@@ -208,8 +209,7 @@ final class RocksFile implements TableFile {
                 : new IOException(e.getMessage(), e);
     }
 
-    @Override
-    public Path path() {
+    Path path() {
         return folder;
     }
 
@@ -217,8 +217,8 @@ final class RocksFile implements TableFile {
         return writable;
     }
 
-    @Override
-    public Position position() throws IOException {
+    /** {@link Position#NONE} before the first merge. */
+    Position position() throws IOException {
         try {
             byte[] stored = db.get(POSITION);
             return stored == null ? Position.NONE : Cbor.decode(stored, Position.class);
@@ -259,8 +259,8 @@ final class RocksFile implements TableFile {
         }
     }
 
-    @Override
-    public TableDisk.Fixed fix() {
+    /** Never blocks. */
+    TableDisk.Fixed fix() {
         Snapshot snapshot = db.getSnapshot();
         ReadOptions read = new ReadOptions().setSnapshot(snapshot);
         return new TableDisk.Fixed() {
@@ -282,8 +282,8 @@ final class RocksFile implements TableFile {
         };
     }
 
-    @Override
-    public void merge(List<Row> sorted, Position next) throws IOException {
+    /** Stores all of the rows and the position, or none. */
+    void merge(List<Row> sorted, Position next) throws IOException {
         Path file = folder.resolve("incoming");
         // After a crash it can be a second name of a file that is in use.
         Files.deleteIfExists(file);
@@ -404,8 +404,7 @@ final class RocksFile implements TableFile {
         return Row.NONE;
     }
 
-    @Override
-    public void close() {
+    void close() {
         db.close();
     }
 }

@@ -5,24 +5,19 @@ import io.weir.node.support.Folders;
 import io.weir.node.support.PrivateFiles;
 import io.weir.node.support.UnreadableTableException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A base in {@link TableFiles}. Its file is exchanged under its readers when it is first written to, and when it gets checksums. Reads take
- * no lock, and never give a result after a failure. Thread-safe.
+ * A base in {@link TableFiles}. Its file is exchanged under its readers when it is first written to. Reads take no lock,
+ * and never give a result after a failure. Thread-safe.
  */
 final class StoredBase implements TableDisk.Base {
-    private static final int BYTES_OF_A_PIECE = 8 << 20;
-    private static final int ROWS_OF_A_PAGE = 1_000;
-
     private final String table;
     private final Owner owner;
     private volatile @Nullable Handle handle;
@@ -42,8 +37,6 @@ final class StoredBase implements TableDisk.Base {
         /** Where a new file is until it is complete. Nothing is there. */
         Path scratch() throws IOException;
 
-        boolean usesChecksums();
-
         void created(StoredBase base);
 
         void damaged(StoredBase base, DamagedException damage);
@@ -53,12 +46,12 @@ final class StoredBase implements TableDisk.Base {
     }
 
     private final class Handle {
-        final TableFile file;
+        final RocksFile file;
 
         /** Its readers, and 1 for being the current one. */
         final AtomicInteger users = new AtomicInteger(1);
 
-        Handle(TableFile file) {
+        Handle(RocksFile file) {
             this.file = file;
         }
 
@@ -85,20 +78,9 @@ final class StoredBase implements TableDisk.Base {
         position = Position.NONE;
     }
 
-    /** Verifies all that has checksums, and changes nothing. */
-    static StoredBase open(String table, Path path, Owner owner, boolean readOnly) throws IOException {
-        if (Files.isDirectory(path)) {
-            RocksFile.verify(path);
-        }
-        return of(
-                table,
-                Files.isDirectory(path)
-                        ? RocksFile.open(table, path, false)
-                        : readOnly ? LmdbFile.openReadOnly(path) : LmdbFile.open(path),
-                owner);
-    }
-
-    static StoredBase of(String table, TableFile file, Owner owner) throws IOException {
+    /** Changes nothing. The caller has verified the files. */
+    static StoredBase open(String table, Path path, Owner owner) throws IOException {
+        RocksFile file = RocksFile.open(table, path, false);
         StoredBase base = new StoredBase(table, owner);
         try {
             base.position = file.position();
@@ -110,7 +92,7 @@ final class StoredBase implements TableDisk.Base {
         return base;
     }
 
-    private void use(@Nullable TableFile file) {
+    private void use(@Nullable RocksFile file) {
         Handle former = handle;
         handle = file == null ? null : new Handle(file);
         if (former != null && former.users.decrementAndGet() == 0) {
@@ -128,16 +110,12 @@ final class StoredBase implements TableDisk.Base {
         return position;
     }
 
-    private Optional<TableFile> file() {
+    private Optional<RocksFile> file() {
         return Optional.ofNullable(handle).map(now -> now.file);
     }
 
     Optional<Path> path() {
-        return file().map(TableFile::path);
-    }
-
-    boolean hasChecksums() {
-        return file().filter(RocksFile.class::isInstance).isPresent();
+        return file().map(RocksFile::path);
     }
 
     /** Null if it has no file. */
@@ -251,18 +229,16 @@ final class StoredBase implements TableDisk.Base {
 
     private void write(List<Row> sorted, Position next) throws IOException {
         if (handle == null) {
-            create(file -> file.merge(sorted, next));
+            create(sorted, next);
             owner.created(this);
         } else {
-            TableFile file = writable();
+            RocksFile file = writable();
             try {
                 file.merge(sorted, next);
             } catch (IOException e) {
-                if (file instanceof RocksFile && !(e instanceof DamagedException)) {
-                    use(RocksFile.open(
-                            table,
-                            file.path(),
-                            false)); // after some failures it writes nothing until it is opened again
+                if (!(e instanceof DamagedException)) {
+                    // After some failures, RocksDB writes nothing until it is opened again.
+                    use(RocksFile.open(table, file.path(), false));
                 }
                 throw e;
             }
@@ -273,35 +249,27 @@ final class StoredBase implements TableDisk.Base {
         position = next;
     }
 
-    private interface Filling {
-        void fill(TableFile file) throws IOException;
-    }
-
     /** The file gets its name when it is complete, so a crash leaves none that looks damaged. */
-    private void create(Filling filling) throws IOException {
+    private void create(List<Row> sorted, Position next) throws IOException {
         Path scratch = owner.scratch();
-        boolean checked = owner.usesChecksums();
         try {
-            if (!checked) {
-                PrivateFiles.replace(scratch);
-            }
-            TableFile file = checked ? RocksFile.open(table, scratch, true) : LmdbFile.open(scratch);
+            RocksFile file = RocksFile.open(table, scratch, true);
             try {
-                filling.fill(file);
+                file.merge(sorted, next);
             } finally {
                 file.close();
             }
             Path path = Files.move(scratch, owner.newPath(table));
             PrivateFiles.syncFolderOf(path);
-            use(checked ? RocksFile.open(table, path, false) : LmdbFile.open(path));
+            use(RocksFile.open(table, path, false));
         } finally {
             Folders.delete(scratch);
-            Files.deleteIfExists(LmdbFile.lockOf(scratch));
         }
     }
 
-    private TableFile writable() throws IOException {
-        if (file().orElseThrow() instanceof RocksFile rocks && !rocks.isWritable()) {
+    private RocksFile writable() throws IOException {
+        RocksFile rocks = file().orElseThrow();
+        if (!rocks.isWritable()) {
             // Opening it for writing would make a new database of a missing one, and trust what it finds.
             requirePosition(RocksFile.verify(rocks.path()));
             use(RocksFile.open(table, rocks.path(), true));
@@ -316,58 +284,26 @@ final class StoredBase implements TableDisk.Base {
         }
     }
 
-    /** Replaces a file of release 0.4.0. */
-    void addChecksums() throws IOException {
-        guarded(() -> {
-            if (file().orElse(null) instanceof LmdbFile old) {
-                create(file -> copy(old, file));
-                Files.delete(old.path());
-                Files.deleteIfExists(LmdbFile.lockOf(old.path()));
-            }
-        });
-    }
-
-    private void copy(Table from, TableFile to) throws IOException {
-        List<Row> piece = new ArrayList<>();
-        long bytes = 0;
-        for (List<Row> page = from.scan(Row.NONE, ROWS_OF_A_PAGE);
-                !page.isEmpty();
-                page = from.scan(page.get(page.size() - 1).nextKey(), ROWS_OF_A_PAGE)) {
-            piece.addAll(page);
-            bytes += page.stream()
-                    .mapToLong(row -> row.key().length + row.value().length + 64)
-                    .sum();
-            if (bytes > BYTES_OF_A_PIECE) {
-                to.merge(piece, position);
-                piece.clear();
-                bytes = 0;
-            }
-        }
-        to.merge(piece, position);
-    }
-
-    /** Reads all that has checksums. */
+    /** Reads all blocks. */
     void verify() throws IOException {
         guarded(() -> {
-            if (file().orElse(null) instanceof RocksFile rocks) {
+            if (file().filter(RocksFile::isWritable).isPresent()) {
                 Path copy = owner.scratch();
                 try {
-                    if (rocks.isWritable()) {
-                        copyTo(copy);
-                    } else {
-                        requirePosition(RocksFile.verify(rocks.path()));
-                    }
+                    copyTo(copy);
                 } finally {
                     Folders.delete(copy);
                 }
+            } else if (path().isPresent()) {
+                requirePosition(RocksFile.verify(path().orElseThrow()));
             }
         });
     }
 
-    /** Makes a verified copy, which takes next to no space. Only if it {@link #hasChecksums}. */
+    /** Makes a verified copy, which takes next to no space. Only if it has a file. */
     void copyTo(Path absent) throws IOException {
         guarded(() -> {
-            RocksFile file = (RocksFile) writable();
+            RocksFile file = writable();
             for (Path stored : file.files()) {
                 if (Files.notExists(stored) && file.files().contains(stored)) {
                     throw new DamagedException(stored + " is missing");
@@ -386,10 +322,11 @@ final class StoredBase implements TableDisk.Base {
     /** For a copy on this node, whose blocks are verified when they are read. */
     void copyUnverified(Path absent) throws IOException {
         guarded(() -> {
-            if (file().orElseThrow() instanceof RocksFile rocks && rocks.isWritable()) {
+            RocksFile rocks = file().orElseThrow();
+            if (rocks.isWritable()) {
                 rocks.copyTo(absent);
             } else {
-                RocksFile.link(path().orElseThrow(), absent);
+                RocksFile.link(rocks.path(), absent);
             }
         });
     }
@@ -405,22 +342,10 @@ final class StoredBase implements TableDisk.Base {
         journal = null;
     }
 
-    /** A part of a file of release 0.4.0. The node that fetches it starts again whenever it changes. */
-    synchronized TableDisk.Block readUnchecked(long offset, int length) throws IOException {
-        Path file = path().orElseThrow(() -> new IOException("the table " + table + " has no file"));
-        try (InputStream in = Files.newInputStream(file)) {
-            long size = Files.size(file);
-            in.skipNBytes(Math.min(offset, size));
-            return new TableDisk.Block(table, position, offset, size, in.readNBytes(length));
-        }
-    }
-
     /** Returns when its files change no more. It can still be read. */
     synchronized void retire() {
         retired = true;
-        if (file().orElse(null) instanceof RocksFile rocks && rocks.isWritable()) {
-            rocks.endCompactions();
-        }
+        file().filter(RocksFile::isWritable).ifPresent(RocksFile::endCompactions);
     }
 
     /** Later reads fail. */

@@ -23,9 +23,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -33,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /** A folder with an entry {@code TABLE.NUMBER} for each base. The folder and its threads exist only once there is such an entry. Thread-safe. */
 public final class TableFiles implements TableDisk {
-    static final Pattern NAME = Pattern.compile("(.+)\\.([0-9]{1,18})");
+    private static final Pattern NAME = Pattern.compile("(.+)\\.([0-9]{1,18})");
 
     private static final long MIN_BACKLOG_BYTES = 24L << 20;
     private static final Logger LOG = LoggerFactory.getLogger(TableFiles.class);
@@ -49,16 +47,17 @@ public final class TableFiles implements TableDisk {
     private final StoredBase.Owner owner = new Owner();
     private final Loans loans;
     private final AtomicLong lastNumber = new AtomicLong();
-    private final AtomicBoolean usesChecksums = new AtomicBoolean();
     private final List<StoredBase> bases = new CopyOnWriteArrayList<>();
 
     /** Received, and not in use yet. */
     private final List<StoredBase> fetched = new CopyOnWriteArrayList<>();
 
+    /** The files of LMDB that {@link #openUnchanged} has found. */
+    private final List<Base> unconverted = new CopyOnWriteArrayList<>();
+
     private final List<StoredBase> deleted = new CopyOnWriteArrayList<>();
     private final Map<Path, String> damaged = new ConcurrentSkipListMap<>();
     private volatile Runnable onDamage = () -> {};
-    private boolean readOnly;
 
     /** @param folder in the data directory of the quarantine */
     public TableFiles(Path folder, int memoryBytes, Quarantine quarantine) {
@@ -96,30 +95,67 @@ public final class TableFiles implements TableDisk {
                 Folders.delete(file);
             }
         }
-        openBases();
+        openBases(this::convert);
     }
 
     /** As {@link #open}, for reading only: it changes no file. */
     void openUnchanged() throws IOException {
-        readOnly = true;
-        openBases();
+        openBases((table, file) -> unconverted.add(LmdbConverter.read(table, file)));
     }
 
-    private void openBases() throws IOException {
+    private interface LmdbHandler {
+        void accept(String table, Path file) throws IOException;
+    }
+
+    private void openBases(LmdbHandler lmdb) throws IOException {
+        List<Path> files = files();
+        files.forEach(file -> lastNumber.accumulateAndGet(Long.parseLong(nameGroup(file, 2)), Math::max));
         // If a crash has left a base in both formats, the one with checksums is found first.
-        for (Path file : files().stream()
+        for (Path file : files.stream()
                 .sorted(Comparator.comparing(one -> !Files.isDirectory(one)))
                 .toList()) {
-            Matcher name = NAME.matcher(file.getFileName().toString());
-            if (name.matches()) {
-                lastNumber.accumulateAndGet(Long.parseLong(name.group(2)), Math::max);
-                try {
-                    bases.add(StoredBase.open(name.group(1), file, owner, readOnly));
-                } catch (DamagedException e) {
-                    damaged.put(file, String.valueOf(e.getMessage()));
+            try {
+                if (Files.isDirectory(file)) {
+                    RocksFile.verify(file);
+                    bases.add(StoredBase.open(nameGroup(file, 1), file, owner));
+                } else {
+                    lmdb.accept(nameGroup(file, 1), file);
                 }
+            } catch (DamagedException e) {
+                damaged.put(file, String.valueOf(e.getMessage()));
             }
         }
+    }
+
+    private static String nameGroup(Path file, int group) {
+        return NAME.matcher(file.getFileName().toString()).replaceFirst("$" + group);
+    }
+
+    /** The old file is deleted last, so a crash or a full disk loses nothing. */
+    private void convert(String table, Path file) throws IOException {
+        if (!LmdbConverter.isBlank(file)) {
+            Path scratch = owner.scratch();
+            try {
+                LmdbConverter.convert(table, file, scratch);
+                bases.add(adopt(table, scratch));
+            } catch (DamagedException e) {
+                throw e;
+            } catch (IOException e) {
+                throw new IOException(file + " cannot be converted to a table with checksums: " + e.getMessage(), e);
+            } finally {
+                Folders.delete(scratch);
+            }
+            LOG.info("the table {} has checksums now", table);
+        }
+        LmdbConverter.delete(file);
+        PrivateFiles.syncFolderOf(file);
+    }
+
+    /** Gives a complete database its final name. */
+    private StoredBase adopt(String table, Path scratch) throws IOException {
+        Path path = Files.move(scratch, owner.newPath(table));
+        PrivateFiles.syncFolderOf(path);
+        return StoredBase.open(table, path, owner);
     }
 
     /** Those of bases, damaged or not. */
@@ -132,21 +168,6 @@ public final class TableFiles implements TableDisk {
     @Override
     public Optional<String> damage() {
         return damaged.values().stream().findFirst();
-    }
-
-    /** Whether {@link #useChecksums} has been called. Tables may still wait for their conversion. */
-    public boolean usesChecksums() {
-        return usesChecksums.get();
-    }
-
-    /** The tables that are still in files of release 0.4.0. */
-    public List<String> withoutChecksums() {
-        return bases.stream()
-                .filter(base -> base.path().isPresent() && !base.hasChecksums())
-                .map(TableFiles::shortName)
-                .distinct()
-                .sorted()
-                .toList();
     }
 
     private static String shortName(StoredBase base) {
@@ -204,35 +225,13 @@ public final class TableFiles implements TableDisk {
         return all;
     }
 
+    /** All bases have checksums from the start. */
     @Override
-    public void useChecksums() {
-        if (!usesChecksums.getAndSet(true)) {
-            bases.forEach(this::addChecksums);
-        }
-    }
-
-    /** If that fails, the next start tries it again. */
-    private void addChecksums(StoredBase base) {
-        if (usesChecksums.get() && !base.hasChecksums()) {
-            worker().execute(() -> {
-                try {
-                    if (bases.contains(base) && !base.hasChecksums()) {
-                        base.addChecksums();
-                        LOG.info("the table {} has checksums now", base.table());
-                    }
-                } catch (IOException e) {
-                    LOG.error(
-                            "the table {} stays without checksums until the next start: {}",
-                            base.table(),
-                            e.getMessage());
-                }
-            });
-        }
-    }
+    public void useChecksums() {}
 
     @Override
     public List<Base> bases() {
-        return List.copyOf(bases);
+        return Stream.<Base>concat(bases.stream(), unconverted.stream()).toList();
     }
 
     @Override
@@ -284,11 +283,9 @@ public final class TableFiles implements TableDisk {
         Path scratch = owner.scratch();
         try (InputStream in = new BufferedInputStream(Files.newInputStream(arrived))) {
             Optional<Parcel.Head> head = Parcel.Head.read(in);
-            Position found = last.position();
+            Position found;
             if (head.isEmpty()) {
-                try (FileChannel file = FileChannel.open(Files.move(arrived, scratch), StandardOpenOption.WRITE)) {
-                    file.force(false);
-                }
+                found = LmdbConverter.convert(table, arrived, scratch);
             } else if (head.get().after().equals(Position.NONE)) {
                 Parcel.unpack(head.get(), in, scratch);
                 found = RocksFile.verify(scratch);
@@ -298,10 +295,7 @@ public final class TableFiles implements TableDisk {
             if (!found.equals(last.position())) {
                 throw new DamagedException("what has arrived of the table " + table + " is incomplete");
             }
-            Path path = Files.move(scratch, owner.newPath(table));
-            PrivateFiles.syncFolderOf(path);
-            return StoredBase.of(
-                    table, head.isEmpty() ? LmdbFile.open(path) : RocksFile.open(table, path, false), owner);
+            return adopt(table, scratch);
         } finally {
             Folders.delete(scratch);
         }
@@ -310,7 +304,7 @@ public final class TableFiles implements TableDisk {
     /** The earlier base may be in use, so the merges go into a copy of it. */
     private Position advance(String table, Position after, InputStream merges, Path copy) throws IOException {
         bases.stream()
-                .filter(base -> base.table().equals(table) && base.position().equals(after) && base.hasChecksums())
+                .filter(base -> base.table().equals(table) && base.position().equals(after))
                 .findFirst()
                 .orElseThrow(() -> new IOException("the table " + table + " has changed while it was fetched"))
                 .copyUnverified(copy);
@@ -327,7 +321,7 @@ public final class TableFiles implements TableDisk {
     public Optional<Position> newest(String table) {
         // The latest to arrive comes last.
         return bases.stream()
-                .filter(base -> base.table().equals(table) && base.hasChecksums())
+                .filter(base -> base.table().equals(table))
                 .reduce((earlier, later) -> later)
                 .map(StoredBase::position);
     }
@@ -339,7 +333,6 @@ public final class TableFiles implements TableDisk {
         earlier.stream().limit(Math.max(0, earlier.size() - 1)).forEach(this::delete);
         fetched.add(base);
         bases.add(base);
-        addChecksums(base);
     }
 
     @Override
@@ -367,7 +360,6 @@ public final class TableFiles implements TableDisk {
         base.path().ifPresent(file -> {
             try {
                 Folders.delete(Files.move(file, owner.scratch()));
-                Files.deleteIfExists(LmdbFile.lockOf(file));
                 damaged.remove(file);
             } catch (IOException e) {
                 LOG.warn("{} cannot be deleted: {}", file, e.getMessage());
@@ -407,14 +399,8 @@ public final class TableFiles implements TableDisk {
         }
 
         @Override
-        public boolean usesChecksums() {
-            return usesChecksums.get();
-        }
-
-        @Override
         public void created(StoredBase base) {
             bases.add(base);
-            addChecksums(base);
         }
 
         @Override

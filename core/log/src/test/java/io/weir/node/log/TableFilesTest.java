@@ -33,7 +33,6 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class TableFilesTest {
     private static final History HISTORY = new History("cluster", 0);
@@ -106,7 +105,6 @@ class TableFilesTest {
     @EnumSource
     void damageToAnOpenTableNeverBringsAnEarlierRowBack(Damage damage) throws IOException {
         TableFiles files = open("a");
-        files.useChecksums();
         TableDisk.Base base = files.create(NAME);
         List<Row> earlier = IntStream.range(0, 5_000)
                 .mapToObj(i -> new Row(ByteBuffer.allocate(4).putInt(i).array(), new byte[] {1}))
@@ -175,16 +173,15 @@ class TableFilesTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aBaseOfSeveralBlocksReachesAnotherNodeAndSurvivesItsRestart(boolean checksums) throws IOException {
-        TableFiles source = open("a", checksums);
+    @Test
+    void aBaseOfSeveralBlocksReachesAnotherNodeAndSurvivesItsRestart() throws IOException {
+        TableFiles source = open("a");
         source.create(NAME).merge(rows(0, 3_000, 1), at(7));
-        TableFiles target = open("b", false);
+        TableFiles target = open("b");
         assertThat(fetch(source, target, () -> {})).isGreaterThan(3_000_000);
         target.close();
 
-        TableDisk.Base copy = open("b", false).bases().get(0);
+        TableDisk.Base copy = open("b").bases().get(0);
         assertThat(copy.position()).isEqualTo(at(7));
         assertThat(all(copy)).isEqualTo(Row.pack(rows(0, 3_000, 1)));
     }
@@ -246,39 +243,6 @@ class TableFilesTest {
     }
 
     @Test
-    void aFileOfTheLastReleaseGetsChecksumsUnderItsReaders() throws IOException {
-        TableFiles files = open("a", false);
-        TableDisk.Base base = files.create(NAME);
-        base.merge(rows(0, 9_000, 1), at(7));
-        TableDisk.Fixed before = base.fix();
-        files.useChecksums();
-        for (CompletableFuture<?> done = CompletableFuture.runAsync(() -> {}, files.worker()); !done.isDone(); ) {
-            assertThat(base.get(new byte[4])).hasSize(1_000);
-        }
-        base.merge(rows(0, 1, 2), at(8));
-        assertThat(all(before)).isEqualTo(Row.pack(rows(0, 9_000, 1)));
-        before.close();
-        files.close();
-
-        assertThat(Folders.list(folder.resolve("a"))).singleElement().matches(Files::isDirectory);
-        assertThat(all(open("a").bases().get(0)))
-                .isEqualTo(Row.pack(Stream.concat(rows(0, 1, 2).stream(), rows(1, 9_000, 1).stream())
-                        .toList()));
-    }
-
-    @Test
-    void aFileOfTheLastReleaseWithoutItsEndIsDamaged() throws IOException {
-        TableFiles files = open("a", false);
-        files.create(NAME).merge(rows(0, 3_000, 1), at(7));
-        files.close();
-        try (FileChannel channel = FileChannel.open(folder.resolve("a/rows.1"), StandardOpenOption.WRITE)) {
-            channel.truncate(channel.size() - 160 * 1024);
-        }
-        assertThat(open("a").damage())
-                .hasValueSatisfying(text -> assertThat(text).contains("rows.1", "its end is missing"));
-    }
-
-    @Test
     void aBaseThatIsNotRetainedLosesItsFilesAndCanStillBeRead() throws IOException {
         TableFiles files = open("a");
         TableDisk.Base base = files.create(NAME);
@@ -293,16 +257,9 @@ class TableFilesTest {
     }
 
     private TableFiles open(String name) throws IOException {
-        return open(name, true);
-    }
-
-    private TableFiles open(String name, boolean checksums) throws IOException {
         TableFiles files = new TableFiles(folder.resolve(name), 1 << 20, new Quarantine(folder));
         opened.add(files);
         files.open();
-        if (checksums) {
-            files.useChecksums();
-        }
         return files;
     }
 }
