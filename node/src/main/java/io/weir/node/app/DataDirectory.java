@@ -1,10 +1,10 @@
 package io.weir.node.app;
 
 import io.weir.config.parse.NamedFiles;
-import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.support.ChannelWriter;
 import io.weir.node.support.Folders;
 import io.weir.node.support.PrivateFiles;
+import io.weir.node.upgrade.OldStores;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,10 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileTime;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,12 +32,7 @@ final class DataDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
     private static final String SETTING = "weir.node.data-dir: ";
     private static final String LOCK = "lock";
-    private static final String DURABLE = "durable";
-    private static final String OUTDATED = "durable-outdated";
-    private static final String LAST_CONTACT = "last-contact";
-    private static final List<String> STORES = List.of("audit", "config", DURABLE);
-    /** Created in advance because LMDB would make it world-readable. LMDB treats an empty file as new. */
-    private static final String DATABASE = DURABLE + "/data.mdb";
+    private static final List<String> STORES = List.of("audit", "config");
 
     private final FileChannel lockFile;
 
@@ -161,67 +153,13 @@ final class DataDirectory implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** The state of this node's persisted copy of the replicated data. */
-    static DurableDataAge durable(Path folder, Instant now) throws IOException {
-        Path database = folder.resolve(DATABASE);
-        if (Files.notExists(database)
-                || Files.size(database) == 0
-                || Files.exists(DurableDataAge.mergedMarker(folder))
-                || Files.exists(DurableDataAge.mergedCopy(folder))) {
-            return new DurableDataAge(now, Optional.empty());
-        }
-        Path contact = folder.resolve(LAST_CONTACT);
-        Path known = Files.exists(contact) ? contact : database;
-        return new DurableDataAge(
-                now, Optional.of(Files.getLastModifiedTime(known).toInstant()));
-    }
-
-    /** Records that the node is in a cluster and its data is in sync. */
-    static void recordContact(Path folder, Instant now) {
-        Path contact = folder.resolve(LAST_CONTACT);
-        try {
-            if (Files.notExists(contact)) {
-                Files.createFile(contact, PrivateFiles.attributes(contact));
-            }
-            Files.setLastModifiedTime(contact, FileTime.from(now));
-        } catch (IOException e) {
-            LOG.warn("{} cannot be written: {}", contact, e.getMessage());
-        }
-    }
-
-    /**
-     * Moves the persisted replicated data aside, replacing any earlier backup, to start empty.
-     *
-     * @return the backup path
-     */
-    static Path putDurableAside(Path folder) throws IOException {
-        Path aside = folder.resolve(OUTDATED);
-        if (Files.exists(aside)) {
-            try (Stream<Path> files = Files.list(aside)) {
-                for (Path file : files.toList()) {
-                    Files.delete(file);
-                }
-            }
-        }
-        Files.move(folder.resolve(DURABLE), aside, StandardCopyOption.REPLACE_EXISTING);
-        prepareStores(folder);
-        return aside;
-    }
-
-    private static void prepareStores(Path folder) throws IOException {
-        for (String store : STORES) {
-            PrivateFiles.open(folder.resolve(store));
-        }
-        Path database = folder.resolve(DATABASE);
-        if (Files.notExists(database)) {
-            Files.createFile(database, PrivateFiles.attributes(database));
-        }
-    }
-
     private static FileChannel prepare(Path folder, Path file) throws IOException {
         try {
             PrivateFiles.open(folder);
-            prepareStores(folder);
+            for (String store : STORES) {
+                PrivateFiles.open(folder.resolve(store));
+            }
+            OldStores.prepare(folder);
             return FileChannel.open(
                     file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), PrivateFiles.attributes(file));
         } catch (IOException e) {

@@ -48,6 +48,7 @@ import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.Parallelism;
 import io.weir.node.support.WatchedFiles;
 import io.weir.node.tokens.ClusterTokens;
+import io.weir.node.upgrade.OldStores;
 import io.weir.node.upgrade.Upgrade;
 import io.weir.node.upgrade.UpgradeModule;
 import io.weir.node.warmup.ReadyPeers;
@@ -69,7 +70,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,9 +77,6 @@ import org.slf4j.LoggerFactory;
 /** Starts a node, from its first file to its first revision. It runs once, on one thread; {@link #stages} has the order. */
 final class NodeStart {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStart.class);
-
-    /** How often cluster contact is recorded, and so the precision of the measured downtime. */
-    private static final Duration CONTACT_INTERVAL = Duration.ofMinutes(10);
 
     private static final Duration FILE_POLL_INTERVAL = Duration.ofSeconds(5);
     private static final Duration FORGET_AFTER = Duration.ofSeconds(1);
@@ -215,8 +212,7 @@ final class NodeStart {
     }
 
     private void startSystems() throws IOException {
-        durable.set(
-                DataDirectory.durable(settings.dataDir(), process.scope.clock().instant()));
+        durable.set(OldStores.age(settings.dataDir(), process.scope.clock().instant()));
         Membership started =
                 membership.set(Membership.start(settings, this::readDurable, Plugins.roles(), process.scope));
         lifecycle.watchReturn(started.life()::isReturning, started.life()::isOverdue);
@@ -227,8 +223,7 @@ final class NodeStart {
     private DurableDataAge readDurable() {
         try {
             return process.membership().isPresent()
-                    ? DataDirectory.durable(
-                            settings.dataDir(), process.scope.clock().instant())
+                    ? OldStores.age(settings.dataDir(), process.scope.clock().instant())
                     : durable.get();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -285,13 +280,10 @@ final class NodeStart {
     private void checkOldData() throws IOException {
         if (Members.of(system()).isCore()
                 && discoveryTarget(settings.cluster()).isPresent()
-                && durable.get().mayBeOutdated()) {
+                && OldStores.mayBeOutdated(durable.get())) {
             join();
-            if (!process.isEnding() && membership.get().hasOutdated(durable.get())) {
-                LOG.warn(
-                        "this node was down for more than 9 days while others ran: its copy of the shared state (tokens,"
-                                + " revocations, certificates) was moved to {} and is fetched from the other nodes",
-                        DataDirectory.putDurableAside(settings.dataDir()));
+            if (!process.isEnding()) {
+                OldStores.putAsideIfOutdated(system(), settings.dataDir(), durable.get());
             }
         }
     }
@@ -453,7 +445,7 @@ final class NodeStart {
                 .announce(settings.name(), listening.get().token().digest());
     }
 
-    private void finish() {
+    private void finish() throws IOException {
         DataPlane dataPlane = control.get().node.get(DataPlane.class);
         logStart(dataPlane);
         lifecycle.started();
@@ -463,13 +455,7 @@ final class NodeStart {
             EdgeLink.allowRest(
                     system(), dataPlane::pollIdle, () -> snapshots.current().revision());
         }
-        Periodic.start(
-                system(),
-                "last-contact",
-                Duration.ZERO,
-                CONTACT_INTERVAL,
-                this::recordContact,
-                system().dispatchers().lookup(DispatcherSelector.blocking()));
+        OldStores.trackContact(system(), settings.dataDir(), membership.get().view());
     }
 
     private void logStart(DataPlane dataPlane) {
@@ -492,14 +478,6 @@ final class NodeStart {
                 settings.admin().tls().isPresent() ? "https" : "http",
                 admin.get().address(),
                 settings.admin().tokenFile());
-    }
-
-    private void recordContact() {
-        ClusterView view = membership.get().view();
-        if (Members.of(system()).isCore() && view.up() && !view.isolated()) {
-            DataDirectory.recordContact(
-                    settings.dataDir(), process.scope.clock().instant());
-        }
     }
 
     /** @param poll returns false if the live revision has no such files */

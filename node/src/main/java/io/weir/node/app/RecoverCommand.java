@@ -86,7 +86,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     private boolean needsRecovery(List<String> damage, PrintStream out) throws IOException {
         boolean remembersCluster = Recovery.remembersCluster(dataDir);
-        if (!remembersCluster && Recovery.isLogGone(dataDir, InstantSource.system())) {
+        if (!remembersCluster && Recovery.isLogGone(dataDir)) {
             out.println(Recovery.logGone(dataDir));
             return true;
         }

@@ -1,7 +1,6 @@
 package io.weir.node.app;
 
 import io.weir.config.formation.NodeSettings;
-import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.configuration.LoggedRevision;
 import io.weir.node.configuration.StartFile;
@@ -11,6 +10,7 @@ import io.weir.node.log.LogRecovery;
 import io.weir.node.membership.KnownCores;
 import io.weir.node.support.DamagedException;
 import io.weir.node.support.FileCheck;
+import io.weir.node.upgrade.OldStores;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,13 +33,13 @@ final class Recovery {
     static void beforeStart(NodeSettings settings, boolean forced, InstantSource clock) throws IOException {
         Path dataDir = settings.dataDir();
         try {
-            DurableDataAge.completeMarkers(dataDir);
+            OldStores.completeMarkers(dataDir);
         } catch (IOException e) {
             LOG.debug("the next start tries it again", e);
         }
         if (settings.role() == NodeSettings.Role.EDGE
                 || !StartFile.isAlone(settings.cluster())
-                || !isLogGone(dataDir, clock)
+                || !isLogGone(dataDir)
                 || KnownCores.read(dataDir).exists()) {
             return;
         }
@@ -54,10 +54,10 @@ final class Recovery {
     }
 
     /** Whether the directory has revisions, but neither a log nor data of release 0.3.0 or older. That is normal for an edge node. */
-    static boolean isLogGone(Path dataDir, InstantSource clock) throws IOException {
+    static boolean isLogGone(Path dataDir) throws IOException {
         return !new FileDisk(dataDir).exists()
                 && ConfigControl.hasStoredRevision(dataDir)
-                && DataDirectory.durable(dataDir, clock.instant()).lastContact().isEmpty();
+                && !OldStores.hasData(dataDir);
     }
 
     static String logGone(Path dataDir) {

@@ -7,7 +7,6 @@ import io.weir.protocol.admin.VerificationReport.Check;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -52,7 +51,7 @@ final class VerifyCommand implements Callable<Integer> {
 
     private int verify(PrintStream out) throws IOException {
         List<Check> checks = new ArrayList<>();
-        if (Recovery.isLogGone(dataDir, InstantSource.system()) && !Recovery.remembersCluster(dataDir)) {
+        if (Recovery.isLogGone(dataDir) && !Recovery.remembersCluster(dataDir)) {
             checks.add(new Check("", DataFiles.LOG, VerificationReport.DAMAGED, 0, 0, Recovery.logGone(dataDir)));
         }
         checks.addAll(DataFiles.verifyStopped(dataDir));

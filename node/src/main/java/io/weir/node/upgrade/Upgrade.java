@@ -257,7 +257,7 @@ public final class Upgrade {
     private void mark() {
         try {
             PrivateFiles.replace(DurableDataAge.mergedMarker(node.dataDir()));
-            DurableDataAge.completeMarkers(node.dataDir());
+            OldStores.completeMarkers(node.dataDir());
             actor.tell(() -> done = true);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

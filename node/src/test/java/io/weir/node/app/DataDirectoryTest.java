@@ -11,9 +11,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -85,35 +83,6 @@ final class DataDirectoryTest {
             first.kill();
         }
         DataDirectory.open(data()).close();
-    }
-
-    @Test
-    void durableDataIsAsOldAsTheLastContact() throws IOException {
-        Instant now = Instant.parse("2026-12-23T10:00:00Z");
-        DataDirectory.open(data()).close();
-        assertThat(DataDirectory.durable(data(), now).lastContact())
-                .as("there is none")
-                .isEmpty();
-
-        Path database = data().resolve("durable/data.mdb");
-        Files.writeString(database, "data");
-        Files.setLastModifiedTime(database, FileTime.from(now.minusSeconds(100)));
-        assertThat(DataDirectory.durable(data(), now).lastContact())
-                .as("of a node of release 0.1.0")
-                .contains(now.minusSeconds(100));
-        DataDirectory.recordContact(data(), now.minusSeconds(50));
-        assertThat(DataDirectory.durable(data(), now).lastContact()).contains(now.minusSeconds(50));
-    }
-
-    @Test
-    void outdatedDataIsPutAsideAndKeptUntilTheNextTime() throws IOException {
-        DataDirectory.open(data()).close();
-        for (String text : List.of("first", "second")) {
-            Files.writeString(data().resolve("durable/data.mdb"), text);
-            Path aside = DataDirectory.putDurableAside(data());
-            assertThat(aside.resolve("data.mdb")).hasContent(text);
-            assertThat(data().resolve("durable/data.mdb")).isEmptyFile();
-        }
     }
 
     @Test

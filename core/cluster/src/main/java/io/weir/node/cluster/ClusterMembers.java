@@ -65,13 +65,6 @@ public final class ClusterMembers implements ClusterView {
                 .toList();
     }
 
-    public List<DurableDataAge> durableDataOfOthers() {
-        return Members.of(system).others().stream()
-                .flatMap(member -> member.getRoles().stream())
-                .flatMap(role -> DurableDataAge.ofRole(role).stream())
-                .toList();
-    }
-
     @Override
     public CompletionStage<List<String>> cutOff() {
         return cutOff.names();

@@ -392,15 +392,6 @@ public final class Membership {
         return life;
     }
 
-    /**
-     * Whether the node's durable data may contain entries that the cluster has deleted and pruned. Call once the node
-     * is a member, before anything reads that data.
-     */
-    public boolean hasOutdated(DurableDataAge age) {
-        return age.isOutdated(
-                members.durableDataOfOthers(), NodeScope.clock(system).instant());
-    }
-
     /** Whether the node stops, for any reason. */
     public boolean isEnding() {
         return life.state() == NodeLife.State.STOPPING;

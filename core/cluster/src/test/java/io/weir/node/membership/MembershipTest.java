@@ -10,7 +10,6 @@ import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.HostPort;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.ClusterView;
-import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.MemberSystem;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.ReplicatedValue;
@@ -25,7 +24,6 @@ import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -169,23 +167,6 @@ class MembershipTest {
         assertThat(memberWhileDraining).isCompletedWithValue(true);
         Await.until(() -> "the first is alone: " + first.view().members(), () -> names(first)
                 .equals(List.of("first")));
-    }
-
-    @Test
-    void aNodeLearnsFromTheMembersWhetherItsDataIsOutdated() throws Exception {
-        Instant now = Instant.now();
-        NodeSettings settings = settings("first", Profile.LOCAL, 0, List.of());
-        Membership first =
-                Membership.start(settings, new DurableDataAge(now.minus(Duration.ofDays(30)), Optional.empty()));
-        started.add(first);
-        first.join();
-        first.whenUp().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
-        Membership second =
-                join(settings("second", Profile.STATIC, 0, List.of(new HostPort("127.0.0.1", port(first)))));
-        assertThat(second.hasOutdated(new DurableDataAge(now, Optional.of(now.minus(Duration.ofDays(20))))))
-                .isTrue();
-        assertThat(second.hasOutdated(new DurableDataAge(now, Optional.of(now.minus(Duration.ofDays(2))))))
-                .isFalse();
     }
 
     @Test
