@@ -96,24 +96,6 @@ public record NodeSettings(
                 WarmUpMode.NEVER,
                 List.of());
     }
-    /** A copy for a standalone node, without peer discovery. */
-    public NodeSettings standalone() {
-        return with(
-                profile,
-                new Cluster(
-                        cluster.address,
-                        List.of(cluster.address),
-                        cluster.discoveryService,
-                        Duration.ZERO,
-                        cluster.tls,
-                        cluster.secretFile,
-                        cluster.peerPort,
-                        cluster.cores,
-                        cluster.replaceAfter,
-                        cluster.invited,
-                        cluster.joinTokenFile,
-                        cluster.given));
-    }
 
     /** The settings that this node has once it has written its {@link InvitedSettings} for the first invitation. */
     public NodeSettings inviting(HostPort address, int peerPort) {

@@ -23,10 +23,6 @@ public record AddressPolicy(String name, List<String> allow, List<String> deny, 
     /** The names of all fields of the configuration that take lists of networks. */
     public static final Set<String> FIELDS = Set.of("allow", "deny", "except", "trusted", "address");
 
-    public AddressPolicy(String name, List<String> allow, List<String> deny) {
-        this(name, allow, deny, List.of(), REFRESH);
-    }
-
     public AddressPolicy {
         allow = List.copyOf(allow);
         deny = List.copyOf(deny);

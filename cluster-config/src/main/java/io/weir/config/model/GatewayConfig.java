@@ -70,16 +70,6 @@ public record GatewayConfig(
         public static final Defaults NONE =
                 new Defaults(false, PathHandling.NONE, Map.of(), Map.of(), "", Reach.GATEWAY, Geo.NONE);
 
-        public Defaults(
-                boolean deniesWithoutRule,
-                PathHandling paths,
-                Map<String, Importance> importance,
-                Map<String, Scope> parts,
-                String currency,
-                Reach scope) {
-            this(deniesWithoutRule, paths, importance, parts, currency, scope, Geo.NONE);
-        }
-
         /** Without what follows from the rest of the configuration. */
         public Defaults asWritten() {
             return withGeo(geo.requiring(Set.of()));

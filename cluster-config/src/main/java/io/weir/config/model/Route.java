@@ -172,10 +172,6 @@ public record Route(
             /** A variable in the location; the group is its name. */
             public static final Pattern VARIABLE =
                     Pattern.compile("\\{(path|query|path\\.\\*\\*|(?:path|match|request|map)\\.[\\w-]+)}");
-
-            public Redirect(int status, String location) {
-                this(status, location, Optional.empty(), Map.of());
-            }
         }
 
         /** What a redirect changes in the URL of the request. At most one of {@code path} and {@code prefix} is present. */

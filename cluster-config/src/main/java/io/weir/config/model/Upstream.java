@@ -265,11 +265,7 @@ public record Upstream(
                     implements Probe {}
 
             /** Healthy: {@code grpc.health.v1} reports {@code service} as serving. An empty name checks the whole server. */
-            record Grpc(String service, Optional<String> host, FieldEdits headers) implements Probe {
-                public Grpc(String service, Optional<String> host) {
-                    this(service, host, FieldEdits.NONE);
-                }
-            }
+            record Grpc(String service, Optional<String> host, FieldEdits headers) implements Probe {}
 
             /** Healthy: the connection opens. */
             record Tcp() implements Probe {}
@@ -466,11 +462,7 @@ public record Upstream(
         }
 
         /** @param idle the time after which an unused assignment expires */
-        record Learned(RequestKey key, Duration idle, Reach scope) implements Sticky {
-            public Learned(RequestKey key, Duration idle) {
-                this(key, idle, Reach.GATEWAY_BY_DEFAULT);
-            }
-        }
+        record Learned(RequestKey key, Duration idle, Reach scope) implements Sticky {}
     }
 
     /** The timeouts and the retry policy that a route has in place of those of its upstreams, and its importance. */

@@ -6,7 +6,6 @@ import io.weir.protocol.bundle.BundleFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -123,11 +122,6 @@ public final class PartFiles {
     /** Whether a file of this name counts in a folder. */
     public static boolean isPart(Path file) {
         return Bundle.isPartFile(String.valueOf(file.getFileName()));
-    }
-
-    /** By part. */
-    public Map<String, String> texts() {
-        return Collections.unmodifiableMap(texts);
     }
 
     /** One line for each mistake, with the names of these files in place of those of their parts. */

@@ -130,10 +130,6 @@ final class RedirectReader {
                 scheme, host, port, path, prefix.map(text -> new Route.Rewrite(text, replacement.orElse("/"))));
     }
 
-    static Optional<String> scheme(String text) {
-        return Stream.of("http", "https").filter(text::equals).findFirst();
-    }
-
     private static Optional<String> location(String text) {
         String plain = Action.Redirect.VARIABLE.matcher(text).replaceAll("");
         return BEGINNINGS.stream().anyMatch(text::startsWith) && isUrlText(plain)

@@ -25,13 +25,6 @@ import java.util.TreeSet;
  */
 public record RequestInputs(
         Set<String> headers, Set<String> query, boolean groups, boolean metadata, boolean country, boolean asn) {
-    public RequestInputs(Set<String> headers, Set<String> query, boolean groups, boolean metadata) {
-        this(headers, query, groups, metadata, false, false);
-    }
-
-    public RequestInputs(Set<String> headers, Set<String> query, boolean groups) {
-        this(headers, query, groups, false);
-    }
 
     /**
      * @param policies of the route and of the last version in its adaptation chain

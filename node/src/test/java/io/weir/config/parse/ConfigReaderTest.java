@@ -9,6 +9,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Requirement;
+import io.weir.config.model.Reach;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Rewrite;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -124,7 +126,10 @@ class ConfigReaderTest {
         RequestKey key = new RequestKey(RequestKey.Kind.HEADER, "X-Session");
         assertThat(orders.balance()).isEqualTo(new Balance(Balance.Kind.HASH, Optional.of(key)));
         assertThat(orders.sticky())
-                .contains(new Sticky.Learned(new RequestKey(RequestKey.Kind.QUERY, "sid"), Duration.ofMinutes(10)));
+                .contains(new Sticky.Learned(
+                        new RequestKey(RequestKey.Kind.QUERY, "sid"),
+                        Duration.ofMinutes(10),
+                        Reach.GATEWAY_BY_DEFAULT));
         assertThat(orders.health().active())
                 .contains(new Health.Active(
                         new Health.Probe.Http(
@@ -192,7 +197,8 @@ class ConfigReaderTest {
         assertThat(document.routes().get(0).action())
                 .isEqualTo(new Action.Forward(List.of(new Action.Target("a", 95), new Action.Target("b", 5))));
         assertThat(document.routes().get(0).rewrite()).contains(new Rewrite("/x", "/y"));
-        assertThat(document.routes().get(1).action()).isEqualTo(new Action.Redirect(301, "https://example.com{path}"));
+        assertThat(document.routes().get(1).action())
+                .isEqualTo(new Action.Redirect(301, "https://example.com{path}", Optional.empty(), Map.of()));
         assertThat(document.routes().get(2).action())
                 .isEqualTo(new Action.Respond(200, "pong", "text/plain; charset=utf-8"));
     }

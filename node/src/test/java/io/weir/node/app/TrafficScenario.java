@@ -11,6 +11,8 @@ import io.weir.node.testkit.KeepAliveClient;
 import io.weir.node.testkit.NodeCluster;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -72,7 +74,7 @@ final class TrafficScenario {
     private void startBackends() throws IOException {
         List<String> endpoints = new ArrayList<>();
         for (String name : List.of("b1", "b2", "b3")) {
-            DemoBackend backend = DemoBackend.start(name, 0);
+            DemoBackend backend = DemoBackend.start(name, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             backends.add(backend);
             endpoints.add("\"127.0.0.1:" + backend.port() + "\"");
         }

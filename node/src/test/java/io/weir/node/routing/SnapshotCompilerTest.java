@@ -29,7 +29,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
@@ -145,7 +147,7 @@ final class SnapshotCompilerTest {
         RoutePlan canary = Objects.requireNonNull(find(snapshot, "GET /canary/x"));
         assertThat(canary.targets().cumulative()).containsExactly(90, 100);
         assertThat(Objects.requireNonNull(find(snapshot, "GET /old/x")).action())
-                .isEqualTo(new Action.Redirect(308, "/hello/new"));
+                .isEqualTo(new Action.Redirect(308, "/hello/new", Optional.empty(), Map.of()));
     }
 
     @Test

@@ -259,7 +259,11 @@ class StatusResourceTest {
     void saysHowManyMoreFailuresTheClusterSurvives(String states, @Nullable Integer failures) {
         List<ClusterReport.Voter> voters = Stream.of(states.split(" "))
                 .map(state -> new ClusterReport.Voter(
-                        "n", !state.equals("away"), false, state.equals("full") ? Voters.CANNOT_WRITE + "full" : ""))
+                        "n",
+                        !state.equals("away"),
+                        false,
+                        state.equals("full") ? Voters.CANNOT_WRITE + "full" : "",
+                        ""))
                 .toList();
         ClusterReport cluster =
                 new ClusterReport("", false, true, true, List.of(), List.of(), List.of(), voters, List.of());
@@ -319,7 +323,7 @@ class StatusResourceTest {
                 .toList();
         List<ClusterReport.Voter> voters = members.stream()
                 .limit(voting)
-                .map(member -> new ClusterReport.Voter(member.name(), true, false, ""))
+                .map(member -> new ClusterReport.Voter(member.name(), true, false, "", ""))
                 .toList();
         ClusterReport cluster =
                 new ClusterReport("", false, true, true, members, List.of(), List.of(), voters, List.of());
@@ -346,11 +350,11 @@ class StatusResourceTest {
                 List.of("e"),
                 List.of(),
                 List.of(
-                        new ClusterReport.Voter("a", true, true, ""),
-                        new ClusterReport.Voter("b", false, false, ""),
-                        new ClusterReport.Voter("d", true, false, "cannot write the log: No space left on device"),
-                        new ClusterReport.Voter("f", false, false, ""),
-                        new ClusterReport.Voter("h", false, false, "")),
+                        new ClusterReport.Voter("a", true, true, "", ""),
+                        new ClusterReport.Voter("b", false, false, "", ""),
+                        new ClusterReport.Voter("d", true, false, "cannot write the log: No space left on device", ""),
+                        new ClusterReport.Voter("f", false, false, "", ""),
+                        new ClusterReport.Voter("h", false, false, "", "")),
                 List.of());
         assertThat(Findings.ofCluster(cluster, Map.of("e", NOW, "f", NOW)))
                 .map(finding -> finding.name() + " " + finding.text().split(":", 2)[0])

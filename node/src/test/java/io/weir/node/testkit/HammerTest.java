@@ -6,6 +6,8 @@ import io.weir.node.app.demo.DemoBackend;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -14,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class HammerTest {
     @Test
     void aConnectionCarriesOneResponseAfterTheOtherWithTimesInOrder() throws IOException {
-        try (DemoBackend backend = DemoBackend.start("b1", 0);
+        try (DemoBackend backend = DemoBackend.start("b1", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                 KeepAliveClient client = new KeepAliveClient(backend.port())) {
             Answer first = client.get("/a", "X-Seen: yes\r\n");
             Answer chunked = client.get("/echo", "");
@@ -49,7 +51,7 @@ class HammerTest {
 
     private static DemoBackend start(String name) {
         try {
-            return DemoBackend.start(name, 0);
+            return DemoBackend.start(name, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

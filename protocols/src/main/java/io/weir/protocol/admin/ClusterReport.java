@@ -44,11 +44,7 @@ public record ClusterReport(
             boolean present,
             boolean leader,
             String problem,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY) String region) {
-        public Voter(String name, boolean present, boolean leader, String problem) {
-            this(name, present, leader, problem, "");
-        }
-    }
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY) String region) {}
 
     /** @param since RFC 3339 */
     @Schema(name = "LostNode")

@@ -87,10 +87,6 @@ record ClusterCredential(
      * @param onServer see {@link NamesakesTrust#of}
      * @throws IOException naming the unusable part, never quoting its content
      */
-    static ClusterCredential of(Texts texts, Consumer<Optional<String>> onServer) throws IOException {
-        return of(texts, onServer, () -> RevokedNodes.NONE);
-    }
-
     static ClusterCredential of(Texts texts, Consumer<Optional<String>> onServer, Supplier<RevokedNodes> revoked)
             throws IOException {
         List<X509Certificate> chain = certificates(texts.certificate(), "certificate");

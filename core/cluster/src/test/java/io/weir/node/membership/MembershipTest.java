@@ -327,8 +327,8 @@ class MembershipTest {
     @Test
     void theLastSeedFormsAClusterAloneWhenItIsTold() throws Exception {
         List<HostPort> seeds = List.of(new HostPort("127.0.0.1", freePort()), new HostPort("127.0.0.1", freePort()));
-        NodeSettings last = settings("last", Profile.STATIC, seeds.get(1).port(), seeds);
-        Membership alone = join(last.standalone());
+        NodeSettings last = settings("last", Profile.STATIC, seeds.get(1).port(), List.of(seeds.get(1)), Duration.ZERO);
+        Membership alone = join(last);
         Membership other = join(settings("other", Profile.STATIC, seeds.get(0).port(), seeds));
         awaitEverywhere(List.of(alone, other), "last", "other");
     }

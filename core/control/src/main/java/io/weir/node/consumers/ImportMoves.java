@@ -99,10 +99,6 @@ final class ImportMoves {
             return new Change(before, next, values, added, removed, taken);
         }
 
-        String name() {
-            return next.consumer().name();
-        }
-
         boolean mustWait() {
             return !removed.isEmpty() || !taken.isEmpty();
         }

@@ -228,11 +228,6 @@ public final class ClusterUsage implements AutoCloseable {
         }
     }
 
-    /** Without a log, and so without daily counts. */
-    public ClusterUsage(Path folder, long maxBytes, NodeCalls calls, InstantSource clock) throws IOException {
-        this(folder, maxBytes, calls, clock, Optional.empty(), ConsumerKeys.NONE, "");
-    }
-
     /** Answers other nodes at once; periodic work begins with {@link #start}. */
     public ClusterUsage(
             Path folder,

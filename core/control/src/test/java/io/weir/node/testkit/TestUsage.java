@@ -1,5 +1,6 @@
 package io.weir.node.testkit;
 
+import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.state.RoutePlan;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,7 +46,7 @@ public final class TestUsage {
 
     public static ClusterUsage open(Path folder, NodeCalls calls, InstantSource clock) {
         try {
-            return new ClusterUsage(folder, 1L << 30, calls, clock);
+            return new ClusterUsage(folder, 1L << 30, calls, clock, Optional.empty(), ConsumerKeys.NONE, "");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -4,6 +4,7 @@ import static io.weir.node.testkit.TestUsage.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.support.Quarantine;
 import io.weir.node.support.Worker;
@@ -54,7 +55,8 @@ class ClusterUsageTest {
     private Node start(String name) throws IOException {
         network.remove();
         LocalCalls calls = network.join(name);
-        ClusterUsage usage = new ClusterUsage(folder.resolve(name), maxBytes, calls, () -> now);
+        ClusterUsage usage = new ClusterUsage(
+                folder.resolve(name), maxBytes, calls, () -> now, Optional.empty(), ConsumerKeys.NONE, "");
         opened.add(usage);
         return new Node(calls, usage, usage.forLoop());
     }

@@ -2,6 +2,7 @@ package io.weir.node.balancing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.model.Reach;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.Upstream.Balance;
 import io.weir.config.model.Upstream.Sticky;
@@ -122,7 +123,8 @@ final class BalancingPickerTest {
     @Test
     void aNewSessionByKeyAvoidsFullEndpointsUnlessAllAre() {
         UpstreamPlan plain = TestUpstream.weights(1, 1, 1, 1)
-                .sticky(new Sticky.Learned(new RequestKey(RequestKey.Kind.HEADER, "X-K"), Duration.ofMinutes(1)))
+                .sticky(new Sticky.Learned(
+                        new RequestKey(RequestKey.Kind.HEADER, "X-K"), Duration.ofMinutes(1), Reach.GATEWAY_BY_DEFAULT))
                 .plan();
         Set<String> full = new HashSet<>(Set.of(TestUpstream.id(1), TestUpstream.id(3)));
         UpstreamPlan upstream =

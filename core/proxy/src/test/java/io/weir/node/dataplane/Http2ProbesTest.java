@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class Http2ProbesTest {
     private static final Health.Probe PAGE =
             new Health.Probe.Http("/healthz", Optional.of("probe.example"), 200, 299, "GET", FieldEdits.NONE, "");
-    private static final Health.Probe CALL = new Health.Probe.Grpc("demo.Greeter", Optional.empty());
+    private static final Health.Probe CALL = new Health.Probe.Grpc("demo.Greeter", Optional.empty(), FieldEdits.NONE);
 
     private static Probes.Result probe(TestBackend.Script script, Health.Probe what) {
         try (TestBackend backend = TestBackend.playing(script);

@@ -97,10 +97,6 @@ public final class AuthFilters {
         return new KeyList.OfRevision(lists, consumers);
     }
 
-    ConsumerIndex consumers() {
-        return consumers;
-    }
-
     private Optional<Filter> dropIdentity() {
         return identityFields.length > 0 ? Optional.of(dropIdentity) : Optional.empty();
     }

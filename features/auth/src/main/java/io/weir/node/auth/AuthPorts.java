@@ -5,7 +5,6 @@ import io.weir.config.parse.NamedFiles;
 import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.state.DataSources;
-import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.NodeServices;
 import io.weir.node.state.Secrets;
@@ -37,10 +36,6 @@ public record AuthPorts(NodeServices services, Secrets secrets, ConfigFiles file
 
     StoredConsumers consumers() {
         return services.get(StoredConsumers.class).forRequests();
-    }
-
-    HttpCalls calls() {
-        return services.get(HttpCalls.class);
     }
 
     boolean mayCallServers() {

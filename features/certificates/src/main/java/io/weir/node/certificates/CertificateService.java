@@ -94,10 +94,6 @@ public interface CertificateService {
                             .toList());
         }
 
-        public String problem() {
-            return fault.text();
-        }
-
         static Status of(UsedCertificate used) {
             return new Status(
                     used.name(),

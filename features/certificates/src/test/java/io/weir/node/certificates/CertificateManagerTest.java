@@ -104,12 +104,12 @@ final class CertificateManagerTest {
                     .containsExactly("good", "site");
             CertificateService.Status site = node.service.find("site").orElseThrow();
             assertThat(site.live()).isTrue();
-            assertThat(site.problem()).contains("site.key");
+            assertThat(site.fault().text()).contains("site.key");
             assertThat(site.chain()).isEmpty();
 
             Files.writeString(folder.resolve("site.key"), made.keyPem());
             node.certificates.stage(document, Occasion.DECIDED).activate();
-            assertThat(node.service.find("site").orElseThrow().problem()).isEmpty();
+            assertThat(node.service.find("site").orElseThrow().fault().text()).isEmpty();
         }
     }
 
@@ -144,7 +144,7 @@ final class CertificateManagerTest {
             Node other = Node.start(cluster.system(1), folder, Secret.of(2));
             Await.until(() -> "it is seen to be unreadable", () -> other.service
                     .find("up")
-                    .filter(one -> one.problem().contains("cannot be decrypted"))
+                    .filter(one -> one.fault().text().contains("cannot be decrypted"))
                     .isPresent());
         }
         try (InProcessCluster cluster = InProcessCluster.of(3, folder)) {
@@ -200,13 +200,13 @@ final class CertificateManagerTest {
             node.upload("a", CA.leaf("a.test").issue());
             node.certificates.stage(document, Occasion.CHANGE).activate();
             assertThat(node.service.warnings(document)).containsExactly("certificate a: " + unfit);
-            assertThat(node.service.find("a").orElseThrow().problem()).isEqualTo(unfit);
+            assertThat(node.service.find("a").orElseThrow().fault().text()).isEqualTo(unfit);
             assertThat(node.service.find("a").orElseThrow().usedBy()).containsExactly("upstream bank");
 
             TestCertificate fitting = CA.leaf("a.test").client().issue();
             node.upload("a", fitting);
             node.awaitCurrent("a", fitting);
-            assertThat(node.service.find("a").orElseThrow().problem()).isEmpty();
+            assertThat(node.service.find("a").orElseThrow().fault().text()).isEmpty();
             assertThat(node.upload("a", CA.leaf("a.test").issue()))
                     .isEqualTo(new Outcome.Refused("the new certificate " + unfit));
         }

@@ -177,7 +177,8 @@ class ClusterTlsTest {
     }
 
     private static ClusterCredential credential(Leaf leaf) throws Exception {
-        return ClusterCredential.of(Texts.read(leaf.chain(), leaf.key(), leaf.authority()), problem -> {});
+        return ClusterCredential.of(
+                Texts.read(leaf.chain(), leaf.key(), leaf.authority()), problem -> {}, () -> RevokedNodes.NONE);
     }
 
     private static void assertRefused(NodeSettings.ClusterTls settings, String reason) {
@@ -246,7 +247,8 @@ class ClusterTlsTest {
 
     private static SSLContext context(Leaf leaf, Path trust) throws Exception {
         Texts texts = Texts.read(leaf.chain(), leaf.key(), trust.resolve("cluster-ca.pem"));
-        return ClusterCredential.of(texts, problem -> {}).context();
+        return ClusterCredential.of(texts, problem -> {}, () -> RevokedNodes.NONE)
+                .context();
     }
 
     private static SSLContext anonymous(Path trust) throws Exception {

@@ -98,7 +98,9 @@ class NodeCertificateLogTest {
     private static ClusterCredential credential(Path folder, String name) throws Exception {
         CertFolder.Leaf leaf = new CertFolder(folder, Instant.now()).node(name, List.of());
         return ClusterCredential.of(
-                ClusterCredential.Texts.read(leaf.chain(), leaf.key(), leaf.authority()), problem -> {});
+                ClusterCredential.Texts.read(leaf.chain(), leaf.key(), leaf.authority()),
+                problem -> {},
+                () -> RevokedNodes.NONE);
     }
 
     private static List<ILoggingEvent> listen(Class<?> source) {

@@ -1,7 +1,6 @@
 package io.weir.node.limits;
 
 import io.weir.node.limits.decide.BucketKey;
-import java.util.List;
 import java.util.stream.IntStream;
 
 /** The partitions that sharding places as one entity: a group, or a single one of a {@linkplain LimitShards split} group. */
@@ -14,12 +13,6 @@ record PartitionRange(int first, int size) {
 
     static PartitionRange groupOf(int partition) {
         return new PartitionRange(partition - partition % BucketKey.GROUP_SIZE, BucketKey.GROUP_SIZE);
-    }
-
-    static List<PartitionRange> groups() {
-        return IntStream.range(0, BucketKey.PARTITIONS / BucketKey.GROUP_SIZE)
-                .mapToObj(group -> groupOf(group * BucketKey.GROUP_SIZE))
-                .toList();
     }
 
     static PartitionRange parse(String id) {

@@ -67,14 +67,10 @@ final class DnsClient {
     }
 
     /**
+     * @param targets what the earlier look-ups of this name have found; it is updated
      * @throws UnknownHostException if the name is known to have no address
      * @throws IOException if that is not known, with a reason for the log
      */
-    Result lookUp(String name) throws IOException {
-        return lookUp(name, new HashMap<>());
-    }
-
-    /** @param targets what the earlier look-ups of this name have found; it is updated */
     Result lookUp(String name, Map<String, Target> targets) throws IOException {
         Cache reply = new Cache(); // holds the addresses that come with SRV records
         return name.startsWith(SRV) ? services(name.substring(SRV.length()), targets, reply) : host(name, reply);

@@ -97,10 +97,6 @@ final class SessionCopies {
     private final @Nullable SessionRegion region;
     private final ReplyDeadlines deadlines;
 
-    SessionCopies(NodeCalls calls, SessionCache cache, SessionFile file) {
-        this(calls, cache, file, null, new ReplyDeadlines(calls.clock(), () -> Duration.ZERO));
-    }
-
     /** @param region chooses the nodes that stand in for the core nodes; null for the whole gateway */
     SessionCopies(
             NodeCalls calls,

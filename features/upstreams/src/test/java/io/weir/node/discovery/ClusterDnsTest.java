@@ -261,14 +261,15 @@ class ClusterDnsTest {
                     "a.test. 9 AAAA ::1",
                     "b.test. 60 A 127.0.0.3");
             DnsClient client = new DnsClient(List.of(server.address()), Optional.empty(), System::nanoTime);
-            DnsClient.Result found = client.lookUp("srv:_http._tcp.app.test");
+            DnsClient.Result found = client.lookUp("srv:_http._tcp.app.test", new HashMap<>());
             assertThat(found.addresses())
                     .containsExactlyInAnyOrder(
                             new Address("127.0.0.2", 8080, 20, 1),
                             new Address("0:0:0:0:0:0:0:1", 8080, 20, 1),
                             new Address("127.0.0.3", 9090, 0, 2));
             assertThat(found.ttlSeconds()).isEqualTo(7);
-            assertThatThrownBy(() -> client.lookUp("other.test")).hasMessage("the name has no address");
+            assertThatThrownBy(() -> client.lookUp("other.test", new HashMap<>()))
+                    .hasMessage("the name has no address");
         }
     }
 
@@ -281,8 +282,8 @@ class ClusterDnsTest {
                     "app.test. " + first + " CNAME b.test.",
                     "b.test. " + second + " CNAME c.test.",
                     "c.test. 20 A 127.0.0.2");
-            DnsClient.Result found =
-                    new DnsClient(List.of(server.address()), Optional.empty(), System::nanoTime).lookUp(name);
+            DnsClient.Result found = new DnsClient(List.of(server.address()), Optional.empty(), System::nanoTime)
+                    .lookUp(name, new HashMap<>());
 
             assertThat(found.addresses()).map(Address::ip).containsExactly("127.0.0.2");
             assertThat(found.ttlSeconds()).isEqualTo(expected);
@@ -295,9 +296,13 @@ class ClusterDnsTest {
                 folder.resolve("hosts"),
                 "127.0.0.2\tother APP # one\r\n127.0.0.3 app\n# 127.0.0.4 app\n127.0.0.5 apple\n");
         DnsClient client = new DnsClient(List.of(), Optional.of(hosts), System::nanoTime);
-        assertThat(client.lookUp("app").addresses()).extracting(Address::ip).containsExactly("127.0.0.2", "127.0.0.3");
+        assertThat(client.lookUp("app", new HashMap<>()).addresses())
+                .extracting(Address::ip)
+                .containsExactly("127.0.0.2", "127.0.0.3");
         Files.writeString(hosts, "127.0.0.6 app");
-        assertThat(client.lookUp("app").addresses()).extracting(Address::ip).containsExactly("127.0.0.6");
+        assertThat(client.lookUp("app", new HashMap<>()).addresses())
+                .extracting(Address::ip)
+                .containsExactly("127.0.0.6");
     }
 
     @Test
@@ -308,7 +313,7 @@ class ClusterDnsTest {
                     .toArray(String[]::new));
 
             assertThat(new DnsClient(List.of(server.address()), Optional.empty(), System::nanoTime)
-                            .lookUp("app.test")
+                            .lookUp("app.test", new HashMap<>())
                             .addresses())
                     .hasSize(40);
         }
@@ -323,9 +328,9 @@ class ClusterDnsTest {
             DnsClient client =
                     new DnsClient(List.of(first.address(), second.address()), Optional.empty(), System::nanoTime);
 
-            assertThat(client.lookUp("app.test").addresses()).hasSize(1);
+            assertThat(client.lookUp("app.test", new HashMap<>()).addresses()).hasSize(1);
             second.fail();
-            assertThatThrownBy(() -> client.lookUp("app.test"))
+            assertThatThrownBy(() -> client.lookUp("app.test", new HashMap<>()))
                     .isNotInstanceOf(UnknownHostException.class)
                     .hasMessageContaining("SERVFAIL");
         }
@@ -417,8 +422,8 @@ class ClusterDnsTest {
             failFor(server, question -> question.getType() == Type.AAAA);
             DnsClient client = new DnsClient(List.of(server.address()), Optional.empty(), System::nanoTime);
 
-            assertThat(client.lookUp("four.test").addresses()).hasSize(1);
-            assertThatThrownBy(() -> client.lookUp("six.test")).hasMessageContaining("SERVFAIL");
+            assertThat(client.lookUp("four.test", new HashMap<>()).addresses()).hasSize(1);
+            assertThatThrownBy(() -> client.lookUp("six.test", new HashMap<>())).hasMessageContaining("SERVFAIL");
         }
     }
 
@@ -437,7 +442,7 @@ class ClusterDnsTest {
             assertThat(client.lookUp("srv:_a._tcp.test", targets).addresses())
                     .extracting(Address::ip)
                     .containsExactlyInAnyOrder("127.0.0.4", "127.0.0.3");
-            assertThat(client.lookUp("srv:_a._tcp.test").addresses())
+            assertThat(client.lookUp("srv:_a._tcp.test", new HashMap<>()).addresses())
                     .extracting(Address::ip)
                     .containsExactly("127.0.0.4");
 
@@ -464,7 +469,7 @@ class ClusterDnsTest {
             DnsClient client =
                     new DnsClient(List.of(lame.address(), old.address()), Optional.empty(), System::nanoTime);
 
-            assertThat(client.lookUp("app.test").addresses()).hasSize(1);
+            assertThat(client.lookUp("app.test", new HashMap<>()).addresses()).hasSize(1);
         }
     }
 
@@ -481,7 +486,7 @@ class ClusterDnsTest {
             });
             DnsClient client = new DnsClient(List.of(old.address()), Optional.empty(), System::nanoTime);
 
-            assertThat(client.lookUp("app.test").addresses()).hasSize(1);
+            assertThat(client.lookUp("app.test", new HashMap<>()).addresses()).hasSize(1);
         }
     }
 
@@ -492,8 +497,8 @@ class ClusterDnsTest {
                     .mapToObj(i -> "app.test. 1 A 127.0.1." + i)
                     .toArray(String[]::new));
             DnsClient client = new DnsClient(List.of(server.address()), Optional.empty(), System::nanoTime);
-            Callable<Integer> lookUp =
-                    () -> client.lookUp("app.test.").addresses().size();
+            Callable<Integer> lookUp = () ->
+                    client.lookUp("app.test.", new HashMap<>()).addresses().size();
             ExecutorService threads = Executors.newFixedThreadPool(4);
             try {
                 for (var found : threads.invokeAll(Collections.nCopies(100, lookUp))) {
@@ -518,7 +523,7 @@ class ClusterDnsTest {
                 System.setProperty("dns.server", server.address().toString());
                 Files.writeString(file, "# " + port);
 
-                assertThat(client.lookUp("srv:_a._tcp.test.").addresses())
+                assertThat(client.lookUp("srv:_a._tcp.test.", new HashMap<>()).addresses())
                         .extracting(Address::port)
                         .containsExactly(port);
             }

@@ -6,6 +6,7 @@ import io.weir.node.sessions.decide.SessionTable.SessionKey;
 import io.weir.node.state.decide.KeyCapacity;
 import io.weir.node.testkit.LocalCalls;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -103,7 +104,7 @@ class SessionCopiesTest {
         SessionCopies moved = cached(b, "moved:1", 10);
         SessionCache guessing = new SessionCache(KeyCapacity.ofHeap(3), () -> {});
         guessing.guess(KEY, "guess:1", TimeUnit.HOURS.toNanos(1), System.nanoTime());
-        new SessionCopies(c, guessing, SessionFile.open(folder.resolve("none")));
+        copies(c, guessing, SessionFile.open(folder.resolve("none")));
         empty(a.join("edge"));
 
         supply(sender);
@@ -138,7 +139,7 @@ class SessionCopiesTest {
     @Test
     void aGuessIsNoCopyAndHoldsOnlyWhileTheNodeIsIsolated() {
         SessionCache cache = new SessionCache(KeyCapacity.ofHeap(3), () -> {});
-        SessionCopies isolated = new SessionCopies(a, cache, SessionFile.open(folder.resolve("none")));
+        SessionCopies isolated = copies(a, cache, SessionFile.open(folder.resolve("none")));
         restored(b, "real:1", 10);
         empty(c);
         long now = System.nanoTime();
@@ -163,19 +164,23 @@ class SessionCopiesTest {
                 .join();
     }
 
+    private static SessionCopies copies(LocalCalls node, SessionCache cache, SessionFile file) {
+        return new SessionCopies(node, cache, file, null, new ReplyDeadlines(node.clock(), () -> Duration.ZERO));
+    }
+
     private SessionCopies empty(LocalCalls node) {
-        return new SessionCopies(
+        return copies(
                 node, new SessionCache(KeyCapacity.ofHeap(3), () -> {}), SessionFile.open(folder.resolve("none")));
     }
 
     private SessionCopies cached(LocalCalls node, String endpoint, int minutesAgo) {
-        return new SessionCopies(node, cacheWith(endpoint, minutesAgo), SessionFile.open(folder.resolve("none")));
+        return copies(node, cacheWith(endpoint, minutesAgo), SessionFile.open(folder.resolve("none")));
     }
 
     private SessionCopies restored(LocalCalls node, String endpoint, int minutesAgo) {
         Path file = folder.resolve(node.self());
         SessionFile.open(file).save(cacheWith(endpoint, minutesAgo), System.nanoTime(), System.currentTimeMillis());
-        return new SessionCopies(node, new SessionCache(KeyCapacity.ofHeap(3), () -> {}), SessionFile.open(file));
+        return copies(node, new SessionCache(KeyCapacity.ofHeap(3), () -> {}), SessionFile.open(file));
     }
 
     private static SessionCache cacheWith(String endpoint, int minutesAgo) {

@@ -27,7 +27,10 @@ final class StickyFilterTest {
     private static final String WITH_KEY = "GET /a HTTP/1.1\r\nX-Session: s1";
 
     private final UpstreamPlan upstream = TestUpstream.weights(1, 1, 1, 1)
-            .sticky(new Sticky.Learned(new RequestKey(RequestKey.Kind.HEADER, "X-Session"), Duration.ofMinutes(30)))
+            .sticky(new Sticky.Learned(
+                    new RequestKey(RequestKey.Kind.HEADER, "X-Session"),
+                    Duration.ofMinutes(30),
+                    Reach.GATEWAY_BY_DEFAULT))
             .plan();
     private final FakeSessions sessions = new FakeSessions();
     private final StickyFilter filter = new StickyFilter(sessions, new UpstreamPlan[] {upstream}, new byte[0]);

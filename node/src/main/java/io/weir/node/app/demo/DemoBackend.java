@@ -5,7 +5,6 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.LinkedHashMap;
@@ -43,18 +42,8 @@ public final class DemoBackend implements AutoCloseable {
         this.server = server;
     }
 
-    /**
-     * Starts on the loopback address.
-     *
-     * @param port 0: the system chooses
-     */
-    public static DemoBackend start(String name, int port) throws IOException {
-        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-        return start(name, address);
-    }
-
-    /** Starts on any address. */
-    static DemoBackend start(String name, InetSocketAddress address) throws IOException {
+    /** @param address with port 0, the system chooses one */
+    public static DemoBackend start(String name, InetSocketAddress address) throws IOException {
         DemoBackend backend = new DemoBackend(name, HttpServer.create(address, 0));
         backend.server.createContext("/", backend::respond);
         backend.server.createContext(DemoLogin.PATH, exchange -> backend.login().respond(exchange));

@@ -42,10 +42,6 @@ record DemoPlan(int nodes, int basePort, boolean regions) {
         }
     }
 
-    DemoPlan(int nodes, int basePort) {
-        this(nodes, basePort, false);
-    }
-
     /** Of a node or a backend, from 1; empty without regions. */
     String region(int number) {
         return regions ? REGIONS.get((number - 1) % REGIONS.size()) : "";

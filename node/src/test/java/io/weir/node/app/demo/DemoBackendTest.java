@@ -3,6 +3,8 @@ package io.weir.node.app.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,7 +21,7 @@ class DemoBackendTest {
 
     @BeforeEach
     void start() throws IOException {
-        backend = DemoBackend.start("b7", 0);
+        backend = DemoBackend.start("b7", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
     @AfterEach

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class DemoPlanTest {
     @Test
     void theDefaultPortsAreThoseOfTheExampleDocument() throws IOException {
-        DemoPlan plan = new DemoPlan(3, 8080);
+        DemoPlan plan = new DemoPlan(3, 8080, false);
         String example = Files.readString(Repository.path("examples/weir.yaml"));
         assertThat(plan.document(example)).isEqualTo(example);
         assertThat(plan.dataPort(3)).isEqualTo(8082);
@@ -31,7 +31,7 @@ class DemoPlanTest {
     @Test
     @NeedsFeature(PORTAL)
     void anotherBasePortMovesEveryPortOfTheDocument() throws IOException {
-        DemoPlan plan = new DemoPlan(3, 20_000);
+        DemoPlan plan = new DemoPlan(3, 20_000, false);
         String document = plan.document(Files.readString(Repository.path("examples/weir.yaml")));
         assertThat(document)
                 .contains("127.0.0.1:20000", "127.0.0.1:20363", "127.0.0.1:21021", "127.0.0.1:21023")
@@ -41,7 +41,7 @@ class DemoPlanTest {
 
     @Test
     void noTwoNeedsShareAPort() {
-        DemoPlan plan = new DemoPlan(9, 8080);
+        DemoPlan plan = new DemoPlan(9, 8080, false);
         assertThat(plan.requiredPorts()).extracting(DemoPlan.RequiredPort::port).doesNotHaveDuplicates();
     }
 
@@ -49,15 +49,15 @@ class DemoPlanTest {
     void aPortInUseIsNamedWithWhoNeedsIt() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = taken.getLocalPort();
-            assertThat(new DemoPlan(1, port).conflict())
+            assertThat(new DemoPlan(1, port, false).conflict())
                     .hasValue("port " + port + " is in use (needed by node 1's listener public)");
         }
     }
 
     @Test
     void whatCannotBeIsRefused() {
-        assertThatThrownBy(() -> new DemoPlan(0, 8080)).hasMessage("--nodes must be 1 to 9, not 0");
-        assertThatThrownBy(() -> new DemoPlan(3, 65_000)).hasMessageStartingWith("--base-port must be 1 to ");
+        assertThatThrownBy(() -> new DemoPlan(0, 8080, false)).hasMessage("--nodes must be 1 to 9, not 0");
+        assertThatThrownBy(() -> new DemoPlan(3, 65_000, false)).hasMessageStartingWith("--base-port must be 1 to ");
     }
 
     @Test

@@ -20,10 +20,6 @@ public final class WaitingList {
 
         protected abstract void reject();
 
-        public final boolean isWaiting() {
-            return list != null;
-        }
-
         /** Does nothing unless it is waiting. */
         public final void leave() {
             if (list != null) {

@@ -213,9 +213,4 @@ public final class ListenerState {
     public void leave() {
         connections.decrementAndGet();
     }
-
-    /** Open connections. */
-    public int connections() {
-        return connections.get();
-    }
 }

@@ -12,10 +12,6 @@ import java.util.concurrent.Executor;
 public final class EventLoops extends MultiThreadIoEventLoopGroup {
     public static final String NAME = "weir-loop";
 
-    public EventLoops(int loops, IoHandlerFactory handlers) {
-        this(loops, NAME, handlers);
-    }
-
     /** @param name of the threads */
     public EventLoops(int loops, String name, IoHandlerFactory handlers) {
         super(loops, new DefaultThreadFactory(name), handlers);

@@ -56,10 +56,6 @@ public final class Sockets {
         }
     }
 
-    public Sockets(IoTransport transport, NetworkMemory memory, int limit) {
-        this(transport, memory, limit, null);
-    }
-
     /** @param own null if listeners accept the connections of anyone */
     public Sockets(IoTransport transport, NetworkMemory memory, int limit, @Nullable OwnConnections own) {
         this.own = own;

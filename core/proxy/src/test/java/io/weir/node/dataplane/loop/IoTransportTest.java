@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 class IoTransportTest {
     @EveryTransport
     void acceptedConnectionsHaveTheOptionsOfTheListener(Transport wanted) throws Exception {
-        IoTransport.Loops loops = IoTransport.start(wanted, transport -> new EventLoops(1, transport.handlers()));
+        IoTransport.Loops loops =
+                IoTransport.start(wanted, transport -> new EventLoops(1, EventLoops.NAME, transport.handlers()));
         CompletableFuture<List<Boolean>> options = new CompletableFuture<>();
         ServerBootstrap listener = new ServerBootstrap()
                 .group(loops.group())

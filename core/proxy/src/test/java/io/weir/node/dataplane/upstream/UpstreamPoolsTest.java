@@ -60,7 +60,7 @@ class UpstreamPoolsTest {
                 NioSocketChannel::new,
                 NioSocketChannel::new,
                 false);
-        Sockets sockets = new Sockets(unused, new NetworkMemory(1 << 20, 1), 100);
+        Sockets sockets = new Sockets(unused, new NetworkMemory(1 << 20, 1), 100, null);
         return new UpstreamPools(
                 new LoopContext(
                         0,

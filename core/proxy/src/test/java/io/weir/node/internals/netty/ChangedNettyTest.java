@@ -110,7 +110,9 @@ class ChangedNettyTest {
             IoUring.ensureAvailability();
             long before = NettyInternals.usedDirectMemory();
             try (Logged logged = Logged.of("io.weir.node")) {
-                IoTransport.start(Transport.IO_URING, transport -> new EventLoops(1, transport.handlers()))
+                IoTransport.start(
+                                Transport.IO_URING,
+                                transport -> new EventLoops(1, EventLoops.NAME, transport.handlers()))
                         .group()
                         .shutdownGracefully(0, 1, TimeUnit.MINUTES)
                         .syncUninterruptibly();

@@ -92,10 +92,6 @@ public record CertificateHosts(Set<String> exact, Set<String> wildcards) {
         }
     }
 
-    public boolean isEmpty() {
-        return exact.isEmpty() && wildcards.isEmpty();
-    }
-
     /** Whether {@code host} (lower case, without a port) is covered. A wildcard stands for exactly one label. */
     public boolean covers(String host) {
         int dot = host.indexOf('.');
