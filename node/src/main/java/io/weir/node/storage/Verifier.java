@@ -50,7 +50,7 @@ public final class Verifier {
 
     private volatile @Nullable Run running;
 
-    /** @param compares whether the voters are about to get a request for their digests. Release 0.5.0 reads it */
+    /** @param compares whether the voters are about to get a request for their digests */
     record Start(String id, boolean compares) {}
 
     /** @param known false if the node has not got the request, or has restarted since */
