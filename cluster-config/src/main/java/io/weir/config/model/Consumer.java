@@ -159,22 +159,6 @@ public record Consumer(
                 name, groups, plan, apiKeys, basic, tokens, certificates, keys, externalId, disabled, metadata, id);
     }
 
-    public Consumer withId(String other) {
-        return new Consumer(
-                name,
-                groups,
-                plan,
-                apiKeys,
-                basic,
-                tokens,
-                certificates,
-                signatureKeys,
-                externalId,
-                disabled,
-                metadata,
-                other);
-    }
-
     public Consumer {
         metadata = metadata.isEmpty() ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(metadata));
         groups = List.copyOf(groups);

@@ -19,7 +19,7 @@ public final class Housekeeping {
     /** They are in no backup. */
     public static final Set<String> SETS = Set.of(FORMATS, COMPARISONS);
 
-    /** Once it is there, tables are stored with checksums. */
+    /** Nodes of release 0.6.0 store their tables with checksums only once it is there. */
     private static final Change TABLES = Change.put(FORMATS, "tables", "2");
 
     private static final String LAST = "last";
@@ -45,7 +45,7 @@ public final class Housekeeping {
         return entries.text(COMPARISONS, LAST);
     }
 
-    static boolean usesChecksums(Entries entries) {
+    private static boolean usesChecksums(Entries entries) {
         return !entries.text(TABLES.set(), TABLES.id()).isEmpty();
     }
 

@@ -518,9 +518,6 @@ public final class LogClient {
             tableVersion.incrementAndGet();
         }
         apply(whole ? replacing(update.changes()) : update.changes());
-        if (Housekeeping.usesChecksums(copy)) {
-            disk.useChecksums();
-        }
         position = to;
         wanted = whole ? Wanted.CHANGES : wanted;
         repairing = whole ? "" : repairing;

@@ -108,7 +108,6 @@ public final class LogRecovery {
         List<RaftWire.Chunk> chunks = remains.snapshot();
         noteLossesOfLog(remains, gaps);
         source.tables().openUnchanged();
-        target.tables().useChecksums();
 
         Map<String, Position> bases = new HashMap<>();
         for (Map.Entry<String, Position> table : namedTables(chunks).entrySet()) {

@@ -112,7 +112,7 @@ public final class LogServer {
             return "";
         }
 
-        /** Whether all members can read tables with checksums. A node that has joined a cluster of 0.4.0 by mistake must not convert it. */
+        /** Whether all members can read tables with checksums. A node that has joined a cluster of 0.4.0 by mistake must not change its log. */
         default boolean isClusterUpdated() {
             return true;
         }

@@ -80,9 +80,6 @@ public interface TableDisk {
     /** Moves the damaged files to where an operator finds them. Their other rows can still be read for a while, as after {@link #retain}. */
     void setDamagedAside() throws IOException;
 
-    /** Gives checksums to all bases, soon. Never blocks. */
-    void useChecksums();
-
     List<Base> bases();
 
     /** The position from which on another node need send only the changes of this table. */

@@ -225,10 +225,6 @@ public final class TableFiles implements TableDisk {
         return all;
     }
 
-    /** All bases have checksums from the start. */
-    @Override
-    public void useChecksums() {}
-
     @Override
     public List<Base> bases() {
         return Stream.<Base>concat(bases.stream(), unconverted.stream()).toList();

@@ -483,9 +483,6 @@ final class Voter {
 
         private void advanced(long index) {
             applied = index;
-            if (Housekeeping.usesChecksums(state.entries())) {
-                file.tables().useChecksums();
-            }
             if (!closed) {
                 effects.applied(state);
             }

@@ -43,7 +43,6 @@ class DamagedFilesTest {
     @BeforeEach
     void write() throws IOException {
         FileDisk disk = new FileDisk(folder);
-        disk.tables().useChecksums();
         Map<String, Position> bases = new HashMap<>();
         for (String table : List.of("consumers", "~counts")) {
             TableDisk.Base base = disk.tables().create(table);

@@ -147,9 +147,6 @@ final class MemoryTables implements TableDisk {
     }
 
     @Override
-    public void useChecksums() {}
-
-    @Override
     public Optional<Position> newest(String table) {
         return Optional.empty();
     }
