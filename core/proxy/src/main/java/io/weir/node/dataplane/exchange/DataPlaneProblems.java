@@ -15,7 +15,7 @@ import java.util.List;
 final class DataPlaneProblems {
     static final Problem NO_ROUTE = Problem.of(404, "no-route", "No route matches the request");
 
-    static final Problem HEAD_TIMEOUT = Problem.of(408, "request-timeout", "Request timeout");
+    static final Problem CLIENT_TIMEOUT = Problem.of(408, "request-timeout", "Request timeout");
     static final Problem BAD_GRPC_TIMEOUT = Problem.of(400, "bad-request", "The request is malformed")
             .withDetail("grpc-timeout is invalid: expected up to eight digits and a unit");
     static final Problem BODY_TOO_LARGE = Problem.of(413, "body-too-large", "The request body is too large");

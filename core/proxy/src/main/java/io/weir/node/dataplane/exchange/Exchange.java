@@ -343,7 +343,7 @@ public final class Exchange {
         if (parser.isUntouched()) {
             client().abort();
         } else {
-            reject(DataPlaneProblems.HEAD_TIMEOUT);
+            reject(DataPlaneProblems.CLIENT_TIMEOUT);
         }
     }
 

@@ -537,7 +537,7 @@ final class Forwarder implements ConnectionRequester {
             ticket++;
             fail(queued ? UpstreamFailure.OVERLOADED : UpstreamFailure.CONNECT_TIMEOUT);
         } else if (!exchange.bodyReader().ended() && stream.isWritable()) {
-            giveUp(DataPlaneProblems.HEAD_TIMEOUT);
+            giveUp(DataPlaneProblems.CLIENT_TIMEOUT);
         } else {
             abandonConnection();
             fail(UpstreamFailure.TIMEOUT);

@@ -77,7 +77,7 @@ final class LocalResponder {
 
     /** There is no room to collect the body. Reading those of retries would take the time that the collected ones need. */
     void rejectBody() {
-        if (exchange.phase() == Phase.AWAIT && !exchange.progress.hasReachedUpstream()) {
+        if (exchange.phase() == Phase.AWAIT && !exchange.progress.hasPassedPolicies()) {
             exchange.enter(Phase.DECIDE);
             exchange.context.deny(DataPlaneProblems.TOO_MANY_BODIES);
         }
@@ -89,7 +89,7 @@ final class LocalResponder {
         boolean mayDelay = problem.status() == 503
                 && exchange.phase() == Phase.DECIDE
                 && !exchange.isOwnTraffic()
-                && !exchange.progress.hasReachedUpstream();
+                && !exchange.progress.hasPassedPolicies();
         if (mayDelay) {
             long now = System.nanoTime();
             long due = exchange.record.startNanos + exchange.loop.shedder().maxLag();

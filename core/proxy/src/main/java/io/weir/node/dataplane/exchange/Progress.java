@@ -62,7 +62,7 @@ final class Progress {
     }
 
     /** Whether all policies have passed the request, and it has entered or passed the queue of its upstream. */
-    boolean hasReachedUpstream() {
+    boolean hasPassedPolicies() {
         return reachedUpstream;
     }
 

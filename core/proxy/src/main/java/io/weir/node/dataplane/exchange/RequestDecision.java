@@ -263,7 +263,7 @@ final class RequestDecision {
 
     /** The time in the queue counts towards the request's total timeout. */
     boolean passUpstreamQueue() {
-        if (exchange.progress.hasReachedUpstream()) {
+        if (exchange.progress.hasPassedPolicies()) {
             return true;
         }
         exchange.progress.onUpstreamReached();
@@ -289,7 +289,7 @@ final class RequestDecision {
     /** Whether the problem is one of the upstream, and a policy wants another one to be tried. */
     boolean failsOverAfter(Problem problem) {
         return exchange.context.failover != null
-                && exchange.progress.hasReachedUpstream()
+                && exchange.progress.hasPassedPolicies()
                 && exchange.phase() != Phase.AWAIT
                 && problem.status() > 501
                 && !problem.equals(DataPlaneProblems.TOTAL_TIMEOUT)

@@ -22,12 +22,12 @@ final class RequestWait {
         CONFIGURATION(Clock.NODE, DataPlaneProblems.UNDECIDED),
         /** The loop is overloaded, and serves its requests by their importance. */
         TURN(Clock.NODE, NodeResources.LOW_CPU),
-        /** A policy needs a reply, such as that of the owner of a limit. */
+        /** A policy needs a reply. This deadline is a last resort: a rate limit, for example, decides before it. */
         POLICY(Clock.NODE, DataPlaneProblems.UNDECIDED),
         /** A policy that was waiting has asked for the body. The loop's next task begins {@link #BODY}. */
         BODY_REQUESTED(Clock.NEVER, DataPlaneProblems.INTERNAL),
         /** A policy needs more of the request body. */
-        BODY(Clock.REAL, DataPlaneProblems.HEAD_TIMEOUT),
+        BODY(Clock.REAL, DataPlaneProblems.CLIENT_TIMEOUT),
         /** The upstream is on hold, or at its concurrency limit. */
         UPSTREAM_QUEUE(Clock.NODE, DataPlaneProblems.TOTAL_TIMEOUT),
         /** The request is in that queue, and has a total timeout or the deadline of a gRPC call. */
@@ -107,7 +107,7 @@ final class RequestWait {
             exchange.clientConnection.sendContinue();
             exchange.client().resume();
         } else {
-            beginOnNodeClock(exchange.progress.hasReachedUpstream() ? Wait.UPSTREAM_QUEUE : Wait.POLICY, extra);
+            beginOnNodeClock(exchange.progress.hasPassedPolicies() ? Wait.UPSTREAM_QUEUE : Wait.POLICY, extra);
         }
     }
 

@@ -53,7 +53,7 @@ public final class ResponseHeadWriter {
         InternalRedirect redirect = exchange.decision.redirect();
         ParsedResponse head = redirect == null
                 ? received
-                : redirect.amend(received, exchange.progress.hasReachedUpstream() || exchange.record.cache != null);
+                : redirect.amend(received, exchange.progress.hasPassedPolicies() || exchange.record.cache != null);
         PreparedRoute preparedRoute = exchange.preparedRoute;
         byte[] buffer = head.buffer();
         HeaderTable fields = head.headers();

@@ -57,12 +57,12 @@ final class UpstreamDeadlines {
         set(deadlineNanos);
     }
 
-    /** For a wait that has its own time limit, such as that for a slot or a token. */
+    /** Leaves only the total timeout, for a wait that has its own time limit, such as that for a slot or a token. */
     void suspend() {
         set(System.nanoTime() + FAR_NANOS);
     }
 
-    /** The first deadline is that of a failover, if it comes before the connect timeout. */
+    /** The first deadline is that for trying another endpoint, if it comes before the connect timeout. */
     void onConnecting(ForwardingRules rules, long now) {
         attemptEndsBefore = rules.perTryNanos == 0 ? Long.MAX_VALUE : now + rules.perTryNanos;
         postponedBeforeNanos = loop.timer().postponedNanos();
