@@ -5,7 +5,7 @@ final class Progress {
     private int nextFilter;
     private boolean hasHead;
     private boolean hadTurn;
-    private boolean reachedUpstream;
+    private boolean passedPolicies;
     private boolean mirrored;
     private boolean callbackPending;
     private boolean ownTraffic;
@@ -49,7 +49,7 @@ final class Progress {
     /** The request goes on with this filter, and then enters the queue of its upstream anew. */
     void continueAt(int filter) {
         nextFilter = filter;
-        reachedUpstream = false;
+        passedPolicies = false;
     }
 
     void onNewRoute() {
@@ -57,13 +57,13 @@ final class Progress {
         mirrored = false;
     }
 
-    void onUpstreamReached() {
-        reachedUpstream = true;
+    void onPoliciesPassed() {
+        passedPolicies = true;
     }
 
     /** Whether all policies have passed the request, and it has entered or passed the queue of its upstream. */
     boolean hasPassedPolicies() {
-        return reachedUpstream;
+        return passedPolicies;
     }
 
     /** Returns true only once for a route, so that a failover sends no second copy. */

@@ -266,7 +266,7 @@ final class RequestDecision {
         if (exchange.progress.hasPassedPolicies()) {
             return true;
         }
-        exchange.progress.onUpstreamReached();
+        exchange.progress.onPoliciesPassed();
         UpstreamPlan upstream = exchange.context.upstream();
         if (passes(upstream.admission().onRequest(exchange.context))) {
             return true;
