@@ -45,6 +45,7 @@
     <scalatest.version>3.2.20</scalatest.version>
     <scalatest-junit.version>3.2.19.0</scalatest-junit.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <pitest.version>1.30.2</pitest.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.2</nullaway.version>
     <argLine/>

@@ -419,6 +419,12 @@ run_tests() {
         . "$scripts/image.sh"
         run_image "$@"
         ;;
+    --mutate)
+        shift
+        . "$scripts/mutate.sh"
+        run_mutate "$@"
+        exit
+        ;;
     --fuzz)
         shift
         . "$scripts/fuzz.sh"

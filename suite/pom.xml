@@ -19,5 +19,12 @@
         <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version><scope>provided</scope></dependency>
       </dependencies>
     </profile>
+    <profile>
+      <!-- For ./weir test with mutations. -->
+      <id>mutate</id>
+      <dependencies>
+        <dependency><groupId>org.pitest</groupId><artifactId>pitest-command-line</artifactId><version>${pitest.version}</version><scope>provided</scope></dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>
