@@ -2,6 +2,7 @@ package io.weir.node.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.expression.Expression;
 import io.weir.config.model.AccessRule;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
@@ -11,6 +12,7 @@ import io.weir.node.auth.decide.AccessCondition;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HostResolver;
+import io.weir.node.state.McpCall;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.TestExchange;
 import io.weir.policy.api.ConsumerPlan;
@@ -23,9 +25,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 final class AuthorizeFilterTest {
     private static final String BY_KEY = "WWW-Authenticate: ApiKey realm=\"weir\"";
@@ -116,5 +121,55 @@ final class AuthorizeFilterTest {
         AuthorizeFilter unasked = new AuthorizeFilter(
                 AccessCondition.of(new AccessRule.Group("gold")), Optional.empty(), new HeaderName[0]);
         assertThat(refusal(unasked, TestExchange.of("GET /"))).isEqualTo("forbidden");
+    }
+
+    private static AccessRule cel(String text) {
+        return new AccessRule.Cel(text, Expression.check(text).variables());
+    }
+
+    /** The caller is acme, in the group gold, with the plan large and the scope x. */
+    static Stream<Arguments> naming() {
+        AccessRule get = new AccessRule.Method(List.of("GET"));
+        AccessRule gold = new AccessRule.Group("gold");
+        AccessRule iron = new AccessRule.Group("iron");
+        return Stream.of(
+                Arguments.of(new AccessRule.Anyone(), true),
+                Arguments.of(new AccessRule.Authenticated(), false),
+                Arguments.of(new AccessRule.ConsumerNamed("acme"), true),
+                Arguments.of(new AccessRule.Plan("large"), true),
+                Arguments.of(new AccessRule.Scope("x"), true),
+                Arguments.of(new AccessRule.Scope("y"), false),
+                Arguments.of(gold, true),
+                Arguments.of(iron, false),
+                Arguments.of(new AccessRule.Not(iron), false),
+                Arguments.of(new AccessRule.AllOf(List.of(get, gold)), true),
+                Arguments.of(new AccessRule.AllOf(List.of(get)), false),
+                Arguments.of(new AccessRule.AllOf(List.of(gold, iron)), false),
+                Arguments.of(new AccessRule.AnyOf(List.of(iron, gold)), true),
+                Arguments.of(new AccessRule.AnyOf(List.of(iron, get)), false),
+                Arguments.of(cel("consumer.name == 'acme'"), true),
+                Arguments.of(cel("consumer.name == 'other'"), false),
+                Arguments.of(cel("consumer.name != 'other'"), false));
+    }
+
+    @ParameterizedTest
+    @MethodSource("naming")
+    void aRuleNamesACallerOnlyIfAStrangerWouldNotPassForTheSameReason(AccessRule rule, boolean names) {
+        ConsumerPlan acme = ConsumerPlan.declared("acme", Set.of("gold"), "large");
+        TestExchange exchange =
+                TestExchange.of("GET /").identifiedAs(new Identity(acme, "jwt", Set.of("x"), Map.of(), new byte[0]));
+
+        assertThat(filter(rule).names(exchange)).isEqualTo(names);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"api-key, search, true", "api-key, delete, false", "jwt, delete, true", "jwt, other, false"})
+    void aToolIsOfferedIfTheCallerMayCallItOrLacksOnlyScopes(String method, String tool, boolean offered) {
+        AccessRule rule = new AccessRule.AnyOf(List.of(
+                cel("mcp.tool == 'search' && mcp.method == 'tools/call'"),
+                new AccessRule.AllOf(List.of(cel("mcp.tool == 'delete'"), new AccessRule.Scope("write")))));
+
+        assertThat(filter(rule).wouldAllow(exchange(method, "gold", Set.of()), new McpCall("tools/call", tool)))
+                .isEqualTo(offered);
     }
 }

@@ -2,6 +2,7 @@ package io.weir.node.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FakePorts;
@@ -59,5 +60,20 @@ class ConsumerScopeTest {
         assertThat(confined.consumer().keyBytes()).isNotEqualTo(claimed.keyBytes());
         assertThat(new String(confined.requestLines(), StandardCharsets.US_ASCII))
                 .doesNotContain("admins");
+    }
+
+    @Test
+    void aConsumerKeepsItsOwnGroupsAndGainsOnlyThoseOfThePolicy() {
+        ConsumerIndex consumers = new ConsumerIndex(
+                ConfigReader.read("weir: 1\nconsumers: [{ name: ann, groups: [team, gold] }]", "weir.yaml")
+                        .orThrow()
+                        .consumers(),
+                Revocations.NONE,
+                InstantSource.system());
+        ConsumerPlan claimed = ConsumerPlan.declared("ann", Set.of("team", "gold", "night", "admins"), "");
+        Identity confined = Objects.requireNonNull(new ConsumerScope(List.of("team", "night"), consumers)
+                .confine(new Identity(claimed, "jwt", Set.of(), Map.of(), IdentityHeaders.lines(claimed))));
+
+        assertThat(confined.consumer().groups()).containsExactlyInAnyOrder("team", "gold", "night");
     }
 }

@@ -12,6 +12,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.testkit.Await;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -277,7 +278,10 @@ class DecidersOnTheWireTest {
     @CsvSource({
         "401, 401, it asks for a credential",
         "403, 403, it says no",
+        "300, 300, the lowest status that is no success",
+        "301, 301, it has moved",
         "302, 302, it sends to a login",
+        "499, 499, the highest status of a denial",
         "429, 429, it has a limit of its own",
         "500, 503, it fails",
         "304, 503, it says nothing about a request that had no condition",
@@ -298,6 +302,33 @@ class DecidersOnTheWireTest {
             } else {
                 assertThat(response.problem()).isEqualTo("authentication-unavailable");
             }
+            Await.until(() -> "the request is logged", () -> !gateway.ended().isEmpty());
+            assertThat(gateway.ended().get(0).denialReason() == DenialReason.FORWARD_AUTH)
+                    .isEqualTo(says == 401 || says == 403);
+        }
+    }
+
+    /** The server responds with {@code Cookie: s=server}. */
+    @ParameterizedTest
+    @CsvSource({
+        "Cookie,  Cookie,  s=client, s=server, Basic YTpi",
+        "*,       Cookie,  s=client, s=server,",
+        "X-Other, Cookie,  ,         s=server, Basic YTpi",
+        "X-Other, X-Roles, ,         s=client, Basic YTpi",
+    })
+    void theServerAndTheBackendGetOnlyTheirOwnCredentials(
+            String copied, String returned, String askedWith, String forwardedWith, String authorization) {
+        try (TestBackend decider = TestBackend.answering(request -> answer(200, "Cookie: s=server"));
+                TestGateway gateway = gateway(decider(
+                        decider,
+                        ", copy-request-headers: ['" + copied + "'], copy-response-headers: [" + returned + "]"));
+                WireClient client = gateway.client()) {
+            client.get("/", "Cookie: s=client\r\nAuthorization: Basic YTpi\r\nX-Forwarded-User: root\r\n");
+
+            assertThat(decider.request().field("Cookie").orElse(null)).isEqualTo(askedWith);
+            assertThat(decider.request().field("X-Forwarded-User")).isEmpty();
+            assertThat(backend.request().values("Cookie")).containsExactly(forwardedWith);
+            assertThat(backend.request().field("Authorization").orElse(null)).isEqualTo(authorization);
         }
     }
 

@@ -8,15 +8,21 @@ import io.weir.config.parse.ConfigReader;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.NoLeaks;
+import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
+import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.policy.api.StagingException;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,5 +102,30 @@ final class KeyListTest {
         assertThat(ConfigReader.read(text, "weir.yaml").mistakes().toString())
                 .contains("api-key.keys")
                 .doesNotContain("opensesame");
+    }
+
+    private static CredentialLifetime lifetimeOfAnn(Revocations revocations) {
+        ConsumerIndex.Key key = new KeyList("in", "file:keys", "ann:" + Hashes.sha256("a"), revocations)
+                .find(HexFormat.of().parseHex(Hashes.sha256("a")));
+        return Objects.requireNonNull(key).identity().lifetime();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"in, ann, a, false", "in, ann, b, true", "in, bob, a, true", "other, ann, a, true"})
+    void aStreamEndsWhenARevisionNoLongerListsItsKey(String policy, String name, String key, boolean ends) {
+        KeyList list = new KeyList(policy, "file:keys", name + ":" + Hashes.sha256(key), Revocations.NONE);
+        KeyList.OfRevision revision = new KeyList.OfRevision(
+                Map.of(policy, List.of(list)), new ConsumerIndex(List.of(), Revocations.NONE, InstantSource.system()));
+
+        assertThat(lifetimeOfAnn(Revocations.NONE).isRevoked(revision)).isEqualTo(ends);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CONSUMER, ann, true", "CONSUMER, bob, false", "API_KEY, a, true", "API_KEY, b, false"})
+    void aListedKeyCanBeRevoked(Revocations.Kind kind, String value, boolean revoked) {
+        SwitchedRevocations revocations = new SwitchedRevocations();
+        revocations.revoke(kind, kind == Revocations.Kind.API_KEY ? Hashes.sha256(value) : value);
+
+        assertThat(lifetimeOfAnn(revocations).isRevoked()).isEqualTo(revoked);
     }
 }

@@ -117,6 +117,15 @@ final class RequestSubjectTest {
                 .contains(true);
     }
 
+    @Test
+    void aHeaderWithASecondSpellingIsUnknown() {
+        RequestSubject subject =
+                new RequestSubject(TestExchange.of(TestHead.of(HEAD + "\r\nX_Tenant: us")), null, HIDDEN);
+
+        assertThat(Expression.of("request.headers['x-tenant'] == 'eu'").evaluate(subject))
+                .isEmpty();
+    }
+
     @ParameterizedTest(name = "{0}")
     @CsvSource({"consumer.name", "consumer.plan", "consumer.credential", "certificate.subject", "certificate.issuer"})
     void ofNobodyNothingIsKnown(String variable) {

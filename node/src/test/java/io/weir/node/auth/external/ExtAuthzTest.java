@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The policy ext-authz, against grpc-java with the classes that Envoy generates from its API. */
@@ -276,6 +277,18 @@ class ExtAuthzTest {
         assertThat(send("/", "").status())
                 .as("a denial with a malformed header")
                 .isEqualTo(403);
+        assertThat(backend.requests()).hasSize(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"199, 403", "200, 200", "599, 599", "600, 403"})
+    void aDenialKeepsAnyFinalStatus(int sent, int received) {
+        replyWith(CheckResponse.newBuilder()
+                .setDeniedResponse(DeniedHttpResponse.newBuilder()
+                        .setStatus(HttpStatus.newBuilder().setCodeValue(sent))));
+        int before = backend.requests().size();
+
+        assertThat(send("/", "").status()).isEqualTo(received);
         assertThat(backend.requests()).hasSize(before);
     }
 

@@ -19,12 +19,13 @@ final class PasswordsTest {
                 "U*U          | $2a$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW | the vector of crypt_blowfish",
                 "password     | $argon2id$v=19$m=256,t=2,p=1$c29tZXNhbHQ$nf65EOgLrQMR/uIPnA4rEsF5h7TKyQwu9U1bMCHGi/4 | of the reference implementation of Argon2",
                 "password     | $argon2id$v=19$m=256,t=2,p=2$c29tZXNhbHQ$bQk8UB/VmZZF4Oo79iDXuL5/0ttZwg2f/5U52iv1cDc | two lanes, of the same",
+                "password     | $apr1$saltsalt$yAAkm4libquA.ZWLHbSBq/ | made with openssl passwd -apr1",
                 "password     | $pbkdf2-sha256$i=4096$c2FsdHNhbHQ$ZiMD/VuDIBLM8rT9ZlFkcm8vO44PH2jtvpsH6s4pwvU | made with another library",
                 "password     | $pbkdf2-sha256$4096$c2FsdHNhbHQ$ZiMD/VuDIBLM8rT9ZlFkcm8vO44PH2jtvpsH6s4pwvU | without i=",
                 "password     | $pbkdf2-sha512$i=4096$c2FsdHNhbHQ$.jFwLMaeV.kL3szx.l9YdOLrV2t84gWe5GgqJ.YecOyUONz6rEYB/NvpMH9TLAm.OYnAe6QLnCgBhwzXFLsEEw | with points for plus signs",
             })
     void aPasswordMatchesItsHashAndNoOther(String password, String text, String reason) {
-        PasswordHash hash = PasswordHash.parse(text).orElseThrow();
+        PasswordHash hash = PasswordHash.ofFile(text).orElseThrow();
         assertThat(Passwords.matches(hash, bytes(password))).as(reason).isTrue();
         for (String other :
                 new String[] {"", password + "x", password.toUpperCase(Locale.ROOT) + "1", "\0" + password}) {

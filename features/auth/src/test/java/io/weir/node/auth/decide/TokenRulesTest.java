@@ -122,4 +122,10 @@ class TokenRulesTest {
         assertThat(Claims.text(claims, "a")).isEmpty();
         assertThat(Claims.words(claims, "scope.x")).isEmpty();
     }
+
+    @ParameterizedTest
+    @CsvSource({"https://a.id.test, true", "https://tenant.id.test, true", "https://other.test/.id.test, false"})
+    void aStarInTheHostOfAnIssuerDoesNotReachIntoItsPath(String issuer, boolean matches) {
+        assertThat(TokenRules.isIssuer(List.of("https://*.id.test"), issuer)).isEqualTo(matches);
+    }
 }

@@ -34,4 +34,20 @@ final class RevocationIndexTest {
         index.remove("old");
         assertThat(index.isRevoked(Kind.CONSUMER, "zoë")).isFalse();
     }
+
+    @Test
+    void aRevocationHasItsTimeAndKindAndStaysUntilAfterItsExpiry() {
+        Instant end = Instant.ofEpochSecond(60);
+        index.put(new Revocation("a", Kind.TOKEN, "t", Instant.ofEpochMilli(7), Optional.of(end), "ops"));
+        index.put(new Revocation("b", Kind.CONSUMER, "ann", Instant.EPOCH, Optional.empty(), "ops"));
+
+        assertThat(index.revokedAtMillis(Kind.TOKEN, "t")).isEqualTo(7);
+        assertThat(index.revokedAtMillis(Kind.TOKEN, "ann")).isEqualTo(Long.MIN_VALUE);
+        assertThat(index.list(Optional.empty(), "", 9)).map(Revocation::id).containsExactly("a", "b");
+        assertThat(index.list(Optional.of(Kind.CONSUMER), "", 9))
+                .map(Revocation::id)
+                .containsExactly("b");
+        assertThat(index.expired(end)).isEmpty();
+        assertThat(index.expired(end.plusMillis(1))).containsExactly("a");
+    }
 }

@@ -559,4 +559,14 @@ class JwtVerifierTest {
         seconds.addAndGet(-3_600);
         assertThat(verify(verifier, token)).isInstanceOf(Outcome.Good.class);
     }
+
+    /** RFC 7518 §3.2. */
+    @ParameterizedTest
+    @CsvSource({"31, ''", "32, HS256", "47, HS256", "48, HS256 HS384", "63, HS256 HS384", "64, HS256 HS384 HS512"})
+    void aSecretServesOnlyTheHashesThatAreNoLongerThanItself(int length, String algorithms) {
+        JwsKey key = JwsKey.ofSecret(new byte[length]);
+
+        assertThat(Stream.of("HS256", "HS384", "HS512").filter(name -> key != null && key.suits("", name)))
+                .containsExactly(algorithms.isEmpty() ? new String[0] : algorithms.split(" "));
+    }
 }

@@ -50,4 +50,10 @@ final class ContentDigestTest {
     void anOldDigestIsCompared(String field, boolean matches, String reason) {
         assertThat(ContentDigest.matchesLegacy(field, BODY)).as(reason).isEqualTo(matches);
     }
+
+    @ParameterizedTest
+    @CsvSource({"sha-256, true", "sha-512, true", "md5, false"})
+    void onlyStrongDigestsAreKnown(String algorithm, boolean known) {
+        assertThat(ContentDigest.isKnown(algorithm)).isEqualTo(known);
+    }
 }
