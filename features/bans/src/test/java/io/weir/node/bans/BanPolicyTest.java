@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.bans.decide.Ban;
+import io.weir.node.bans.decide.BanKey;
 import io.weir.node.configuration.Rollbacks;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.routing.FormerRouteTable;
@@ -251,6 +252,35 @@ class BanPolicyTest {
                 .satisfiesExactly(
                         first -> assertThat(first).asString().contains("change the objects in Kubernetes"),
                         second -> assertThat(second).asString().contains("weir revert 2"));
+    }
+
+    private static BanPolicy policy(String fields) {
+        return BanPolicy.in(
+                        ConfigReader.read(document(PROXY, fields), "weir.yaml").orThrow())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "shadow: false, b,     false, false, true",
+        "shadow: false, other, false, false, false",
+        "shadow: false, b,     true,  false, false",
+        "key: consumer, b,     true,  false, true",
+        "shadow: false, b,     false, true,  false",
+        "shadow: true,  b,     false, true,  true",
+    })
+    void aPolicyHasOnlyTheBansOfItsPresentKeyAndMode(
+            String field, String name, boolean ofConsumer, boolean shadow, boolean has) {
+        Ban ban = new Ban(new BanKey(name, ofConsumer, "192.0.2.1", ""), 0, 1, 1, 1, "", "", shadow, List.of());
+
+        assertThat(policy("on: 404, " + field).has(ban)).isEqualTo(has);
+    }
+
+    @Test
+    void aPolicyThatCountsNothingCannotGetTheClientsOfOthersBanned() {
+        assertThat(policy("on: 404").countsForOthers()).isTrue();
+        assertThat(policy("on: []").countsForOthers()).isFalse();
     }
 
     @Test
