@@ -11,6 +11,7 @@ import io.weir.node.state.ModelUse;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Spending;
 import io.weir.node.state.Thresholds;
+import io.weir.node.testkit.Logged;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.TestBackend;
@@ -55,6 +56,7 @@ class BudgetOnTheWireTest {
               - name: own
                 budget: { key: route, balance: 0.01, prices: { "m*": { input: 1, cached-input: 0.5, output: 10 }, m-dear: { input: 2, output: 20 } } }
               - { name: team, budget: { key: "header:X-Team", amount: 0.002, per: year } }
+              - { name: dearer, budget: { key: "header:X-Team", balance: 1, prices: { m: { input: 2, output: 20 } } } }
               - { name: mcp, mcp: {} }
               - { name: tools, budget: { key: route, balance: 1, tools: { search: 0.6, "free-*": 0 } } }
               - name: providers
@@ -64,15 +66,13 @@ class BudgetOnTheWireTest {
 
     private final LocalState state = new LocalState(InstantSource.system());
     private final List<Spending.Spend> spent = new CopyOnWriteArrayList<>();
+    private final BudgetCounters counters =
+            new BudgetCounters((consumer, model, spend) -> spent.add(spend), InstantSource.system());
 
     private TestGateway gateway(String first, String second, String policies) {
         return TestGateway.start(
-                ports -> ports.with(PolicyStates.class, policy -> state).with(BudgetCounters.class, counters()),
+                ports -> ports.with(PolicyStates.class, policy -> state).with(BudgetCounters.class, counters),
                 DOCUMENT.formatted(first, second, policies));
-    }
-
-    private BudgetCounters counters() {
-        return new BudgetCounters((consumer, model, spend) -> spent.add(spend), InstantSource.system());
     }
 
     private TestGateway gateway(TestBackend backend, String policies) {
@@ -290,6 +290,7 @@ class BudgetOnTheWireTest {
             WireMessage denied = post(gateway, CHAT, ASK);
 
             assertThat(denied.status()).isEqualTo(429);
+            assertThat(denied.field("Retry-After")).isPresent();
             assertThat(denied.field("X-Should-Retry")).contains("false");
             assertThat(denied.body())
                     .contains(
@@ -297,6 +298,88 @@ class BudgetOnTheWireTest {
                             "can cost 0.001198, and 0.00096 are unspent in the budget team until");
             assertThat(post(gateway, "/v1/messages", ASK).body()).contains("\"type\":\"error\"", "billing_error");
             awaitCharged(1040);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"300, 0", "502, 1198", "519, 0", "520, 1198", "528, 1198", "529, 0"})
+    void anErrorCostsNothingUnlessAProxyOfTheProviderHasSentIt(int status, long cost) {
+        try (TestBackend backend = backend(status, "", "{}");
+                TestGateway gateway = gateway(backend, "own")) {
+            assertThat(post(gateway, CHAT, ASK).status()).isEqualTo(status);
+
+            Await.until(() -> "the request is logged", () -> gateway.ended().size() == 1);
+            awaitCharged(cost);
+        }
+    }
+
+    /** The budget has 10,000 millionths. */
+    @ParameterizedTest
+    @CsvSource({"8802, 8802, prompt_tokens", "8803, 8803, insufficient_quota", "8803, 8802, is reserved for requests"})
+    void aRequestNeedsItsWholeReservation(long taken, long settled, String body) {
+        reserve(settled).settle(settled);
+        reserve(taken - settled);
+        try (TestBackend backend = backend(200, "", USAGE);
+                TestGateway gateway = gateway(backend, "own")) {
+            WireMessage response = post(gateway, CHAT, ASK);
+
+            assertThat(response.body()).contains(body);
+            assertThat(response.field("Retry-After").isPresent()).isEqualTo(taken > settled);
+            assertThat(counters.notices.rejections()).hasSize(response.status() == 200 ? 0 : 1);
+        }
+    }
+
+    private ClusterState.Reservation reserve(long amount) {
+        return state.reserve("r", amount, 10_000, Instant.MAX)
+                .toCompletableFuture()
+                .join()
+                .orElseThrow();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"own, dearer", "dearer, own"})
+    void reportsHaveTheChargeOfTheDearestBudget(String policies) {
+        try (TestBackend backend = backend(200, "", USAGE);
+                TestGateway gateway = gateway(backend, policies)) {
+            postAndSettle(gateway);
+
+            assertThat(spent).containsExactly(new Spending.Spend(1, 20, 0, 50, 1040, 0));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"198, 0", "199, 1"})
+    void aCostAboveTheReservationIsLogged(String input, int warnings) {
+        try (Logged log = Logged.of(BudgetCounters.class.getName());
+                TestBackend backend =
+                        backend(200, "", USAGE.replace("50", "100").replace("20", input));
+                TestGateway gateway = gateway(backend, "own")) {
+            postAndSettle(gateway);
+            gateway.awaitLoops();
+
+            assertThat(log.lines()).hasSize(warnings);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    {'model':'m'}                   | 4096 | 1
+                    {'model':'m'}                   | 4095 | 0
+                    {'model':'m','max_tokens':4096} | 4096 | 0
+                    {'model':'m','max_tokens':4096} | 0    | 0
+                    """)
+    void warnsIfItsOwnLimitHasCutAResponse(String request, String output, int warnings) {
+        try (TestBackend backend = backend(200, "", USAGE.replace("50", output));
+                TestGateway gateway = gateway(backend, "own")) {
+            state.raise("r", 1_000_000, Instant.MAX, "room");
+            post(gateway, CHAT, request);
+
+            Await.until(() -> "a charge", () -> !spent.isEmpty());
+            assertThat(counters.notices.warnings()).hasSize(warnings);
         }
     }
 
@@ -315,7 +398,7 @@ class BudgetOnTheWireTest {
         List<Thresholds.Use> uses = new CopyOnWriteArrayList<>();
         try (TestBackend backend = backend(200, "", USAGE.replace("50", "98"));
                 TestGateway gateway = TestGateway.start(
-                        ports -> ports.with(Thresholds.class, uses::add).with(BudgetCounters.class, counters()),
+                        ports -> ports.with(Thresholds.class, uses::add).with(BudgetCounters.class, counters),
                         DOCUMENT.formatted(backend.address(), backend.address(), "own")
                                 + "webhooks: [{ name: list }]")) {
             IntStream.range(0, 10).forEach(i -> postAndSettle(gateway));
@@ -506,7 +589,7 @@ class BudgetOnTheWireTest {
         try (TestBackend backend = backend(200, "", USAGE);
                 TestGateway gateway = TestGateway.start(
                         ports ->
-                                ports.with(PolicyStates.class, policy -> cutOff).with(BudgetCounters.class, counters()),
+                                ports.with(PolicyStates.class, policy -> cutOff).with(BudgetCounters.class, counters),
                         DOCUMENT.formatted(backend.address(), backend.address(), "own"))) {
             WireMessage response = post(gateway, CHAT, ASK);
 

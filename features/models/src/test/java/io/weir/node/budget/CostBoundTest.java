@@ -97,6 +97,9 @@ class CostBoundTest {
             CHAT      | 'n_predict':-1                                                                             | n_predict            | n_predict
             CHAT      | 'service_tier':'priority'                                                                  | service_tier         | service_tier
             CHAT      | 'modalities':['audio','text']                                                              | modalities           | modalities
+            COMPLETIONS | 'prompt':'a'                                                                             |                      |
+            COMPLETIONS | 'prompt':['a','b']                                                                       | prompt               | prompt
+            RESPONSES | 'prompt':'a'                                                                               | prompt               | prompt
             RESPONSES | 'previous_response_id':'r'                                                                 | previous_response_id |
             RESPONSES | 'input':[{'id':'msg_1'}]                                                                   | item_reference       |
             RESPONSES | 'tools':[{'type':'web_search'}],'background':false                                         | web_search           | web_search
@@ -187,6 +190,12 @@ class CostBoundTest {
             'speed':'fast'             | factors: { fast: 6, us: 1.5 }                                | 2952
             'inference_geo':'global'   | factors: { fast: 6, us: 1.5 }                                | 328
             'modalities':['audio']     | audio-output: 80, per-request: 0.001                         | 2028
+            'audio':{}                 | audio-output: 80                                             | 1028
+            'user':''                  | audio-input: 5, audio-output: 80                             | 328
+            'messages':[{'role':'user','content':[{'type':'input_audio'}]}] | audio-input: 5          | 1240
+            'tools':[{'type':'function'}] |                                                           | 1352
+            'tools':[{'type':'shell'}] |                                                              | 3400
+            'service_tier':'priority'  | tiers: { priority: { input: 3, cache-write: 3, output: 30 } }, long-context: [{ above: 227, input: 2, cache-write: 2, output: 20 }] | 1968
             """)
     void reservesForTheDearestPriceThatCanApply(String field, @Nullable String more, long amount) throws Exception {
         String body = "%-100s".formatted("{'model':'m','max_tokens':10," + field + "}");
@@ -228,6 +237,9 @@ class CostBoundTest {
                     """
             IMAGE         | 'n':2,'quality':'hd'  | per-image: { 'hd/*': 0.12, '*': 0.04 }       | 240000 | true
             IMAGE         | 'n':1                 | per-image: { '*': 0.25 }, input: 5, output: 40 | 250095 | false
+            IMAGE         | 'n':1                 | per-image: { '*': 0.25 }, input: 5, output: 40, max-input: 1000 | 250095 | false
+            IMAGE_EDIT    | 'n':1                 | per-image: { '*': 0.25 }, input: 5, output: 40, max-input: 1000 | 255000 | false
+            IMAGE_EDIT    | 'n':1                 | per-image: { '*': 0.25 }, input: 5, output: 40 | 250095 | false
             SPEECH        | 'input':'a😀c'        | per-million-characters: 15                   | 45     | true
             TRANSCRIPTION | 'n':1                 | per-minute: 0.006                            | 100    | false
             MODERATION    | 'input':'a'           | per-request: 0                               | 0      | true
@@ -300,6 +312,7 @@ class CostBoundTest {
             GEMINI | 'contents':[]                                                  | 30
             GEMINI | 'contents':[],'generationConfig':{'responseModalities':[]}     | 30
             GEMINI | 'contents':[],'generationConfig':{'responseModalities':['TEXT']} | 2
+            GEMINI | 'contents':[],'generationConfig':{'responseModalities':[null,'TEXT']} | 2
             CHAT   | 'model':'m'                                                    | 30
             CHAT   | 'model':'m','modalities':['text']                              | 2
             """)
@@ -323,5 +336,41 @@ class CostBoundTest {
 
         Usage usage = Usage.read(api, new ObjectMapper().createObjectNode().put(field, "priority"));
         assertThat(usage.inWordsOf(price, api).tiers()).containsValue(priced);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 80", "TEXT, 2"})
+    void geminiMaySpeakUnlessTheRequestIsForTextAlone(String modality, long rate) throws Exception {
+        String config = modality.isEmpty() ? "" : "'responseModalities':['" + modality + "']";
+        Price price = Terms.price("input: 0, output: 2, audio-output: 80, max-output: 1000");
+
+        assertThat(bound(ModelApi.GEMINI, "{'contents':[],'generationConfig':{" + config + "}}", price)
+                        .amount())
+                .isEqualTo(1_000 * rate);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "99999999, true", "0, false", "100000000, false", "1.5, false"})
+    void geminisLimitOfTheOutputIsAPositiveWholeNumber(String limit, boolean valid) throws Exception {
+        String body = "{'contents':[],'generationConfig':{'maxOutputTokens':" + limit + "}}";
+        Price price = Terms.price("input: 0, output: 1");
+
+        if (valid) {
+            assertThat(bound(ModelApi.GEMINI, body, price).amount()).isEqualTo(Long.parseLong(limit));
+        } else {
+            assertThatThrownBy(() -> bound(ModelApi.GEMINI, body, price)).hasMessageContaining("from 1 to 99999999");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "image_url, max-input in",
+        "service_tier, tiers or factors in",
+        "audio, audio-output in",
+        "input_audio, audio-input in",
+        "web_search, '\"web_search\" in allow-unbounded'"
+    })
+    void theRemedyNamesThePriceThatGivesABound(String feature, String start) {
+        assertThat(CostBound.remedy(feature)).startsWith(start);
     }
 }

@@ -109,7 +109,28 @@ class UsageShapesTest {
                 "{'duration':90.0,'segments':[{'end':3}]}"
             })
     void chargesTheTimeOfATranscription(String body) {
-        assertThat(charge(ModelApi.TRANSCRIPTION, "clock", body).amount()).isEqualTo(9000);
+        Charge charge = charge(ModelApi.TRANSCRIPTION, "clock", body);
+
+        assertThat(charge.amount()).isEqualTo(9000);
+        assertThat(charge.gaps()).isEmpty();
+        assertThat(charge(ModelApi.TRANSCRIPTION, "bare", body).gaps())
+                .contains("seconds have no price; set per-minute");
+    }
+
+    @Test
+    void secondsNeedNoPriceIfTheTokensHaveOne() {
+        String body = "{'usage':{'seconds':90,'input_tokens':10,'output_tokens':1}}";
+
+        assertThat(charge(ModelApi.TRANSCRIPTION, "m", body).gaps()).isEmpty();
+    }
+
+    @Test
+    void aChargeCountsInputAndOutputApart() {
+        String body = "{'usage':{'prompt_tokens':1000,'completion_tokens':100,'cached_tokens':400}}";
+
+        assertThat(charge(ModelApi.CHAT, "m", body).byModel().get("m"))
+                .extracting(Charge.Line::inputTokens, Charge.Line::cachedTokens, Charge.Line::outputTokens)
+                .containsExactly(1000L, 400L, 100L);
     }
 
     @ParameterizedTest
