@@ -125,6 +125,11 @@ class AdmissionTest {
                         "",
                         one -> one.reusable().earlier =
                                 Optional.of(new InvitedNode("other", "10.0.0.2", 7401, ID, true, 0, false))),
+                row(
+                        "one that has had exactly its two minutes",
+                        "",
+                        one -> one.reusable().earlier = Optional.of(
+                                new InvitedNode("other", "10.0.0.2", 7401, ID, true, MILLIS - 120_000, false))),
                 row("a core node with a token for edge nodes", "other-role", one -> one.reusable().role = "core"),
                 row("its own role", "", one -> one.role = "edge"),
                 row("no region", "no-region", one -> one.hasRegions = true),
@@ -146,6 +151,39 @@ class AdmissionTest {
         Case one = new Case();
         change.accept(one);
         assertThat(one.rejection().map(Rejection::problem).orElse("")).as(name).isEqualTo(problem);
+    }
+
+    @Test
+    void eachUseCountsUnlessTheInvitationIsReusable() {
+        Invitation two = new Invitation(TOKEN, "auto", 2, 0, 0, MILLIS + 1, "admin", false);
+        assertThat(two.afterUse().admitsAt(NOW)).isTrue();
+        assertThat(two.afterUse().afterUse().admitsAt(NOW)).isFalse();
+
+        Invitation reusable = new Invitation(TOKEN, "edge", 0, 0, 0, MILLIS + 1, "admin", false);
+        assertThat(reusable.afterUse()).isEqualTo(reusable);
+    }
+
+    @Test
+    void aRejectionNamesTheUsesOfTheTokenAndTheStateOfTheNamesake() {
+        Case one = new Case();
+        one.used = 2;
+        assertThat(one.rejection().orElseThrow().message())
+                .startsWith("the token has been used by all of its 2 nodes.");
+        one.nodes = 1;
+        assertThat(one.rejection().orElseThrow().message()).startsWith("the token has been used.");
+
+        assertThat(new Case()
+                        .after("other", "10.0.0.2", false)
+                        .rejection()
+                        .orElseThrow()
+                        .message())
+                .contains("which is joining");
+        assertThat(new Case()
+                        .after("other", "10.0.0.2", true)
+                        .rejection()
+                        .orElseThrow()
+                        .message())
+                .contains("weir delete node new");
     }
 
     @Test
