@@ -10,6 +10,7 @@ import io.weir.node.auth.token.KeySet.PublicKeyParser;
 import io.weir.node.auth.token.TokenValidator.Outcome;
 import io.weir.node.testkit.TestKey;
 import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.DenialReason;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -157,7 +158,7 @@ class JwtVerifierTest {
         seconds.set(1_300_819_379);
         assertThat(verify(verifier, token)).isInstanceOf(Outcome.Good.class);
         seconds.set(1_300_819_380);
-        assertThat(verify(verifier, token)).isInstanceOf(Outcome.Bad.class);
+        assertThat(verify(verifier, token)).isEqualTo(new Outcome.Bad(DenialReason.TOKEN_EXPIRED));
         assertThat(verifier.cached(Sha256.of(token.getBytes(StandardCharsets.US_ASCII))))
                 .isNull();
     }
@@ -379,6 +380,14 @@ class JwtVerifierTest {
         String nameless = EC.signParts("{\"alg\":\"ES256\"}", JSONObjectUtils.toJSONString(claims()));
         assertThat(read(nameless.split("\\.")[0])).doesNotContain("kid");
         assertThat(verify(verifier, nameless)).isInstanceOf(Outcome.Good.class);
+    }
+
+    @Test
+    void aKeyIsKnownByItsId() {
+        JwsKey key = jwks(EC.jwk()).keys().get(0);
+
+        assertThat(key.isNamed("ec")).isTrue();
+        assertThat(key.isNamed("rsa")).isFalse();
     }
 
     @Test
