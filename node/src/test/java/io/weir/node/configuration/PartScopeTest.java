@@ -113,6 +113,7 @@ class PartScopeTest {
                     paths: [/]                       | to: own, policies: [shared] | whose counts the routes or listeners of others share
                     paths: [/], policies: [shared]   | to: own, policies: [shared] |
                     paths: [/]                       | to: own, policies: [each]   |
+                    paths: [/]                       | to: own, policies: [doorman] | whose counts the routes or listeners of others share
                     paths: [/]                       | to: own, policies: [unused] |
                                                      | to: own, policies: [vendor] | change where env:VENDOR is sent
                     """)
@@ -173,6 +174,7 @@ class PartScopeTest {
                     upstreams: [{ name: u, endpoints: ['a:3'], tls: { trust: 'file:ca.pem' } }]    | begin to use file:ca.pem
                     routes: [{ name: r, match: { path: /r/** }, files: { root: /etc } }]           | begin to use /etc
                     policies: [{ name: p, address: { deny: ['https://a.test/list'] } }]            | begin to use https://a.test/list
+                    policies: [{ name: p, headers: { request: { set: { A: { from: 'env:KEY' } } } } }] | begin to use env:KEY
                     policies: [{ name: p, ext-authz: { upstream: orders } }]                       | use the upstream orders
                     policies: [{ name: p, authenticate: { any-of: [{ basic: {} }] } }]             | without consumer-groups
                     policies: [{ name: p, authenticate: { any-of: [{ basic: {} }], consumer-groups: [a] } }] | expected other-routes: keep
@@ -259,6 +261,15 @@ class PartScopeTest {
                         + "; routes: [{ name: " + route + ", match: { path: /r }, policies: [" + policies
                         + "], to: u }]";
         assertChange(scope, text, text.replace(from, to), denial);
+    }
+
+    @Test
+    void anUpstreamThatWasGrantedStaysUsable() {
+        String route = "routes: [{ name: r, match: { path: /r }, to: paid }]";
+        assertChange(null, route, route.replace("/r", "/s"), null);
+
+        String upstream = "upstreams: [{ name: u, endpoints: ['a:1'] }]";
+        assertChange("paths: [/]", upstream, upstream.replace("'a:1'", "'a:1', 'b:1'"), null);
     }
 
     @Test
