@@ -10,6 +10,7 @@ import io.weir.node.bans.decide.BanKey;
 import io.weir.node.configuration.Rollbacks;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.routing.FormerRouteTable;
+import io.weir.node.state.AddressLists.Networks;
 import io.weir.node.state.FormerRoutes;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
@@ -17,11 +18,18 @@ import io.weir.node.support.RecordTexts;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.TestBackend;
+import io.weir.node.testkit.TestExchange;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.Blame;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.Identity;
 import io.weir.protocol.cluster.ConfigMark;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -281,6 +289,44 @@ class BanPolicyTest {
     void aPolicyThatCountsNothingCannotGetTheClientsOfOthersBanned() {
         assertThat(policy("on: 404").countsForOthers()).isTrue();
         assertThat(policy("on: []").countsForOthers()).isFalse();
+    }
+
+    /** The caller ann has a token of the issuer id. In a place, only a ban without an issuer, which an admin adds, has her name. */
+    @ParameterizedTest
+    @CsvSource({
+        "false, '',   id,    true",
+        "false, '',   other, false",
+        "true,  '',   id,    false",
+        "true,  '',   '',    true",
+        "false, team, id,    false",
+        "false, team, '',    true",
+    })
+    void aBanOfASubjectIsForItsIssuerUnlessAnAdminHasAddedIt(
+            boolean declared, String place, String issuer, boolean banned) {
+        ConsumerPlan ann =
+                declared ? ConsumerPlan.declared("ann", Set.of(), "") : ConsumerPlan.undeclared("ann", Set.of());
+        BanKey key = new BanKey("b", true, ann.key(), issuer);
+        bans.table().set(key.id(), new Ban(key, 0, bans.now() + 1_000, 0, 1, "why", "", false, List.of()));
+        Identity caller =
+                new Identity(place.isEmpty() ? ann : ann.in(place), "jwt", Set.of(), Map.of("iss", "id"), new byte[0]);
+        BanFilter filter = new BanFilter(
+                policy("on: 404, key: consumer, shadow: true"),
+                bans,
+                Networks.NONE,
+                Map.of(),
+                new BanFilter.Routes(Set.of(), Set.of()));
+        List<String> notes = new ArrayList<>();
+
+        filter.explain(TestExchange.of("GET /").identifiedAs(caller), notes::add);
+
+        assertThat(notes).hasSize(banned ? 1 : 0).allMatch(note -> note.startsWith("banned by b in shadow mode until"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"address, CLIENT, true", "address, ADDRESS, true", "consumer, ADDRESS, false", "address, GATEWAY, false"
+    })
+    void aConsumerIsNotBlamedForWhatItsAddressHasDone(String key, Blame blame, boolean counts) {
+        assertThat(policy("on: 404, key: " + key).counts(blame)).isEqualTo(counts);
     }
 
     @Test

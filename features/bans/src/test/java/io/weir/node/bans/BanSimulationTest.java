@@ -130,6 +130,11 @@ class BanSimulationTest {
         cluster.majority = true;
         strike(cluster, 1);
         assertThat(cluster.log).hasSize(1);
+        cluster.run(60_000);
+        assertThat(cluster.nodes.values().stream().flatMap(node -> node.warning().stream()))
+                .isEmpty();
+        cluster.run(180_000);
+        assertThat(cluster.isIdle()).isTrue();
     }
 
     @Test

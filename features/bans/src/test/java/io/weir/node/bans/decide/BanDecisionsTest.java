@@ -47,6 +47,7 @@ class BanDecisionsTest {
 
         strike("c", 0);
         assertThat(counts.withRoutes(any -> true)).containsExactly("b", "c");
+        assertThat(counts.withRoutes(any -> false)).isEmpty();
     }
 
     @Test
