@@ -245,6 +245,7 @@ class ReturnEndToEndTest {
 
     private static EmbeddedCluster start(Path folder, int size, String... settings) {
         EmbeddedCluster cluster = EmbeddedCluster.start(folder, size, document("first"), settings);
+        cluster.clock.hidePauses(); // a paused node delays requests while it returns
         for (String key : List.of(STORED, LEAKED)) {
             String consumer = "{\"api-keys\": [{\"sha256\": \"" + Hashes.sha256(key) + "\"}]}";
             assertThat(cluster.send(0, "PUT", "/v1/consumers/" + key, "application/json", consumer)

@@ -211,6 +211,13 @@ class ProcessPartitionTest {
             Await.sleep(Scale.of(0, 20_000));
             network.heal();
             awaitMembers(NODES - 1);
+            // It is ready throughout, and serves with its last revision until it has caught up.
+            Await.until(() -> "it is no longer listed as cut off", () -> !json(onceOpen(
+                                    () -> cluster.send(0, "GET", "/v1/cluster", ""))
+                            .body())
+                    .path("cutOff")
+                    .toString()
+                    .contains("node-2"));
             cluster.awaitReady(REFUSING_CORE);
             assertThat(served(REFUSING_CORE, "/change", "").body()).isEqualTo("majority");
             assertThat(others)

@@ -103,7 +103,7 @@ public final class PauseDetector {
     public void tick(long nowNanos, long nowMillis) {
         long passed = nowNanos - lastNanos;
         long slept = (nowMillis - lastMillis) * 1_000_000 - passed;
-        if (begun && (passed > AWAY_NANOS || slept > AWAY_NANOS)) {
+        if (begun && (passed > AWAY_NANOS && clock.showsPauses() || slept > AWAY_NANOS)) {
             wokeNanos = nowNanos;
             reconnected = false;
             configurationSynced = false;

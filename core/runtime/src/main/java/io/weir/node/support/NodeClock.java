@@ -23,6 +23,11 @@ public interface NodeClock extends InstantSource {
     /** For a deadline that is polled: whether it counts as missed, this long after it. The time is negative before the deadline. */
     boolean isMissed(long overdueNanos);
 
+    /** Whether a long gap between two ticks means that this node alone was paused. */
+    default boolean showsPauses() {
+        return true;
+    }
+
     /** For a deadline at this value of {@link #nanos}: the {@link System#nanoTime} at which to ask {@link #isMissed} next. */
     long nextCheck(long dueNanos);
 

@@ -40,6 +40,7 @@ public final class TestClock implements NodeClock {
     private final AtomicLong aheadNanos = new AtomicLong();
     private final InstantSource wall;
     private volatile long wallAheadMillis;
+    private volatile boolean showsPauses = true;
 
     public TestClock() {
         this(InstantSource.system());
@@ -61,6 +62,16 @@ public final class TestClock implements NodeClock {
     public synchronized TestClock setTo(Instant now) {
         wallAheadMillis = now.toEpochMilli() - wall.millis();
         return this;
+    }
+
+    /** For a test of what only a node that was not paused does. A stall of this JVM stops all nodes together, so none misses anything. */
+    public void hidePauses() {
+        showsPauses = false;
+    }
+
+    @Override
+    public boolean showsPauses() {
+        return showsPauses;
     }
 
     @Override
