@@ -51,4 +51,10 @@ final class CacheBypassTest {
                     .contains("/other?fresh");
         }
     }
+
+    @Test
+    void theFirstHeaderOfARequestCanBypass() {
+        CacheScripts.Script script = scripts.script("Cache-Control: max-age=60");
+        assertThat(outcome(script.ask("X-Fresh: 1 ;; Host: example.com"))).isEqualTo("[BYPASS] body-1");
+    }
 }

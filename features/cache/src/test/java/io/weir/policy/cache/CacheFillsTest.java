@@ -128,6 +128,10 @@ final class CacheFillsTest {
         "X-Forwarded-Prefix: /b, X-Forwarded-Prefix: /c, false",
         "X-Forwarded-Prefix: /b, X-Forwarded-Prefix: /b, true",
         "X-Forwarded-Port: 8080, X-Forwarded-Port: 80, false",
+        "X-Forwarded-Port: 80, X-Other: 1, true",
+        "X-Forwarded-Port: 443, X-Other: 1, false",
+        "X-Forwarded-Scheme: http, X-Other: 1, true",
+        "X-Forwarded-Scheme: https, X-Other: 1, false",
         "X-Forwarded-Ssl: on, X-Other: 1, false",
         "Forwarded: for=192.0.2.1;host=b.example, Forwarded: for=192.0.2.1;host=c.example, false",
         "Forwarded: for=192.0.2.1;host=b.example, Forwarded: for=192.0.2.2;host=b.example, true"

@@ -12,6 +12,7 @@ import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
@@ -67,6 +68,28 @@ final class CacheIdentityTest {
             assertThat(client.get("/a", "X-Api-Key: bob\r\n").body()).isEqualTo("bob");
             assertThat(client.get("/a", "X-Api-Key: ann\r\n").body()).isEqualTo("ann");
             assertThat(backend.requests()).hasSize(expected.equals("asked") ? 3 : 2);
+        }
+    }
+
+    @ParameterizedTest(name = "{0}, cache{1}: {2} requests")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            X-Other  | ''                                    | 1
+            X-Tenant | ''                                    | 2
+            X-Tenant | , key: { ignore-headers: [X-Tenant] } | 1
+            """)
+    void aHeaderThatAuthenticationSetsIsInTheKey(String header, String cache, int requests) {
+        String value = header.equals("X-Tenant") ? "{consumer.name}" : "fixed";
+        try (TestBackend backend = backend("Cache-Control: public, max-age=60\r\n", header);
+                TestGateway gateway = TestGateway.start(document(backend, "api-key: { header: X-Api-Key }", cache)
+                        .replace("any-of:", "forward: { " + header + ": '" + value + "' }, any-of:"));
+                WireClient client = gateway.client()) {
+            for (String caller : List.of("ann", "bob", "ann")) {
+                client.get("/a", "X-Api-Key: " + caller + "\r\n");
+            }
+            assertThat(backend.requests()).hasSize(requests);
         }
     }
 

@@ -319,6 +319,11 @@ final class CacheWithRulesTest {
             assertThat(client.get("/a/x", "").body()).contains("\"user\":\"\"");
             assertThat(client.get("/a/x", "X-Api-Key: ann-key\r\n").body()).contains("\"user\":\"ann\"");
             assertThat(client.get("/a/x", "").field("Cache-Status").orElse("")).contains("; hit");
+
+            client.get("/a/y", "X-Api-Key: ann-key\r\n");
+            assertThat(client.get("/a/y", "").body())
+                    .as("nor the other way round")
+                    .contains("\"user\":\"\"");
         }
     }
 }

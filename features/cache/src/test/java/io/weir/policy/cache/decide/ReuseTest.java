@@ -90,6 +90,7 @@ final class ReuseTest {
         "'gzip;q=0, br', 'br'",
         "'gzip;q=0.00, *', '*,gzip;0'",
         "'identity', ''",
+        "'identity;q=0', 'identity;0'",
         "'identity;q=0.5', ''",
         "'identity;q=0.5, gzip', 'gzip,identity;500'",
         "'identity;q=0, gzip', 'gzip,identity;0'",
@@ -101,5 +102,25 @@ final class ReuseTest {
     })
     void codingsThatAreAccepted(String text, String normal) {
         assertThat(VaryNormalizer.normalizeCodings(text)).isEqualTo(normal);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            accept          | ' a/b ;\tq=1 , c/D ' | a/b;q=1,c/D
+            accept          | a /b  c              | a /b  c
+            accept          | a;x="1 , 2" , b      | a;x="1 , 2",b
+            accept          | a;x="1\\" , 2" , b   | a;x="1\\" , 2",b
+            accept          | a\\" , b             | a\\" , b
+            accept          | a;x="1\\             | a;x="1\\
+            accept-language | DE , en              | de,en
+            accept-encoding | ;x                   | ' ;x'
+            accept-encoding | "b", a               | ' "b", a'
+            x-tenant        | A , b                | A , b
+            """)
+    void onlySpacesWithoutAMeaningAreRemovedFromAVariant(String header, String value, String normal) {
+        assertThat(VaryNormalizer.normalize(header, value)).isEqualTo("=" + normal);
     }
 }

@@ -29,10 +29,12 @@ final class StorabilityTest {
             ''        | 206 | must-understand, max-age=9   | '' | 9 | STATUS           | §5.2.2.3
             ''        | 200 | must-understand, no-store, max-age=9 | '' | 9 | STORE    | §5.2.2.3
             ''        | 302 | must-understand, no-store, max-age=9 | '' | 9 | STORE    | §5.2.2.3
+            ''        | 307 | must-understand, no-store, max-age=9 | '' | 9 | STORE    | §5.2.2.3
             ''        | 500 | must-understand, no-store, max-age=9 | '' | 9 | STATUS   | §5.2.2.3
             ''        | 200 | max-age=9                    | a  | 9 | AUTHORIZATION    | §3.5
             ''        | 200 | max-age=9, public            | a  | 9 | STORE            | §3.5
             ''        | 200 | max-age=9, must-revalidate   | a  | 9 | STORE            | §3.5
+            ''        | 200 | s-maxage=0                   | at | 0 | STORE            | §3.5
             ''        | 200 | s-maxage=9                   | a  | 9 | STORE            | §3.5
             ''        | 200 | max-age=9, proxy-revalidate  | a  | 9 | AUTHORIZATION    | §3.5
             ''        | 200 | max-age=9, private, public   | a  | 9 | PRIVATE          | §4.2.1 the stricter
@@ -83,5 +85,11 @@ final class StorabilityTest {
         for (int status = hundred; status < hundred + 100; status++) {
             assertThat(Storability.isHeuristic(status)).as("%s", status).isEqualTo(known.contains(status));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, true", "304, false", "401, true", "404, true", "429, false", "499, true", "500, false"})
+    void onlyAResponseAboutTheResourceMakesTheStoredOneObsolete(int status, boolean obsolete) {
+        assertThat(Storability.supersedes(status)).isEqualTo(obsolete);
     }
 }
