@@ -9,6 +9,9 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.headers.Host;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -66,6 +69,50 @@ class AdminHostGuardTest {
         assertThat(status(ask("POST", DRAIN, "Host: " + host))).as(why).isEqualTo(status);
     }
 
+    @ParameterizedTest(name = "listening on {0}, {1}: {2}")
+    @CsvSource({
+        "0.0.0.0, 10.0.0.1, true",
+        "0.0.0.0, [2001:db8::1], true",
+        "::, 10.0.0.1, true",
+        "::, [::2], true",
+        "::, [::ffff:10.0.0.1], true",
+        "::, cafe.de, false",
+        "0.0.0.0, 10.0.0.1.example, false",
+        "10.0.0.1, 10.0.0.1, true",
+        "10.0.0.1, 10.0.0.2, false"
+    })
+    void onlyAWildcardListenerAcceptsEveryAddress(String address, String host, boolean accepted) {
+        AdminHostGuard guard = new AdminHostGuard(new HostPort(address, 0), List.of(), false);
+        assertThat(passes(guard, HttpRequest.GET("/").addHeader(Host.create(host))))
+                .isEqualTo(accepted);
+    }
+
+    @ParameterizedTest(name = "TLS {0}, port {1}, {2}: {3}")
+    @CsvSource({
+        "false, 0, http://localhost, true",
+        "false, 0, http://localhost:80, true",
+        "false, 80, http://localhost, true",
+        "false, 0, http://localhost:443, false",
+        "true, 0, https://localhost:443, true",
+        "true, 0, https://localhost:80, false"
+    })
+    void aMissingPortIsThatOfTheScheme(boolean tls, int port, String origin, boolean accepted) {
+        AdminHostGuard guard = new AdminHostGuard(new HostPort("127.0.0.1", 0), List.of(), tls);
+        HttpRequest request = HttpRequest.POST("/")
+                .addHeader(Host.create("localhost", port))
+                .addHeader(RawHeader.create("Origin", origin));
+        assertThat(passes(guard, request)).isEqualTo(accepted);
+    }
+
+    private static boolean passes(AdminHostGuard guard, HttpRequest request) {
+        try {
+            guard.check(request);
+            return true;
+        } catch (AdminException e) {
+            return false;
+        }
+    }
+
     @Test
     void healthIsAnsweredUnderAnyNameForProbes() throws Exception {
         assertThat(status(ask("GET", "/health/ready", "Host: weir-0.weir.default.svc")))
@@ -93,6 +140,9 @@ class AdminHostGuardTest {
     void aChangeIsOnlyTakenFromItsOwnPages(String field, int status, String why) throws Exception {
         String response = ask("POST", DRAIN, "Host: admin.example.com:8180\r\n" + field);
         assertThat(status(response)).as(why).isEqualTo(status);
+        if (status == 403) {
+            assertThat(response).contains('"' + field.substring(0, field.indexOf(':')) + '"');
+        }
         assertThat(node.get(FakeHealth.class).drained.isEmpty()).as(why).isEqualTo(status != 200);
         assertThat(status(ask("GET", "/v1/cluster", "Host: admin.example.com:8180\r\n" + field)))
                 .as("reading needs the token, which no page has")

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AdminTokenTest {
     @TempDir
@@ -40,5 +42,22 @@ class AdminTokenTest {
         assertThatThrownBy(() -> AdminToken.inFile(file))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(file.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "123456789012345, false",
+        "1234567890123456, true",
+        "!23456789012345~, true",
+        "12345678 0123456, false",
+        "12345678\1770123456, false"
+    })
+    void aTokenHasAtLeastSixteenVisibleCharacters(String token, boolean accepted) throws Exception {
+        Path file = Files.writeString(directory.resolve("own"), token + "\n");
+        if (accepted) {
+            assertThat(AdminToken.inFile(file).matches(token)).isTrue();
+        } else {
+            assertThatThrownBy(() -> AdminToken.inFile(file)).hasMessageContaining("holds no admin token");
+        }
     }
 }
