@@ -3,6 +3,7 @@ package io.weir.node.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.config.model.Policy;
 import io.weir.node.state.Limiter;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.NoLeaks;
@@ -10,7 +11,12 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.ResponseTranslation.Response;
 import io.weir.policy.api.testkit.Await;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -104,6 +110,21 @@ class BodyCostTest {
             left.complete(null);
             Await.until(() -> "the whole cost, not " + taken, () -> taken.get() == 35 && gateway.inFlight() == 0);
         }
+    }
+
+    /** A cost of -1 stands for none. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"{\"a\": 0, \"b\": 0} | 0", "{\"all\": 0} | 0", "{\"a\": 0} | -1", "{\"a\": 1} | 1", "{} | -1"})
+    void aResponseIsFreeOnlyIfAllOfItsCostIsKnown(String body, long expected) {
+        Policy.Cost cost = new Policy.Cost(1, Optional.empty(), List.of(List.of("/a"), List.of("/b")), List.of("/all"));
+        Response discarded = (Response) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Response.class}, (proxy, method, arguments) -> null);
+        taken.set(-1);
+        new BodyCost(cost, BodyCost.pointers(cost), taken::set)
+                .onData(body.getBytes(StandardCharsets.UTF_8), discarded);
+        assertThat(taken).hasValue(expected);
     }
 
     private static String chunk(String text) {

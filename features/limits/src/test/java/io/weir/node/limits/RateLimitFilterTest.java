@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.limits.RateLimitFilter.CompiledRateLimit;
+import io.weir.node.state.CoreContext;
 import io.weir.node.state.KeyReader;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
@@ -15,13 +17,16 @@ import io.weir.node.testkit.TestHead;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.Identity;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -119,6 +124,100 @@ final class RateLimitFilterTest {
         asked.forEach((name, one) -> assertThat(one.key.length > 0).as(name).isEqualTo(name.equals(parts[0])));
     }
 
+    @ParameterizedTest
+    @CsvSource({"ab, c, a, bc", "'', a, a, ''"})
+    void combinationsOfValuesHaveTheirOwnKeys(String first, String second, String otherFirst, String otherSecond) {
+        assertThat(combined(first, second)).isNotEqualTo(combined(otherFirst, otherSecond));
+        assertThat(combined(first, second.repeat(300))).hasSize(8 + first.length() + 300);
+    }
+
+    private byte[] combined(String header, String parameter) {
+        List<RequestKey> keys = List.of(
+                new RequestKey(RequestKey.Kind.HEADER, "X-Tenant"), new RequestKey(RequestKey.Kind.QUERY, "user"));
+        Policy.RateLimit policy = new Policy.RateLimit(
+                "five", keys, Policy.Allowance.of(5, 10), Policy.WhenOwnerLost.SHARE, Map.of(), Policy.Cost.ONE, false);
+        KeyReader[] readers = KeyReader.of(keys, new byte[0], "");
+        TestExchange exchange = TestExchange.of("GET /?user=" + parameter + " HTTP/1.1\r\nX-Tenant: " + header);
+        new RateLimitFilter(readers, new CompiledRateLimit(policy, any -> limiter)).onRequest(exchange);
+        assertThat(CombinedKey.of(readers, exchange)).as("the key of a dry run").isEqualTo(limiter.key);
+        return limiter.key;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0, 1", "false, 1, 0"})
+    void theQuotaOfARequestThatMayBeReplayedIsCountedLater(boolean replayable, int before, int after) {
+        Policy.RateLimit policy = (Policy.RateLimit) ConfigReader.read(
+                        "weir: 1\npolicies: [{ name: p, rate-limit: { key: address, rate: 5/s, quota: { requests: 9, per: day } } }]",
+                        "test.yaml")
+                .orThrow()
+                .policies()
+                .get(0);
+        Limiter.Limiters limiters = new Limiter.Limiters() {
+            @Override
+            public Limiter of(Policy.RateLimit any) {
+                return limiter;
+            }
+
+            @Override
+            public Limiter quota(Policy.RateLimit any) {
+                return limiter;
+            }
+        };
+        RateLimitFilter filter = new RateLimitFilter(
+                KeyReader.of(policy.keys(), new byte[0], ""), new CompiledRateLimit(policy, limiters));
+
+        assertThat(quotaHeaders(filter.before(head -> replayable))).isEqualTo(before);
+        assertThat(quotaHeaders(filter.after(head -> replayable))).isEqualTo(after);
+        assertThat(quotaHeaders(filter.withoutQuota())).isZero();
+    }
+
+    @ParameterizedTest(name = "{0}, cost {1}, shadow {2}, {3}: [{4}]")
+    @CsvSource({
+        "CONSUMER, 2, false, ADMITTED, billUnits 2",
+        "CONSUMER, 1, false, ADMITTED, ''",
+        "CONSUMER, 2, true,  ADMITTED, ''",
+        "ADDRESS,  2, false, ADMITTED, ''",
+        "ADDRESS,  1, false, WAIT,     extendWait 0",
+        "ADDRESS,  1, true,  WAIT,     ''",
+        "ADDRESS,  1, false, DENIED,   blame ADDRESS"
+    })
+    void onlyAnEnforcedLimitBillsDelaysAndBlames(
+            RequestKey.Kind kind, int tokens, boolean shadow, Limiter.Admission admission, String expected) {
+        Policy.RateLimit policy = new Policy.RateLimit(
+                "five",
+                List.of(new RequestKey(kind, "")),
+                Policy.Allowance.of(5, 10),
+                Policy.WhenOwnerLost.SHARE,
+                Map.of(),
+                new Policy.Cost(tokens, Optional.empty(), List.of(), List.of()),
+                shadow);
+        limiter.next = admission;
+        List<String> calls = new ArrayList<>();
+        new RateLimitFilter(KeyReader.of(policy.keys(), new byte[0], ""), new CompiledRateLimit(policy, any -> limiter))
+                .onRequest(recording(calls));
+        assertThat(String.join(", ", calls)).isEqualTo(expected);
+    }
+
+    /** A request that records the calls which {@link TestExchange} ignores. */
+    private static CoreContext recording(List<String> calls) {
+        TestExchange exchange = TestExchange.of("GET /");
+        return (CoreContext) Proxy.newProxyInstance(
+                TestExchange.class.getClassLoader(), TestExchange.class.getInterfaces(), (proxy, method, arguments) -> {
+                    if (Set.of("billUnits", "extendWait", "blame").contains(method.getName())) {
+                        calls.add(method.getName() + " " + arguments[0]);
+                    }
+                    return method.getName().equals("log") ? proxy : method.invoke(exchange, arguments);
+                });
+    }
+
+    private static long quotaHeaders(RateLimitFilter filter) {
+        TestExchange exchange = TestExchange.of("GET /");
+        filter.onRequest(exchange);
+        return exchange.responseFields.stream()
+                .filter(line -> line.startsWith("RateLimit: \"p:quota\""))
+                .count();
+    }
+
     private static byte[] bytes(RequestKey.Kind kind, String text) {
         if (kind == RequestKey.Kind.ADDRESS) {
             return new byte[] {10, 1, 2, 3};
@@ -173,7 +272,7 @@ final class RateLimitFilterTest {
                 new CompiledRateLimit(policy, any -> limiter));
     }
 
-    private static final class FakeLimiter implements Limiter {
+    private static final class FakeLimiter implements Limiter, Limiter.QuotaEntry {
         Admission next = Admission.ADMITTED;
         long remaining;
         long resetNanos;
@@ -189,8 +288,17 @@ final class RateLimitFilterTest {
                 key = Arrays.copyOfRange(buffer, start, end);
             }
             response.set(remaining, resetNanos);
+            response.setEntry(this);
             return next;
         }
+
+        @Override
+        public Instant periodEnd() {
+            return Instant.EPOCH;
+        }
+
+        @Override
+        public void refund() {}
 
         @Override
         public void await(byte[] buffer, int start, int end, Executor loop, Waiter waiting) {

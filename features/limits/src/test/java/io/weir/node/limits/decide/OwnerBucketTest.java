@@ -3,11 +3,14 @@ package io.weir.node.limits.decide;
 import static io.weir.node.limits.decide.Fixture.ms;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.limits.decide.LeaseMessage.Ask;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OwnerBucketTest {
@@ -43,7 +46,8 @@ class OwnerBucketTest {
     void whatANodeHasSpentMakesRoomAtOnce() {
         OwnerBucket bucket = settled(full, 0);
         lease(bucket, 1, 30, 0);
-        bucket.lower(1, 5);
+        assertThat(bucket.lower(1, 5)).isTrue();
+        assertThat(bucket.lower(1, 5)).as("nothing has changed").isFalse();
         bucket.settle(full, ms(100));
         assertThat(bucket.leased()).isEqualTo(5);
         assertThat(bucket.tokens()).isEqualTo(10);
@@ -137,6 +141,109 @@ class OwnerBucketTest {
                     .isLessThanOrEqualTo(30.000001);
             assertThat(bucket.tokens()).isNotNegative();
         }
+    }
+
+    @ParameterizedTest(name = "{0} left, {1} waiting: {2}")
+    @CsvSource({"8, 2, 5, false", "7, 2, 2, false", "7, 7, 5, false", "3, 3, 3, false", "3, 4, 3, true"})
+    void aLowBucketGrantsAnotherRegionNothingInAdvance(long left, long waiting, long granted, boolean pauses) {
+        OwnerBucket bucket = settled(full, 0);
+        bucket.spend(30 - left);
+        OwnerBucket.Decision decision = bucket.takeAcrossRegions(new Ask(KEY, "a", 5, waiting, 0, 0, 0), 0);
+        assertThat(decision.tokens()).isEqualTo(granted);
+        assertThat(decision.pauseNanos() > 0).isEqualTo(pauses);
+    }
+
+    @ParameterizedTest(name = "{0} wanted, {1} reserved: {2}")
+    @CsvSource({"30, 0, 30, 0", "31, 0, 30, 10", "31, 29, 1, 0", "1, 30, 0, -10"})
+    void aReserveIsNotGrantedAndIsNoReasonToDeny(long wanted, long reserve, long granted, long pauseMillis) {
+        assertThat(settled(full, 0).take("a", wanted, reserve, 0))
+                .isEqualTo(new OwnerBucket.Decision(granted, ms(pauseMillis)));
+    }
+
+    @Test
+    void aChargeCountsOnceAndIsRememberedWhileItMayBeResent() {
+        OwnerBucket bucket = settled(full, 0);
+        for (long sent : new long[] {2, 2, 1, 3}) {
+            bucket.charge(new Ask(KEY, "a", 0, 0, 0, 0, sent, 5), 0);
+        }
+        assertThat(bucket.tokens()).isEqualTo(20);
+
+        bucket.settle(full, ms(4_000));
+        assertThat(bucket.isEvictable(full, ms(5_000) - 1)).isFalse();
+        assertThat(bucket.isEvictable(full, ms(5_000))).isTrue();
+    }
+
+    @Test
+    void aResetIsKeptUntilANewBucketWouldBeFull() {
+        SilenceTimeline young = new SilenceTimeline(0);
+        OwnerBucket bucket = settled(young, ms(100));
+        bucket.reset(lease -> {});
+        assertThat(bucket.isEvictable(young, ms(100))).isFalse();
+        bucket.settle(young, ms(400));
+        assertThat(bucket.isEvictable(young, ms(400))).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, 1, true", "a, 2, false", "b, 1, false"})
+    void aNodeHasAnUnseenLeaseIfItReportsAnOlderOne(String node, long reported, boolean unseen) {
+        OwnerBucket bucket = settled(full, 0);
+        lease(bucket, 2, 30, 0);
+        assertThat(bucket.hasUnseenLease(new Ask(KEY, node, 1, 0, reported, 0, 1)))
+                .isEqualTo(unseen);
+    }
+
+    @Test
+    void aLeaseIsRecalledTwiceAndThenNoLongerAwaited() {
+        OwnerBucket bucket = settled(full, 0);
+        lease(bucket, 1, 30, 0);
+        List<Long> recalled = new ArrayList<>();
+        for (long at : new long[] {0, ms(80) - 1, ms(80), ms(160) - 1, ms(160)}) {
+            assertThat(bucket.awaitsReturns(0, 0, at, lease -> recalled.add(at)))
+                    .isEqualTo(at < ms(160));
+        }
+        assertThat(recalled).containsExactly(0L, ms(80));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"b, 159, true", "b, 160, false", "a, 0, false"})
+    void aDeferredRequestEndsWhenItIsOldOrItsNodeSendsAnother(String sender, long millis, boolean kept) {
+        OwnerBucket bucket = settled(full, 0);
+        bucket.park(Fixture.ask(KEY, "a", 1, 0), 0);
+        bucket.unpark(sender);
+        assertThat(bucket.unpark(0, ms(millis))).hasSize(kept ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, 10", "201, 20"})
+    void theDemandOfAnotherNodeCountsFor200Milliseconds(long millis, long granted) {
+        OwnerBucket bucket = settled(full, 0);
+        bucket.take("a", 20, 30, 0);
+        bucket.take("b", 20, 30, ms(100));
+        bucket.spend(10);
+        bucket.compact(ms(millis));
+        assertThat(bucket.take("b", 20, 0, ms(millis)).tokens()).isEqualTo(granted);
+    }
+
+    @Test
+    void refillBeginsWhenTheFirstOfTwoLeasesEnds() {
+        OwnerBucket bucket = settled(full, 0);
+        bucket.spend(30);
+        bucket.adopt(new OwnerBucket.GrantedLease(1, "a", 15, ms(200), 0, true));
+        bucket.adopt(new OwnerBucket.GrantedLease(2, "b", 15, ms(100), 0, true));
+        bucket.settle(full, ms(200));
+        assertThat(bucket.tokens()).isCloseTo(10, within());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 10"})
+    void aLeaseOfAFormerOwnerThatWasWrittenOffRefundsNothing(boolean inherited, double refund) {
+        OwnerBucket bucket = settled(full, 0);
+        bucket.spend(30);
+        long askSent = inherited ? OwnerBucket.GrantedLease.UNKNOWN : 0;
+        bucket.adopt(new OwnerBucket.GrantedLease(1, "a", 10, LEASE, askSent, true));
+        bucket.writeOffInherited();
+        bucket.giveBack(1, 10);
+        assertThat(bucket.tokens()).isEqualTo(refund);
     }
 
     private static org.assertj.core.data.Offset<Double> within() {
