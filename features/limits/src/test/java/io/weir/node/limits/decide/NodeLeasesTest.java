@@ -259,6 +259,45 @@ class NodeLeasesTest {
     }
 
     @Test
+    void aChargeIsTakenFromTheShareOnlyWhileTheOwnerIsMissing() {
+        LimitCell cell = Fixture.cell(a, KEY, 0);
+        ping(owner, ms(100), a, b, c);
+        assertThat(cell.isOwnerMissing(ms(200))).isFalse();
+        assertThat(cell.chargeShare(4, ms(200))).isFalse();
+
+        assertThat(cell.isOwnerMissing(ms(3_000))).isTrue();
+        assertThat(cell.chargeShare(4, ms(3_000))).isTrue();
+        assertThat(admit(cell, 50, ms(3_000))).isEqualTo(6);
+    }
+
+    @Test
+    void aNodeWithoutAShareWaitsOneSecondForTheOwnerAndThenDenies() {
+        BucketKey small = BucketKey.of(Fixture.limit(10, 2), "k");
+        OwnerState of = Fixture.owner(small, 0, a, b, c);
+        ping(of, ms(100), a, b, c);
+        LimitCell cell = List.of(a, b, c).stream()
+                .filter(node -> BucketKey.StandingShares.slots(small, node.membership().self, Fixture.ABC) == 0)
+                .map(node -> Fixture.cell(node, small, 0))
+                .findFirst()
+                .orElseThrow();
+        assertThat(cell.admit(ms(1_900) - 1)).isEqualTo(LimitCell.WAIT);
+        assertThat(cell.admit(ms(1_900))).isLessThan(LimitCell.WAIT);
+        assertThat(cell.chargeShare(1, ms(1_900))).isFalse();
+    }
+
+    @Test
+    void onlyASmallChargeIsDeferredAndOnlyWhileALeaseHasTokens() {
+        LimitCell cell = Fixture.cell(a, KEY, 0);
+        assertThat(cell.canDefer(1, 0)).isFalse();
+        cell.lease = new LimitCell.Lease(1, 1, 0, ms(500), 1_000, 0);
+        assertThat(cell.canDefer(9, 0)).isTrue();
+        assertThat(cell.canDefer(10, 0)).isFalse();
+        assertThat(cell.canDefer(9, ms(500))).isFalse();
+        admit(cell, 1, 0);
+        assertThat(cell.canDefer(9, 0)).isFalse();
+    }
+
+    @Test
     void aNodeThatAMajorityKnowsGoesOnWithItsShare() {
         LimitCell cell = Fixture.cell(a, KEY, 0);
         ping(owner, ms(100), a, b, c);
