@@ -212,12 +212,9 @@ class ProcessPartitionTest {
             network.heal();
             awaitMembers(NODES - 1);
             // It is ready throughout, and serves with its last revision until it has caught up.
-            Await.until(() -> "it is no longer listed as cut off", () -> !json(onceOpen(
-                                    () -> cluster.send(0, "GET", "/v1/cluster", ""))
-                            .body())
-                    .path("cutOff")
-                    .toString()
-                    .contains("node-2"));
+            Await.until(
+                    () -> "it is no longer listed as cut off",
+                    () -> !report().path("cutOff").toString().contains("node-2"));
             cluster.awaitReady(REFUSING_CORE);
             assertThat(served(REFUSING_CORE, "/change", "").body()).isEqualTo("majority");
             assertThat(others)
@@ -343,12 +340,14 @@ class ProcessPartitionTest {
         }
 
         private void awaitMembers(int count) {
-            Await.until(() -> count + " reachable members", () -> json(onceOpen(
-                                    () -> cluster.send(0, "GET", "/v1/cluster", ""))
-                            .body())
-                    .path("members")
+            Await.until(() -> count + " reachable members", () -> report().path("members")
                     .findValuesAsText("reachable")
                     .equals(Collections.nCopies(count, "true")));
+        }
+
+        private JsonNode report() {
+            return json(
+                    onceOpen(() -> cluster.send(0, "GET", "/v1/cluster", "")).body());
         }
 
         /** Repeats a change while the writer moves. Returns the nodes that are missing. */

@@ -4,6 +4,7 @@ import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.internals.pekko.OutboundStreams;
+import io.weir.node.log.Network;
 import io.weir.node.support.OnDemandTask;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,9 +23,6 @@ import org.apache.pekko.cluster.UniqueAddress;
  * old connection is silent for another 25 s. New connections are tried every few seconds. Thread-safe.
  */
 final class StalledConnections {
-    /** Shorter outages lose no message, and TCP recovers from them in time. */
-    private static final Duration ABORT_AFTER = Duration.ofSeconds(10);
-
     private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
 
     private final Consumer<Runnable> later;
@@ -35,7 +33,7 @@ final class StalledConnections {
     private Set<UniqueAddress> reachable = Set.of();
     private long lastAbsence;
 
-    /** @param later runs a task after {@link #ABORT_AFTER} */
+    /** @param later runs a task after {@link Network#STALLED_AFTER} */
     StalledConnections(Consumer<Runnable> later, Consumer<UniqueAddress> abort) {
         this.later = later;
         this.abort = abort;
@@ -55,7 +53,8 @@ final class StalledConnections {
 
     private static StalledConnections of(ActorSystem<?> system, Predicate<UniqueAddress> among) {
         return new StalledConnections(
-                task -> system.scheduler().scheduleOnce(ABORT_AFTER, task, system.executionContext()), node -> {
+                task -> system.scheduler().scheduleOnce(Network.STALLED_AFTER, task, system.executionContext()),
+                node -> {
                     if (among.test(node)) {
                         OutboundStreams.abort(system, node.address(), node.longUid());
                     }

@@ -27,9 +27,6 @@ final class Links {
     /** Longer than the pause between two searches of a leader for a silent voter. */
     private static final long UNHEARD_MILLIS = 5_000;
 
-    /** Shorter outages lose no message, and TCP recovers from them in time. */
-    private static final long STALLED_MILLIS = 10_000;
-
     private static final long FORGET_MILLIS = 60_000;
 
     private final Loop loop;
@@ -87,7 +84,7 @@ final class Links {
                             onSilence.run();
                         }
                     },
-                    STALLED_MILLIS);
+                    Network.STALLED_AFTER.toMillis());
         }
     }
 

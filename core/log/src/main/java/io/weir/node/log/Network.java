@@ -1,7 +1,12 @@
 package io.weir.node.log;
 
+import java.time.Duration;
+
 /** Carries frames between nodes. It may lose, repeat and reorder them. */
 public interface Network {
+    /** The silence after which connections are replaced. Shorter outages lose no message, and TCP recovers from them in time. */
+    Duration STALLED_AFTER = Duration.ofSeconds(10);
+
     /** This node's address. */
     String self();
 
