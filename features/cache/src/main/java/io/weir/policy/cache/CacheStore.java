@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CacheStore {
     private static final int MAX_PASSING = 10_000;
+    private static final int COUNTERS = 1024;
     private static final Duration PASSING = Duration.ofSeconds(30);
 
     /** An invalidation reaches all nodes within this time, or is lost. */
@@ -68,7 +69,7 @@ final class CacheStore {
     private final ConcurrentHashMap<String, PendingFetch> flights = new ConcurrentHashMap<>();
     private final AtomicLong inFlight = new AtomicLong();
     /** Counted by the hash of the URL, so that a change of one resource rarely keeps another from being stored. */
-    private final AtomicLongArray invalidations = new AtomicLongArray(1024);
+    private final AtomicLongArray invalidations = new AtomicLongArray(COUNTERS);
 
     private final PurgeLog purges = new PurgeLog();
     private final BooleanSupplier current;
@@ -239,9 +240,10 @@ final class CacheStore {
         return invalidations.get(counter(key));
     }
 
-    private int counter(String key) {
+    /** The counter of invalidations for this key. Which URLs share one differs in each process. */
+    static int counter(String key) {
         int variant = key.indexOf('\n');
-        return Math.floorMod(CacheSlot.hash(variant < 0 ? key : key.substring(0, variant)), invalidations.length());
+        return Math.floorMod(CacheSlot.hash(variant < 0 ? key : key.substring(0, variant)), COUNTERS);
     }
 
     /** The freshness lifetime in seconds. */

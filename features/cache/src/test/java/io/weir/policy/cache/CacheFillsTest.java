@@ -99,9 +99,23 @@ final class CacheFillsTest {
         }
     }
 
+    private static int counter(boolean secure, String path) {
+        return CacheStore.counter(CacheRequest.primary(secure, "example.com", path));
+    }
+
+    /** A path that does not happen to share the counter of invalidations with {@code /a}. */
+    private static String unrelatedPath() {
+        String path = "/b";
+        while (counter(false, path) == counter(false, "/a") || counter(true, path) == counter(false, "/a")) {
+            path += "b";
+        }
+        return path;
+    }
+
     @ParameterizedTest
-    @CsvSource({"/a, uri-miss", "/other, stale"})
-    void onlyAChangeOfItsOwnUrlUndoesARevalidation(String changed, String next) {
+    @CsvSource({"true, uri-miss", "false, stale"})
+    void onlyAChangeOfItsOwnUrlUndoesARevalidation(boolean own, String next) {
+        String changed = own ? "/a" : unrelatedPath();
         CountDownLatch go = new CountDownLatch(1);
         String stored = head("Cache-Control: no-cache\r\nETag: \"a\"\r\n", 3) + "old";
         try (TestBackend backend = slowAfterTheFirst(go, stored, "HTTP/1.1 304 Not Modified\r\n\r\n");
