@@ -6,7 +6,6 @@ import io.weir.protocol.cluster.EdgeMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -257,19 +256,7 @@ public final class EdgeLink {
 
         @Override
         public void publish(List<EdgeMessage.Node> nodes, @Nullable String leader, boolean cutOff) {
-            List<Member> all = new ArrayList<>(List.of(self));
-            Set<Member> unreachable = new HashSet<>();
-            for (EdgeMessage.Node node : nodes) {
-                Member member = EdgeRoster.member(node);
-                if (!member.address().equals(self.address())) {
-                    all.add(member);
-                    if (!node.reachable()) {
-                        unreachable.add(member);
-                    }
-                }
-            }
-            Members view =
-                    new Members(self, all, unreachable, leader == null ? null : AddressFromURIString.parse(leader));
+            Members view = EdgeRoster.members(self, nodes, leader);
             Members.setHomeView(system, cutOff ? view.withoutMajority() : view);
         }
 

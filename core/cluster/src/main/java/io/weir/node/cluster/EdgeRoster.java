@@ -8,6 +8,8 @@ import io.weir.protocol.cluster.EdgeMessage;
 import io.weir.protocol.cluster.ReplicaMessage.Outcome;
 import io.weir.protocol.cluster.ReplicaMessage.Quorum;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -145,7 +147,35 @@ public final class EdgeRoster implements Extension {
                 reachable);
     }
 
-    static Member member(EdgeMessage.Node node) {
+    /** The core nodes for a view. Their order tells edge nodes which one is the oldest. */
+    static List<EdgeMessage.Node> coreNodes(Members members) {
+        return members.cores().stream()
+                .sorted(Members.OLDEST_FIRST)
+                .map(core -> node(core, members.isReachable(core)))
+                .toList();
+    }
+
+    /** The members that an edge node has from the nodes of a view. */
+    static Members members(Member self, List<EdgeMessage.Node> nodes, @Nullable String leader) {
+        List<Member> all = new ArrayList<>(List.of(self));
+        Set<Member> unreachable = new HashSet<>();
+        for (EdgeMessage.Node node : nodes) {
+            Member member = member(node, all.size());
+            if (!member.address().equals(self.address())) {
+                all.add(member);
+                if (!node.reachable()) {
+                    unreachable.add(member);
+                }
+            }
+        }
+        return new Members(self, all, unreachable, leader == null ? null : AddressFromURIString.parse(leader));
+    }
+
+    private static Member member(EdgeMessage.Node edge) {
+        return member(edge, Integer.MAX_VALUE);
+    }
+
+    private static Member member(EdgeMessage.Node node, int upNumber) {
         MemberStatus status = Stream.of(
                         MemberStatus.joining(),
                         MemberStatus.weaklyUp(),
@@ -157,7 +187,7 @@ public final class EdgeRoster implements Extension {
                 .orElse(MemberStatus.down());
         return PrivateValues.member(
                 new UniqueAddress(AddressFromURIString.parse(node.address()), node.uid()),
-                Integer.MAX_VALUE,
+                upNumber,
                 status,
                 CollectionConverters.asScala(node.roles()).toSet(),
                 Version.Zero());
@@ -172,9 +202,7 @@ public final class EdgeRoster implements Extension {
                 : Optional.of("it is starting or stopping");
         boolean alone = ClusterLog.get(system).servesRegionAlone();
         return new RosterState.Cores(
-                members.cores().stream()
-                        .map(core -> node(core, members.isReachable(core)))
-                        .toList(),
+                coreNodes(members),
                 homes(members).map(core -> core.uniqueAddress().longUid()).collect(Collectors.toSet()),
                 members.cores().stream()
                         .filter(members::isLeader)

@@ -66,6 +66,9 @@ public final class Members {
     /** The cluster chooses whether the member is a core node. While it is none, {@link #EDGE_ROLE} is added outside of Pekko. */
     public static final String AUTO_ROLE = "auto";
 
+    static final Comparator<Member> OLDEST_FIRST =
+            Comparator.comparingInt(PrivateValues::upNumber).thenComparing(Members::id);
+
     private static final ExtensionId<Watch> WATCH = new ExtensionId<>() {
         @Override
         public Watch createExtension(ActorSystem<?> system) {
@@ -301,10 +304,7 @@ public final class Members {
 
     /** The same among those that can do a job. */
     public Optional<Member> oldestActiveCore(Predicate<Member> able) {
-        return active().stream()
-                .filter(Members::isCore)
-                .filter(able)
-                .min(Comparator.comparingInt(PrivateValues::upNumber).thenComparing(Members::id));
+        return active().stream().filter(Members::isCore).filter(able).min(OLDEST_FIRST);
     }
 
     /** Core nodes that are reachable and not down. A vote waits for them. */
