@@ -2,6 +2,7 @@ package io.weir.node.concurrency;
 
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
+import io.weir.node.cluster.OtherRegions;
 import io.weir.node.cluster.RegionMembers;
 import io.weir.node.cluster.RoundTrips;
 import io.weir.node.cluster.Wire;
@@ -31,12 +32,10 @@ final class SlotAgent {
     /** A region usually has one core node, so its first edge nodes vote too. */
     private static final int MAX_REGION_VOTERS = 5;
 
-    /** Stands for the nodes that a region does not know if it has started while cut off. */
-    private static final int ABSENT_CORES = 2;
-
     final ConcurrencyLimits limits;
 
     private final ActorSystem<?> system;
+    private final OtherRegions otherRegions = new OtherRegions();
     private final boolean regional;
     private final Wire<SlotMessage> wire;
     private final AtomicBoolean woken = new AtomicBoolean();
@@ -157,10 +156,11 @@ final class SlotAgent {
         }
         limits.hasRegions = members.hasRegions();
         peers.keySet().retainAll(Members.ids(members.all()));
+        int absent = otherRegions.absentNodes(members);
         if (regional) {
             setRegion(members);
-        } else if (members.isRegionAlone()) {
-            node.members(List.of(), List.of(), members.serving().size() + ABSENT_CORES);
+        } else if (absent > 0) {
+            node.members(List.of(), List.of(), members.serving().size() + absent);
             node.majority(false, System.nanoTime());
             node.assumeIsolated(System.nanoTime());
         } else {

@@ -2,6 +2,7 @@ package io.weir.node.limits;
 
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.OtherRegions;
 import io.weir.node.cluster.RegionMembers;
 import io.weir.node.cluster.Removals;
 import io.weir.node.cluster.RoundTrips;
@@ -64,6 +65,7 @@ final class LimitAgent {
     private final OnDemandTask.Scheduler scheduler;
     private final OnDemandTask timer;
     private final Runnable nextRound;
+    private final OtherRegions otherRegions = new OtherRegions();
 
     /** From the entities of the next member, which can start before this node sees that it is up. */
     private final List<LimitAgentCommand.Placed> early = new ArrayList<>();
@@ -405,7 +407,8 @@ final class LimitAgent {
                 ended,
                 view.isDeparting(),
                 false);
-        node.members(view.isRegionAlone() ? members.withAbsentCores() : members, now);
+        int absent = otherRegions.absentNodes(view);
+        node.members(absent > 0 ? members.withAbsentCores(absent) : members, now);
         if (view.hasRegions()) {
             Map<String, String> regions = view.all().stream().collect(Collectors.toMap(Members::id, view::region));
             RoundTrips trips = RoundTrips.get(system);

@@ -1,6 +1,5 @@
 package io.weir.node.limits.decide;
 
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -36,17 +35,19 @@ public record LimitMembers(
     }
 
     /**
-     * For a region that has started while cut off. Two core nodes that never reply stand for the others, so that this node finds no
+     * For a region that has started while cut off. Core nodes that never reply stand for the others, so that this node finds no
      * majority, and its region takes only a part of each limit.
      */
-    public LimitMembers withAbsentCores() {
+    public LimitMembers withAbsentCores(int absent) {
         return new LimitMembers(
-                withAbsent(all), withAbsent(joined), serving, edges, neighbours, ended, departing, regional);
+                with(all, absent), with(joined, absent), serving, edges, neighbours, ended, departing, regional);
     }
 
-    private static Set<String> withAbsent(Set<String> members) {
+    private static Set<String> with(Set<String> members, int absent) {
         Set<String> more = new TreeSet<>(members);
-        more.addAll(List.of("absent-1", "absent-2"));
+        for (int i = 1; i <= absent; i++) {
+            more.add("absent-" + i);
+        }
         return more;
     }
 }

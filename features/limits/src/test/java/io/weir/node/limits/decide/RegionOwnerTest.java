@@ -152,16 +152,18 @@ class RegionOwnerTest {
         assertThat(List.of(core.request(1), edge.request(1))).containsOnly(1);
     }
 
-    @Test
-    void aNodeThatStartsCutOffHasAShareOfTheGatewaysLimitsAtOnce() {
+    @ParameterizedTest
+    @CsvSource({"2, 1, 3", "4, 0, 2"})
+    void aNodeThatStartsCutOffHasAShareOfTheGatewaysLimitsAtOnce(int absent, int first, int later) {
         Node alone = new Node("core");
         Set<String> self = Set.of("core");
         alone.limits.members(
-                new LimitMembers(self, self, self, Set.of(), Set.of(), Set.of(), false, false).withAbsentCores(), now);
+                new LimitMembers(self, self, self, Set.of(), Set.of(), Set.of(), false, false).withAbsentCores(absent),
+                now);
         alone.limits.assumeIsolated(now);
         pass(1000);
-        assertThat(alone.request(5)).isOne();
+        assertThat(alone.request(5)).isEqualTo(first);
         pass(9000);
-        assertThat(alone.request(5)).isEqualTo(3);
+        assertThat(alone.request(5)).isEqualTo(later);
     }
 }
