@@ -169,7 +169,7 @@ final class LimitAgent {
     private void continueAs(String member) {
         RegionOwner former = region;
         List<RegionOwner.Stopped> buckets = former == null ? List.of() : former.resign(now);
-        circle.leases.continueAs(member);
+        circle.leases.continueAs(member, now);
         waiting.enterAgain();
         begin(member);
         if (region != null && former != null) {

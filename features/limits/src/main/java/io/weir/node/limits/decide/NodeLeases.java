@@ -115,8 +115,8 @@ public final class NodeLeases {
      * This node has joined again as another member. Leases, credit and shares belong to the former one, and end. The tables stay, because
      * filters hold them. Use a new {@link LimitNode} from now on.
      */
-    public void continueAs(String self) {
-        membership.continueAs(self);
+    public void continueAs(String self, long nowNanos) {
+        membership.continueAs(self, nowNanos);
         owners.reset();
         credits.removeAll();
         installed.forEach(one -> one.lease().drain());

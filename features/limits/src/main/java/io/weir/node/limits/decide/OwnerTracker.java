@@ -5,6 +5,7 @@ import io.weir.node.limits.decide.LeaseMessage.Ping;
 import io.weir.node.limits.decide.LeaseMessage.Pong;
 import io.weir.node.limits.decide.OwnerTracker.OwnerWatch.LastPing;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -252,12 +253,16 @@ final class OwnerTracker {
         /** The node is leaving and never activates a share again. */
         volatile boolean retired;
 
+        /** When this member has taken the place of another one in the process. Control side only. */
+        private OptionalLong continuedNanos = OptionalLong.empty();
+
         MembershipState(String self, LimitTimes times) {
             this.self = self;
             this.times = times;
         }
 
-        void continueAs(String member) {
+        void continueAs(String member, long nowNanos) {
+            continuedNanos = OptionalLong.of(nowNanos);
             inDoubt = false;
             confirmed = false;
             retired = false;
@@ -278,11 +283,14 @@ final class OwnerTracker {
             return inDoubt && nowNanos - isolatedSince() >= 0;
         }
 
-        /** Shares begin with the tokens of two seconds, so that the first requests find some. */
+        /** Shares begin with the tokens of two seconds, so that the first requests find some, but with none that the former member had. */
         void assumeIsolated(long nowNanos) {
             if (!isIsolated(nowNanos)) {
                 confirmed = false;
-                doubtNanos = nowNanos - times.shareEnd() - OwnerCredit.MAX_FILL_NANOS;
+                long filling = continuedNanos.isEmpty()
+                        ? OwnerCredit.MAX_FILL_NANOS
+                        : Math.min(OwnerCredit.MAX_FILL_NANOS, nowNanos - continuedNanos.getAsLong());
+                doubtNanos = nowNanos - times.shareEnd() - filling;
                 inDoubt = true;
             }
         }

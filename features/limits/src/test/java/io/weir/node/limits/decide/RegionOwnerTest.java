@@ -166,4 +166,21 @@ class RegionOwnerTest {
         pass(9000);
         assertThat(alone.request(5)).isEqualTo(later);
     }
+
+    @Test
+    void theNextMemberOfTheProcessDoesNotGetTheTokensOfTheShareAgain() {
+        Node alone = new Node("core");
+        Set<String> self = Set.of("core");
+        alone.limits.members(
+                new LimitMembers(self, self, self, Set.of(), Set.of(), Set.of(), false, false).withAbsentCores(1), now);
+        alone.limits.assumeIsolated(now);
+        assertThat(alone.request(5)).isOne();
+
+        alone.leases.continueAs("core", now);
+        alone.limits.assumeIsolated(now);
+
+        assertThat(alone.request(5)).isZero();
+        pass(2000);
+        assertThat(alone.request(5)).isOne();
+    }
 }
