@@ -10,6 +10,7 @@ import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.state.decide.LocationRewriter;
 import io.weir.node.state.decide.Slot;
+import io.weir.policy.api.Blame;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
@@ -58,6 +59,8 @@ public final class TestExchange implements StubContext, CoreContext {
     public final List<String> responses = new ArrayList<>();
 
     public final List<String> cookies = new ArrayList<>();
+
+    public final List<Blame> blamed = new ArrayList<>();
 
     private TestExchange(TestHead head, RoutePlan route) {
         this.head = head;
@@ -167,6 +170,11 @@ public final class TestExchange implements StubContext, CoreContext {
     @Override
     public void removeQueryParameter(String name) {
         droppedParameters.add(name);
+    }
+
+    @Override
+    public void blame(Blame whose) {
+        blamed.add(whose);
     }
 
     @Override

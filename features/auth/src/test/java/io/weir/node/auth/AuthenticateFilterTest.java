@@ -7,13 +7,16 @@ import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Requirement;
 import io.weir.node.routing.CompilerPorts;
+import io.weir.node.state.DryRun;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HostResolver;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.TestExchange;
 import io.weir.policy.api.Filter.Outcome;
+import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.hash.Sha256;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -114,6 +117,35 @@ final class AuthenticateFilterTest {
             String head = "GET /a?api-key=" + "k".repeat(length) + " HTTP/1.1\r\nX-Api-Key: " + "k".repeat(length);
             assertThat(filter.onRequest(TestExchange.of(head))).isEqualTo(Outcome.RESPONDED);
         }
+    }
+
+    private record Assuming(String consumer, boolean isReplay) implements DryRun {
+        @Override
+        public void note(String words) {}
+
+        @Override
+        public void show(LimitView limit, String decided) {}
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            ''   | false | beta | ''
+            acme | false | acme | assumed to be acme
+            zed  | false | zed  | assumed to be zed, but no such consumer is configured
+            zed  | true  | zed  | assumed to be zed
+            """)
+    void aDryRunAssumesTheNamedConsumerOrChecksTheKey(String assumed, boolean isReplay, String caller, String note) {
+        TestExchange exchange = TestExchange.of("GET /a HTTP/1.1\r\nX-Api-Key: beta-key");
+        exchange.attach(new Assuming(assumed, isReplay));
+        List<String> notes = new ArrayList<>();
+
+        assertThat(filter.explain(exchange, notes::add)).isEqualTo(Outcome.CONTINUE);
+
+        assertThat(Objects.requireNonNull(exchange.consumer()).name()).isEqualTo(caller);
+        assertThat(String.join("\n", notes)).isEqualTo(note);
     }
 
     private static Consumer.ApiKey key(String text) {

@@ -68,6 +68,7 @@ class CredentialsOnOtherRoutesTest {
                                 - { api-key: { header: Authorization, scheme: Token } }
                                 - { basic: {} }
                                 - { hmac: {} }
+                                - { signature: {} }
                                 - { jwt: { issuer: "%s", audience: shop, jwks: "%s" } }
                         consumers:
                           - name: acme
@@ -158,6 +159,27 @@ class CredentialsOnOtherRoutesTest {
             assertThat(received(client, "/public/a", "Cookie: key=secret; b=2\r\n")
                             .field("Cookie"))
                     .contains("b=2");
+        }
+    }
+
+    @ParameterizedTest(name = "{2}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            INPUT;keyid="acme-1" ;; Signature: sig=:eA==: | false | a key of a consumer
+            Signature: sig=:eA==: ;; INPUT;keyid="acme-1" | false | in the other order
+            INPUT;keyid="other" ;; Signature: sig=:eA==:  | true  | a key of the backend
+            INPUT;keyid="acme-1" ;; Signature: sig=1      | true  | malformed
+            Signature: sig=:eA==:                         | true  | without its input
+            """)
+    void aSignatureIsWithheldIfItsKeyIsKnown(String headers, boolean forwarded, String reason) {
+        String lines = headers.replace("INPUT", "Signature-Input: sig=(\"@method\");created=1")
+                .replace(" ;; ", "\r\n");
+        try (TestGateway gateway = gateway();
+                WireClient client = gateway.client()) {
+            WireMessage request = received(client, "/public/a", lines + "\r\n");
+            assertThat(request.field("Signature").isPresent()).as(reason).isEqualTo(forwarded);
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.SignatureAlgorithm;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.RequestSigner;
+import io.weir.node.testkit.SignedText;
 import io.weir.node.testkit.Signers;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
@@ -22,7 +23,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Requests as clients of Kong's hmac-auth and of draft-cavage-http-signatures make them. */
 @ExtendWith(NoLeaks.class)
@@ -78,6 +81,14 @@ final class HmacOnTheWireTest {
         String text = "date: " + date + "\n" + line + (headers.endsWith("digest") ? "\ndigest: " + digest : "");
         return line + "\r\nHost: example.com\r\nDate: " + date + "\r\nContent-Length: 18\r\nDigest: " + digest + "\r\n"
                 + kong(headers, text) + "\r\n" + body;
+    }
+
+    /** The signature covers {@code Content-Digest} of {@link #BODY}. */
+    private static String withContentDigest(String body, String date) {
+        String digest = SignedText.digest(BODY);
+        String text = "date: " + date + "\nPOST /a HTTP/1.1\ncontent-digest: " + digest;
+        return "POST /a HTTP/1.1\r\nHost: example.com\r\nDate: " + date + "\r\nContent-Length: 18\r\nContent-Digest: "
+                + digest + "\r\n" + kong("date request-line content-digest", text) + "\r\n" + body;
     }
 
     private static String timed(long created, long expires) {
@@ -227,6 +238,8 @@ final class HmacOnTheWireTest {
                         "a body with another digest",
                         401,
                         post(digest(BODY), BODY.replace("world", "weird"), "date request-line digest", now)),
+                row("with Content-Digest", 200, withContentDigest(BODY, now)),
+                row("a body with another Content-Digest", 401, withContentDigest(BODY.replace("world", "weird"), now)),
                 row("a digest that is not signed", 401, post(digest(BODY), BODY, "date request-line", now)),
                 row("a digest that nobody knows", 401, post("MD5=AAAA", BODY, "date request-line digest", now)));
     }
@@ -291,6 +304,25 @@ final class HmacOnTheWireTest {
                             .answer()
                             .status())
                     .isEqualTo(401);
+        }
+    }
+
+    /** A backend could read the credential that was not verified. */
+    @ParameterizedTest
+    @CsvSource({
+        "Authorization,       X-Other: 1,             200",
+        "Authorization,       Authorization: Other a, 401",
+        "Proxy-Authorization, Authorization: Other a, 200",
+        "Proxy-Authorization, Authorization: hmac a,  401"
+    })
+    void aForwardedCredentialMustBeTheOnlyOne(String header, String second, int status) {
+        String now = date(0);
+        String first = kong("date request-line", "date: " + now + "\n" + LINE).replace("Authorization", header);
+        try (TestBackend backend = TestBackend.saying("ok");
+                TestGateway gateway = signers.gateway(backend, "{ hmac: {} }", ", forward-credentials: true");
+                WireClient client = gateway.client()) {
+            assertThat(client.send(dated(now, first + second + "\r\n")).answer().status())
+                    .isEqualTo(status);
         }
     }
 }

@@ -8,12 +8,15 @@ import io.weir.node.testkit.RequestSigner;
 import io.weir.node.testkit.SignedText;
 import io.weir.node.testkit.TestExchange;
 import io.weir.policy.api.Filter.Outcome;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What of signed requests counts as a guess, and what is taken out of them. */
@@ -62,6 +65,25 @@ final class SignatureAuthenticatorTest {
             SignedFilters.of(FakePorts.NO_LIMITS).onRequest(exchange);
             assertThat(exchange.droppedFields).contains("signature", "signature-input");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Signature: a, true", "Signature-Input: a, true", "X-Other: a, false"})
+    void eitherHeaderAloneIsAnInvalidSignature(String header, boolean removed) {
+        TestExchange exchange = TestExchange.of("GET /a HTTP/1.1\r\n" + header + "\r\nHost: example.com");
+
+        assertThat(SignedFilters.of(FakePorts.NO_LIMITS).onRequest(exchange)).isEqualTo(Outcome.RESPONDED);
+        assertThat(exchange.droppedFields.contains("signature")).isEqualTo(removed);
+    }
+
+    /** The check would use up its nonce. */
+    @Test
+    void aDryRunDoesNotCheckASignature() {
+        List<String> notes = new ArrayList<>();
+
+        assertThat(SignedFilters.of(FakePorts.NO_LIMITS).explain(TestExchange.of(GOOD), notes::add))
+                .isEqualTo(Outcome.RESPONDED);
+        assertThat(notes).singleElement().asString().startsWith("only API keys and tokens are checked here");
     }
 
     private static int status(AuthenticateFilter filter, String request) {

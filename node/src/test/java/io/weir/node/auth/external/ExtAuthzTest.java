@@ -256,6 +256,34 @@ class ExtAuthzTest {
         assertThat(forwarded().field("Authorization")).isEmpty();
     }
 
+    /** The server could not read it, but the backend could. */
+    @ParameterizedTest
+    @CsvSource({
+        "Content-Encoding: gzip,         0, abc, false",
+        "Content-Encoding: gzip,         0, '',  true",
+        "Content-Type: application/grpc, 1, a,   false",
+        "Content-Type: text/plain,       1, a,   true"
+    })
+    void aCompressedBodyIsRejected(String header, int flag, String message, boolean forwarded) {
+        replyWith(CheckResponse.newBuilder());
+        String body = message.isEmpty() ? "" : (char) flag + "\0\0\0" + (char) message.length() + message;
+        int before = backend.requests().size();
+
+        send("/", body, header);
+
+        assertThat(backend.requests()).hasSize(forwarded ? before + 1 : before);
+    }
+
+    @Test
+    void aParameterIsRemovedAlsoIfNoneIsSet() {
+        replyWith(CheckResponse.newBuilder()
+                .setOkResponse(OkHttpResponse.newBuilder().addQueryParametersToRemove("token")));
+
+        send("/p?token=t&x=1", "");
+
+        assertThat(forwarded().target()).isEqualTo("/p?x=1");
+    }
+
     @Test
     void aDenialGoesToTheClient() {
         int before = backend.requests().size();
