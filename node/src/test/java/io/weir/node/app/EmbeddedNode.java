@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import io.weir.node.cluster.Home;
 import io.weir.node.support.NodeClock;
 import io.weir.node.support.NodeEnvironment;
 import io.weir.node.testkit.FolderImage;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.SystemMaterializer;
 import picocli.CommandLine;
@@ -137,6 +139,11 @@ public final class EmbeddedNode implements TestNode {
 
     ActorSystem<?> processSystem() {
         return process.join().flatMap(NodeProcess::membership).orElseThrow().system();
+    }
+
+    /** The cluster port of an edge node's home. Empty while it has none. */
+    public Optional<Integer> homePort() {
+        return Home.get(processSystem()).address().flatMap(Address::getPort);
     }
 
     /** As SIGUSR1. */

@@ -177,6 +177,15 @@ class BrokenLinkEndToEndTest {
         int leader = leader();
         int other = (leader + 1) % 3;
         cut(leader, 3);
+        // If the leader was its home, it can be isolated until it has another one.
+        Await.until(
+                () -> "the edge node has a home that it reaches",
+                () -> cluster.node(3)
+                                .homePort()
+                                .filter(port -> port != cluster.clusterPort(leader))
+                                .isPresent()
+                        && !isIsolated(3)
+                        && cluster.isReady(3));
 
         quotaIsExact(List.of(3, other));
         for (int node : List.of(leader, other, 3)) {
