@@ -63,8 +63,9 @@ final class AccessCommand {
             throw new CliException("the release of this node does not report new access; use an updated one");
         }
         List<JsonNode> gains = Json.list(preview.path("newAccess"));
-        gains.stream().limit(MAX_LINES).forEach(gain -> call.terminal()
-                .note("new access to " + Json.text(gain, "text")));
+        gains.stream()
+                .limit(MAX_LINES)
+                .forEach(gain -> call.terminal().note("new access to " + Json.text(gain, "text")));
         if (gains.size() > MAX_LINES) {
             call.terminal()
                     .note("new access in " + (gains.size() - MAX_LINES) + " more cases; weir diff -o json lists all");

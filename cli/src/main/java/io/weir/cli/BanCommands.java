@@ -74,9 +74,13 @@ final class BanCommands {
         }
         ObjectNode fields = call.fields("consumer", "policy", "for", "reason");
         JsonNode result = call.api().post(PATH, call.has("consumer") ? fields : fields.put("address", call.operand(0)));
-        return call.show(result, () -> result.path("bans").forEach(ban -> call.terminal()
-                .print(Json.text(ban, "client") + " is banned by " + Json.text(ban, "policy") + " until "
-                        + Json.text(ban, "until") + " on " + Json.text(result, "applied"))));
+        return call.show(
+                result,
+                () -> result.path("bans")
+                        .forEach(ban -> call.terminal()
+                                .print(Json.text(ban, "client") + " is banned by " + Json.text(ban, "policy")
+                                        + " until " + Json.text(ban, "until") + " on "
+                                        + Json.text(result, "applied"))));
     }
 
     private static int lift(Invocation call) {

@@ -10,16 +10,14 @@ final class Completion {
     private static final List<String> OTHERS =
             List.of("demo", "node", "check", "schema", "help", "import", "hash", "audit", "recover", "cert local");
 
-    private static final String BASH =
-            """
+    private static final String BASH = """
             _weir() {
                 local IFS=$'\\n'
                 COMPREPLY=($("${1/#\\~/$HOME}" completion words -- "${COMP_WORDS[@]:0:COMP_CWORD+1}" 2>/dev/null))
             }
             complete -o default -F _weir weir
             """;
-    private static final String ZSH =
-            """
+    private static final String ZSH = """
             #compdef weir
             _weir() {
                 local -a found
@@ -28,8 +26,7 @@ final class Completion {
             }
             if [[ $funcstack[1] == _weir ]]; then _weir; else compdef _weir weir; fi
             """;
-    private static final String FISH =
-            """
+    private static final String FISH = """
             function __weir
                 set -l words (commandline -opc)
                 set -l current (commandline -ct)

@@ -23,8 +23,7 @@ final class ConfigCommands {
     private static final String CONFIRM = "/v1/config/confirm";
     static final Option PART = new Option("--part NAME", "this part of the configuration");
     static final Option ENV = new Option("--env", "replace ${NAME} and ${NAME:-default} from the environment");
-    private static final String FILES =
-            """
+    private static final String FILES = """
 
             A folder is mirrored: its .yaml, .yml and .json files are parts, the files that they name as bundle:PATH go with them, and
             a part whose file is gone is deleted.

@@ -208,8 +208,10 @@ final class ConsumerCommands {
     }
 
     private static int members(Invocation call, JsonNode result) {
-        return call.show(result, () -> new Table("id role name email | CLAIM=byClaim issuer subject")
-                .print(call, result.path("members")));
+        return call.show(
+                result,
+                () -> new Table("id role name email | CLAIM=byClaim issuer subject")
+                        .print(call, result.path("members")));
     }
 
     private static int decide(Invocation call, String decision, ObjectNode fields) {

@@ -46,8 +46,8 @@ final class FolderChange {
                         .filter(part -> !part.isEmpty())
                         .orElse("folder"));
         live = call.api().get(ConfigCommands.PARTS);
-        Set<String> unchanged = liveParts(
-                part -> Json.text(part, "etag").equals(etag(texts.getOrDefault(Json.text(part, "name"), ""))));
+        Set<String> unchanged = liveParts(part ->
+                Json.text(part, "etag").equals(etag(texts.getOrDefault(Json.text(part, "name"), ""))));
         unchanged.retainAll(texts.keySet());
         unchanged.forEach(body.putArray("keep")::add);
         ObjectNode changed = body.putObject("parts");

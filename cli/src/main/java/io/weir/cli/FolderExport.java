@@ -71,8 +71,10 @@ final class FolderExport {
         call.terminal()
                 .note("Wrote revision " + revision + " to " + folder + ". Parts: " + parts.size() + ", bundled files: "
                         + (contents.size() - parts.size()) + ".");
-        present.stream().filter(name -> !contents.containsKey(name)).forEach(name -> call.terminal()
-                .note("warning: " + name + " is not from this revision, and stays in the folder"));
+        present.stream()
+                .filter(name -> !contents.containsKey(name))
+                .forEach(name -> call.terminal()
+                        .note("warning: " + name + " is not from this revision, and stays in the folder"));
     }
 
     /** Only an admin of a part sees its text as it is. */

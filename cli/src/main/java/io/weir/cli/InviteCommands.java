@@ -43,14 +43,9 @@ final class InviteCommands {
                                 "the first time, this node's address; later, a DNS name for the token"),
                         new Option("--port PORT", "the first time, the first of this node's two ports; default: 7400"),
                         Command.OUTPUT),
-                new Command(
-                        "cert adopt",
-                        "DIR",
-                        """
+                new Command("cert adopt", "DIR", """
                         Stores the authority of the nodes in the cluster, which can then invite further nodes.
-                        DIR has cluster-ca.pem and cluster-ca.key, as weir cert local writes them. Each member can then read that key.""",
-                        InviteCommands::adopt,
-                        Command.OUTPUT),
+                        DIR has cluster-ca.pem and cluster-ca.key, as weir cert local writes them. Each member can then read that key.""", InviteCommands::adopt, Command.OUTPUT),
                 new Command(
                         "cert rotate",
                         "",

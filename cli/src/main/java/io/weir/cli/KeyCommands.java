@@ -38,9 +38,11 @@ final class KeyCommands {
 
     private static int list(Invocation call) {
         JsonNode report = keys(call);
-        return call.show(report, () -> new Table(
-                        "name state LAST-USED=lastUsed requests denied expires | LAST-DENIED=lastDenied scopes sha256")
-                .print(call, report.path("keys")));
+        return call.show(
+                report,
+                () -> new Table(
+                                "name state LAST-USED=lastUsed requests denied expires | LAST-DENIED=lastDenied scopes sha256")
+                        .print(call, report.path("keys")));
     }
 
     private static JsonNode named(Invocation call) {

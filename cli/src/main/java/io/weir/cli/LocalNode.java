@@ -67,8 +67,9 @@ record LocalNode(Path place, Path folder, String url, String certificate, String
 
     /** As for a node, the variable takes precedence over the settings. */
     private static Optional<String> namedFolder(Invocation call) {
-        return call.terminal().variable("WEIR_NODE_DATA_DIR").or(() -> call.option("config")
-                .flatMap(file -> dataDirectory(call.terminal(), file)));
+        return call.terminal()
+                .variable("WEIR_NODE_DATA_DIR")
+                .or(() -> call.option("config").flatMap(file -> dataDirectory(call.terminal(), file)));
     }
 
     static Optional<String> dataDirectory(Terminal terminal, String file) {

@@ -18,8 +18,7 @@ import javax.net.ssl.SSLEngine;
 
 /** The run from which the launcher creates the class archive: {@code weir status} against a canned response. */
 public final class Prepare {
-    private static final String RESPONSE =
-            """
+    private static final String RESPONSE = """
             HTTP/1.1 200 OK\r
             Connection: close\r
             \r

@@ -17,8 +17,7 @@ final class ResourceCommands {
     private static final Option WATCH = new Option("-w --watch", "print again after each change");
     private static final Option ONLY_BAD =
             new Option("--only-bad", "only what needs attention; exit status 1 if there is any");
-    private static final String KINDS =
-            """
+    private static final String KINDS = """
 
             Kinds: nodes, regions, routes, upstreams, endpoints, consumers, policies, limits, budgets, queues, listeners, apis, versions,
             certificates, sessions, registrations, rollouts, revocations, tokens, invitations, maintenance, caches, errors, alerts, plans, webhooks,
@@ -173,9 +172,10 @@ final class ResourceCommands {
         ObjectNode item = one(call, kind, name);
         if (EnumSet.of(Kind.ROUTES, Kind.UPSTREAMS, Kind.CERTIFICATES, Kind.ALERTS)
                 .contains(kind)) {
-            api.find(Api.path("config", kind.plural(), name), Api.JSON).ifPresent(found -> item.put(
-                            "part", found.header("Weir-Part").orElse(""))
-                    .set("value", found.json()));
+            api.find(Api.path("config", kind.plural(), name), Api.JSON)
+                    .ifPresent(
+                            found -> item.put("part", found.header("Weir-Part").orElse(""))
+                                    .set("value", found.json()));
         }
         if (EnumSet.of(Kind.ROUTES, Kind.UPSTREAMS, Kind.CONSUMERS).contains(kind)) {
             item.set(
@@ -188,8 +188,13 @@ final class ResourceCommands {
                     "endpoint",
                     Json.text(item, "endpoint"));
             item.set("lastHour", api.get(usage).get("total"));
-            item.set("errors", errors(api, "upstream", Json.text(item, "upstream"), group -> group.path("endpoint")
-                    .equals(item.path("endpoint"))));
+            item.set(
+                    "errors",
+                    errors(
+                            api,
+                            "upstream",
+                            Json.text(item, "upstream"),
+                            group -> group.path("endpoint").equals(item.path("endpoint"))));
         }
         return call.show(item);
     }
@@ -219,24 +224,23 @@ final class ResourceCommands {
 
     private static int delete(Invocation call, Kind kind, String name) {
         String configured = Api.path("config", kind.plural(), name);
-        String target =
-                switch (kind) {
-                    case ROUTES, UPSTREAMS, POLICIES, LISTENERS, APIS, ALERTS, PARTS -> configured;
-                    // One of both kinds leaves the configuration first.
-                    case CONSUMERS ->
-                        ConsumerCommands.find(call, name).isEmpty() || isConfigured(call, configured)
-                                ? configured
-                                : Api.path("consumers", name);
-                    case CERTIFICATES ->
-                        call.api().find(configured, Api.JSON).isPresent() ? configured : Api.path("certificates", name);
-                    case ENDPOINTS -> RuntimeCommands.Endpoint.of(name).configured();
-                    case REGISTRATIONS -> RuntimeCommands.Endpoint.of(name).path("registrations");
-                    case REVOCATIONS -> Api.path("revocations", name);
-                    case TOKENS -> Api.path("tokens", Json.text(one(call, kind, name), "id"));
-                    case INVITATIONS, SECRETS -> Api.path(kind.plural(), name);
-                    case NODES -> Api.path("cluster", "cut-off", name);
-                    default -> throw call.usage(kind.plural() + " cannot be deleted");
-                };
+        String target = switch (kind) {
+            case ROUTES, UPSTREAMS, POLICIES, LISTENERS, APIS, ALERTS, PARTS -> configured;
+            // One of both kinds leaves the configuration first.
+            case CONSUMERS ->
+                ConsumerCommands.find(call, name).isEmpty() || isConfigured(call, configured)
+                        ? configured
+                        : Api.path("consumers", name);
+            case CERTIFICATES ->
+                call.api().find(configured, Api.JSON).isPresent() ? configured : Api.path("certificates", name);
+            case ENDPOINTS -> RuntimeCommands.Endpoint.of(name).configured();
+            case REGISTRATIONS -> RuntimeCommands.Endpoint.of(name).path("registrations");
+            case REVOCATIONS -> Api.path("revocations", name);
+            case TOKENS -> Api.path("tokens", Json.text(one(call, kind, name), "id"));
+            case INVITATIONS, SECRETS -> Api.path(kind.plural(), name);
+            case NODES -> Api.path("cluster", "cut-off", name);
+            default -> throw call.usage(kind.plural() + " cannot be deleted");
+        };
         String what = kind.singular() + " " + name;
         if (target.startsWith("/v1/config/")) {
             Change change = new Change(call, "DELETE", target, Map.of(), "");

@@ -223,9 +223,11 @@ final class RuntimeCommands {
         if (used > 0) {
             call.terminal().note("The quota's count was " + used + ".");
         }
-        return call.show(limit, () -> new Table(
-                        "policy key" + (limit.has("region") ? " region" : "")
-                                + " tokens leased burst RATE/S=ratePerSecond QUOTA=quota/requests SPENT=quota/spent RESERVED=quota/reserved RESETS=quota/resetsAt | USED=quota/used owner")
-                .print(call, List.of(limit)));
+        return call.show(
+                limit,
+                () -> new Table(
+                                "policy key" + (limit.has("region") ? " region" : "")
+                                        + " tokens leased burst RATE/S=ratePerSecond QUOTA=quota/requests SPENT=quota/spent RESERVED=quota/reserved RESETS=quota/resetsAt | USED=quota/used owner")
+                        .print(call, List.of(limit)));
     }
 }

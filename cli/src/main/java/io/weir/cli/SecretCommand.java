@@ -7,14 +7,9 @@ import java.io.IOException;
 
 /** {@code weir secret set}. */
 final class SecretCommand {
-    static final Command COMMAND = new Command(
-            "secret set",
-            "NAME",
-            """
+    static final Command COMMAND = new Command("secret set", "NAME", """
             Stores a secret for all nodes, which the configuration names as secret:NAME. The value is read from the standard input.
-            A new value is in use within seconds, without a revision. weir get secrets lists them, and weir delete secret removes one.""",
-            SecretCommand::set,
-            Command.OUTPUT);
+            A new value is in use within seconds, without a revision. weir get secrets lists them, and weir delete secret removes one.""", SecretCommand::set, Command.OUTPUT);
 
     /** The node has the exact limit. */
     private static final int MAX_BYTES = 64 * 1024;
@@ -29,11 +24,13 @@ final class SecretCommand {
                 .map(SecretCommand::typed)
                 .orElseGet(() -> read(call.terminal()));
         JsonNode result = api.put(Api.path("secrets", name), value);
-        return call.show(result, () -> call.terminal()
-                .print("secret:" + name + " is set, and "
-                        + (result.path("usedBy").isEmpty()
-                                ? "not used yet"
-                                : "used by " + Json.text(result, "usedBy"))));
+        return call.show(
+                result,
+                () -> call.terminal()
+                        .print("secret:" + name + " is set, and "
+                                + (result.path("usedBy").isEmpty()
+                                        ? "not used yet"
+                                        : "used by " + Json.text(result, "usedBy"))));
     }
 
     /** A prompt returns the first line of a pasted text, and drops the others. */

@@ -7,14 +7,9 @@ import java.util.stream.Collectors;
 
 /** {@code weir waf tune}. Its standard output is YAML for the field {@code exclude}. */
 final class WafCommand {
-    static final Command COMMAND = new Command(
-            "waf tune",
-            "",
-            """
+    static final Command COMMAND = new Command("waf tune", "", """
             Proposes exclusions for the false alarms of firewalls in the mode detect. It changes nothing.
-            Only requests count that got a status below 400, from clients whose traffic is mostly clean.""",
-            WafCommand::tune,
-            Command.OUTPUT);
+            Only requests count that got a status below 400, from clients whose traffic is mostly clean.""", WafCommand::tune, Command.OUTPUT);
 
     private WafCommand() {}
 

@@ -349,14 +349,11 @@ class CliTest {
 
     @Test
     void proposedExclusionsArePrintedAsYaml() {
-        responses = target ->
-                """
+        responses = target -> """
                 {'detecting': ['fw'], 'requests': 9, 'detected': 2, 'considered': 1, 'others': [], 'missing': [], 'proposals': [
                   {'policy': 'fw', 'route': 'wiki', 'target': 'ARGS:a: b', 'requests': 1, 'clients': 1, 'freeText': true, 'rules': [{'id': 941100, 'message': 'XSS'}]}]}""";
 
-        assertThat(run("waf tune").out)
-                .isEqualTo(
-                        """
+        assertThat(run("waf tune").out).isEqualTo("""
                 # For waf of the policy fw
                 exclude:
                   # 1 request from 1 client
@@ -392,9 +389,11 @@ class CliTest {
     @Test
     void restoreSendsNothingOfADamagedFile() throws IOException {
         Path file = folder.resolve("saved");
-        BackupFile.write(file, "secret", 1, lines -> new Random(1)
-                .longs(30_000)
-                .forEach(line -> lines.accept("{\"usage\":" + line + "}")));
+        BackupFile.write(
+                file,
+                "secret",
+                1,
+                lines -> new Random(1).longs(30_000).forEach(line -> lines.accept("{\"usage\":" + line + "}")));
         Files.write(file, new byte[1], StandardOpenOption.APPEND);
         Files.writeString(folder.resolve("phrase"), "\uFEFFsecret\r\n");
         assertThat(run("restore saved --yes --passphrase-file phrase").err)

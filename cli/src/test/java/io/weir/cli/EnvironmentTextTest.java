@@ -55,11 +55,7 @@ class EnvironmentTextTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            quoteCharacter = '`',
-            delimiter = '>',
-            textBlock =
-                    """
+    @CsvSource(quoteCharacter = '`', delimiter = '>', textBlock = """
             a: ${PORT} # was ${OLD}           > a: 80 # was ${OLD}
             a: { b: ${PORT} } # it's ${LINES} > a: { b: 80 } # it's ${LINES}
             a: it's # ${OLD}                  > a: it's # ${OLD}

@@ -62,15 +62,14 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
     /** @throws IOException with place and cause, if the file cannot be read or parsed */
     public static Conversion of(Format format, Path file, ImportOptions options) throws IOException {
         HaproxyEnvironment environment = new HaproxyEnvironment(name -> options.variable(name, file));
-        Statement source =
-                switch (format) {
-                    case NGINX -> NginxParser.parse(file, options.fill());
-                    case HAPROXY -> HaproxyParser.parse(file, options, environment);
-                    case KONG -> Statement.ofYaml(KongTemplate.read(file, options), file.toString());
-                    case OPENAPI -> Statement.ofYaml(options.read(file), file.toString());
-                    case LITELLM -> LitellmImport.read(file, options);
-                    case PRICES -> Statement.ofYaml(read(file), file.toString());
-                };
+        Statement source = switch (format) {
+            case NGINX -> NginxParser.parse(file, options.fill());
+            case HAPROXY -> HaproxyParser.parse(file, options, environment);
+            case KONG -> Statement.ofYaml(KongTemplate.read(file, options), file.toString());
+            case OPENAPI -> Statement.ofYaml(options.read(file), file.toString());
+            case LITELLM -> LitellmImport.read(file, options);
+            case PRICES -> Statement.ofYaml(read(file), file.toString());
+        };
         if (source.children.isEmpty() && (format == Format.NGINX || format == Format.HAPROXY)) {
             throw new IOException(file + ":1: is empty (expected a configuration)");
         }

@@ -149,17 +149,16 @@ final class HaproxyCondition {
                             : Draft.quoted(method.equals("dir") ? value.replaceAll("^/+|/+$", "") : value))
                     .collect(Collectors.joining("|"));
             String one = values.size() == 1 ? any : "(?:" + any + ")";
-            String regex =
-                    switch (method) {
-                        case "str" -> "^" + one + "$";
-                        case "beg" -> "^" + one;
-                        case "end" -> one + "$";
-                        case "dom" -> "(?:^|[./?:])" + one + "(?:$|[./?:])";
-                        case "dir" -> "(?:^|[/?])" + one + "(?:$|[/?])";
-                        case "found" -> "^";
-                        case "reg", "sub" -> one;
-                        default -> "";
-                    };
+            String regex = switch (method) {
+                case "str" -> "^" + one + "$";
+                case "beg" -> "^" + one;
+                case "end" -> one + "$";
+                case "dom" -> "(?:^|[./?:])" + one + "(?:$|[./?:])";
+                case "dir" -> "(?:^|[/?])" + one + "(?:$|[/?])";
+                case "found" -> "^";
+                case "reg", "sub" -> one;
+                default -> "";
+            };
             return regex.isEmpty() || values.isEmpty() && !method.equals("found")
                     ? Optional.empty()
                     : Regexes.of(regex, anyCase);

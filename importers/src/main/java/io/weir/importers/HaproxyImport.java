@@ -182,9 +182,10 @@ final class HaproxyImport {
             }
             if (HaproxyBind.hasQuic(bind)
                     && (!http
-                            || section.all("bind").stream().noneMatch(tcp -> HaproxyBind.addresses(tcp).stream()
-                                    .anyMatch(address ->
-                                            quicBinds(section, tcp, address).contains(bind))))) {
+                            || section.all("bind").stream()
+                                    .noneMatch(tcp -> HaproxyBind.addresses(tcp).stream()
+                                            .anyMatch(address -> quicBinds(section, tcp, address)
+                                                    .contains(bind))))) {
                 bind.impossible("HTTP/3 needs a bind for TCP with the same address and the same TLS options");
             }
             for (String address : HaproxyBind.addresses(bind)) {

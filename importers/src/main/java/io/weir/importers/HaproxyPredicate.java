@@ -42,8 +42,10 @@ record HaproxyPredicate(Function<String, Optional<String>> variables) {
         }
         Optional<Boolean> holds = term.group(2) != null
                 ? variables.apply(term.group(2)).map(value -> true)
-                : text(term.group(4)).flatMap(left -> text(term.group(5))
-                        .map(right -> left.equals(right) == term.group(3).isEmpty()));
+                : text(term.group(4))
+                        .flatMap(left -> text(term.group(5))
+                                .map(right ->
+                                        left.equals(right) == term.group(3).isEmpty()));
         return holds.map(value -> value == term.group(1).isEmpty());
     }
 

@@ -125,9 +125,11 @@ final class HaproxyRules {
     }
 
     private List<Leaf> backend(HaproxyState state, Statement backend) {
-        return run(state, backend, backend.equals(frontend) ? List.of() : rules(backend), passed -> new HaproxyRoute(
-                        draft, file, frontend, backend)
-                .forward(passed));
+        return run(
+                state,
+                backend,
+                backend.equals(frontend) ? List.of() : rules(backend),
+                passed -> new HaproxyRoute(draft, file, frontend, backend).forward(passed));
     }
 
     private List<Leaf> run(
@@ -372,8 +374,8 @@ final class HaproxyRules {
                         matched -> {
                             Optional<PathTemplate.Groups> groups =
                                     test.filter(any -> matched.exact()).map(regex -> state.path.groups(regex, matched));
-                            Optional<String> path = groups.flatMap(
-                                            found -> state.template(format).map(template -> Pattern.compile("\\\\(\\d)")
+                            Optional<String> path = groups.flatMap(found -> state.template(format)
+                                            .map(template -> Pattern.compile("\\\\(\\d)")
                                                     .matcher(template)
                                                     .replaceAll(group -> Matcher.quoteReplacement(
                                                             found.values().getOrDefault(group.group(1), "{?}")))))

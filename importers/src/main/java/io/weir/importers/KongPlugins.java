@@ -154,8 +154,9 @@ final class KongPlugins {
             policies.addAll(new KongLimits(draft, identified)
                     .convert(Optional.ofNullable(common.get(name)), limits.getOrDefault(name, Map.of())));
         }
-        limits.values().forEach(byPlan -> byPlan.values()
-                .forEach(one -> remainingFields(one.plugin().child("config"))));
+        limits.values()
+                .forEach(byPlan -> byPlan.values()
+                        .forEach(one -> remainingFields(one.plugin().child("config"))));
         if (!transformers.body.isEmpty() && route.containsKey("to")) {
             policies.add(draft.policy(
                     "transform",
@@ -226,8 +227,8 @@ final class KongPlugins {
         }
         rejected.values().stream()
                 .findFirst()
-                .ifPresent(origin -> policies.add(
-                        draft.policy("authorize", origin, map("not", map("any-of", List.copyOf(rejected.keySet()))))));
+                .ifPresent(origin -> policies.add(draft.policy(
+                        "authorize", origin, map("not", map("any-of", List.copyOf(rejected.keySet()))))));
         return limits;
     }
 

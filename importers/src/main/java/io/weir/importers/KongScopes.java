@@ -119,10 +119,12 @@ final class KongScopes {
         return one.kind.equals("consumer_group")
                 && one.name().equals(KongLimits.ADVANCED)
                 && all.stream().anyMatch(KongScopes::enforcesGroups)
-                && onRoute.stream().filter(KongScopes::enforcesGroups).noneMatch(other -> other.plugin
-                        .child("config")
-                        .texts("consumer_groups")
-                        .contains(one.parent.child("name").value()));
+                && onRoute.stream()
+                        .filter(KongScopes::enforcesGroups)
+                        .noneMatch(other -> other.plugin
+                                .child("config")
+                                .texts("consumer_groups")
+                                .contains(one.parent.child("name").value()));
     }
 
     private static boolean enforcesGroups(Attached one) {

@@ -65,8 +65,10 @@ final class LitellmBudgets {
         settings.all("max_end_user_budget", "max_end_user_budget_id")
                 .forEach(field -> field.impossible(
                         "Weir does not read the user from the body; give a budget a key such as header:X-User"));
-        root.child("router_settings").all("provider_budget_config").forEach(field -> field.takenWhole()
-                .impossible("budgets count by the caller, and not by the provider"));
+        root.child("router_settings")
+                .all("provider_budget_config")
+                .forEach(
+                        field -> field.takenWhole().impossible("budgets count by the caller, and not by the provider"));
     }
 
     private void read(String name, String key, Statement amount, Statement duration) {
@@ -148,9 +150,10 @@ final class LitellmBudgets {
         String model = deployment.model();
         String listed =
                 info.text("base_model", model).replaceFirst("^" + Pattern.quote(deployment.provider()) + "/", "");
-        info.all("access_groups", "access_via_team_ids").forEach(field -> field.takenWhole()
-                .impossible("every key can use " + deployment.group()
-                        + "; limit that with plans or consumers in the policy models"));
+        info.all("access_groups", "access_via_team_ids")
+                .forEach(field -> field.takenWhole()
+                        .impossible("every key can use " + deployment.group()
+                                + "; limit that with plans or consumers in the policy models"));
         info.children.stream()
                 .filter(Statement::isOpen)
                 .filter(field -> field.name.matches(DESCRIPTIONS))

@@ -76,15 +76,19 @@ final class LitellmImport {
                 list.differs("port 4000 of this machine is assumed"),
                 map("address", "127.0.0.1:4000"));
         for (Statement item : root.items("model_list")) {
-            reader.read(item).filter(budgets::addPrices).ifPresent(one -> groups.computeIfAbsent(
-                            one.group(), any -> new ArrayList<>())
-                    .add(one));
+            reader.read(item)
+                    .filter(budgets::addPrices)
+                    .ifPresent(one -> groups.computeIfAbsent(one.group(), any -> new ArrayList<>())
+                            .add(one));
         }
         Stream.of(settings, router, general)
                 .flatMap(section -> section.children.stream())
                 .forEach(LitellmImport::explainSetting);
-        root.all("environment_variables").forEach(field -> field.takenWhole()
-                .differs("addresses and the master key are read from here; give the keys of providers to the nodes"));
+        root.all("environment_variables")
+                .forEach(
+                        field -> field.takenWhole()
+                                .differs(
+                                        "addresses and the master key are read from here; give the keys of providers to the nodes"));
 
         root.all("guardrails").forEach(field -> field.takenWhole().impossible("Weir does not filter prompts"));
         List<String> policies = new ArrayList<>(authentication());
@@ -186,8 +190,10 @@ final class LitellmImport {
                 item.children.forEach(group -> fallbacks.put(group.name, fallback(group, item.texts(group.name))));
             }
             section.all("default_fallbacks").forEach(all -> fallbacks.put("*", fallback(all, section.texts(all.name))));
-            section.all("context_window_fallbacks", "content_policy_fallbacks").forEach(field -> field.takenWhole()
-                    .impossible("Weir tries the next provider only after 402, 429, 5xx and failed connections"));
+            section.all("context_window_fallbacks", "content_policy_fallbacks")
+                    .forEach(field -> field.takenWhole()
+                            .impossible(
+                                    "Weir tries the next provider only after 402, 429, 5xx and failed connections"));
         }
         return fallbacks;
     }

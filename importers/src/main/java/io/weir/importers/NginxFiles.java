@@ -483,9 +483,11 @@ final class NginxFiles {
         Map<String, Object> all = map(
                 "policies",
                 Stream.concat(
-                                route.policies.stream().filter(name -> others.stream()
-                                        .noneMatch(other -> Stream.of("errors", "add-headers")
-                                                .anyMatch(kind -> other.startsWith(kind) && name.startsWith(kind)))),
+                                route.policies.stream()
+                                        .filter(name -> others.stream()
+                                                .noneMatch(other -> Stream.of("errors", "add-headers")
+                                                        .anyMatch(kind ->
+                                                                other.startsWith(kind) && name.startsWith(kind)))),
                                 others.stream())
                         .distinct()
                         .toList());

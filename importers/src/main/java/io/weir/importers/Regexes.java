@@ -66,9 +66,10 @@ final class Regexes {
     /** The text ends, or leaves every word before the word's end. */
     private static String notFollowedBy(List<String> words) {
         Map<String, List<String>> byFirst = new TreeMap<>();
-        words.stream().filter(word -> !word.isEmpty()).forEach(word -> byFirst.computeIfAbsent(
-                        word.substring(0, 1), any -> new ArrayList<>())
-                .add(word.substring(1)));
+        words.stream()
+                .filter(word -> !word.isEmpty())
+                .forEach(word -> byFirst.computeIfAbsent(word.substring(0, 1), any -> new ArrayList<>())
+                        .add(word.substring(1)));
         StringBuilder regex =
                 new StringBuilder("(?:$|[^" + String.join("", byFirst.keySet()).replace("-", "\\-") + "]");
         byFirst.forEach((first, rests) -> {

@@ -54,9 +54,10 @@ class ImportComparisonTest {
             new Announced("Host as the client sent it, with its port", "Host", host -> host.replace(":81", "")),
             new Announced("ends with the proxy's address", "X-Forwarded-For", chain -> chain.split(",", -1)[0]),
             new Announced("one slash instead of two", "path", path -> path.replace("//", "/")),
-            new Announced("new parameters come after it", "query", query -> Stream.of(query.split("&", -1))
-                    .sorted()
-                    .collect(Collectors.joining("&"))));
+            new Announced(
+                    "new parameters come after it",
+                    "query",
+                    query -> Stream.of(query.split("&", -1)).sorted().collect(Collectors.joining("&"))));
 
     @TempDir
     private Path folder;
@@ -129,8 +130,7 @@ class ImportComparisonTest {
     @Test
     void anExactLocationDecidesAboutTheRedirectToItsPrefix() throws Exception {
         int port = Ports.lasting(1).get(0);
-        String source =
-                """
+        String source = """
                 server {
                   listen 127.0.0.1:%1$d;
                   location /a/ { proxy_pass http://%2$s; }
@@ -176,10 +176,7 @@ class ImportComparisonTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '#',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '#', textBlock = """
             HAPROXY # http-request redirect location https://%[hdr(host),field(1,:)]:8443%[capture.req.uri] code 301
             HAPROXY # http-request redirect location https://%[req.hdr(Host),regsub(:\\d+$,,)]%[pathq]
             HAPROXY # http-request redirect location https://%[base]

@@ -17,11 +17,7 @@ class ImportCountriesTest {
     private Path folder;
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
                     ``; $code = GB; 403 [country:GB], 204
                     ``; $code = ""; 403 [country:unknown], 204
                     ``; $code !~ ^(GB|SE)$; 403 not [country:GB,country:SE], 204

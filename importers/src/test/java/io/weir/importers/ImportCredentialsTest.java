@@ -40,8 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Imports with credentials, variables and options, which a source does not contain. */
 @Tag("wire")
 class ImportCredentialsTest {
-    private static final String API =
-            """
+    private static final String API = """
             openapi: 3.0.3
             security: [{ token: [] }]
             paths:
@@ -108,8 +107,7 @@ class ImportCredentialsTest {
 
     @Test
     void kongsTokensPasswordsAndKeysIdentifyItsConsumers() throws Exception {
-        String source =
-                """
+        String source = """
                 _format_version: "2.1"
                 services:
                   - url: http://$BACKEND
@@ -191,10 +189,7 @@ class ImportCredentialsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             {type: apiKey, in: header, name: K} | true | ''
             {type: http, scheme: basic} | true | ''
             {type: mutualTLS} | false | --require-keys --backend-checks-credentials
@@ -242,12 +237,10 @@ class ImportCredentialsTest {
                 ImportOptions.Prices.NONE);
         String yaml = convert(Format.OPENAPI, API.replace("/a: { get: {}", "/a: { get: { tags: [My files] }"), options)
                 .yaml();
-        String plans =
-                """
+        String plans = """
                 plans: [{ name: free, tags: My files }, { name: gold, routes: "*" }]
                 consumers: [{ name: acme, plan: free, api-keys: [{ sha256: %s }] }]
-                """
-                        .formatted(Sha256.hex("k"));
+                """.formatted(Sha256.hex("k"));
         try (TestGateway gateway = start(yaml.replace(":8080", ":0") + plans);
                 WireClient client = gateway.client()) {
             assertThat(Stream.of("/a", "/v2/other", "/scoped", "/reports/1")

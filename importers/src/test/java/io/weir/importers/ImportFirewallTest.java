@@ -40,11 +40,7 @@ class ImportFirewallTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     modsecurity_transaction_id $request_id; | {rules:[MAIN],mode:block,max-body:2KiB}
                     return 204; | {rules:[MAIN],mode:block,max-body:2KiB}
                     error_page 418 = @next; return 418; | {rules:[SecMarker n,MAIN],mode:block,max-body:2KiB}

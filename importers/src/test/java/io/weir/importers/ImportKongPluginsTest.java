@@ -44,10 +44,7 @@ class ImportKongPluginsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             add: { body: ["m:1"] }, replace: { body: ["m:1"] } | application/json | {"m":"x","n":2} | 200 [][own]{"m":"1","n":2}
             add: { body: ["m:{a}"] }, remove: { body: [m] } | application/json | {} | 200 [][own]{"m":"{a}"}
             replace: { body: ["m:a", "n:b"] }, remove: { body: [a/b, c] } | application/json | {"a/b":1,"n":2} | 200 [][own]{"n":"b"}
@@ -62,10 +59,7 @@ class ImportKongPluginsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             pre-function | access: ["kong.response.set_header('X-B', ngx.ctx.balancer_data.host)"], log: [] | 200 [127.0.0.1][own]
             post-function | access: ["kong.service.request.set_header('X-A', 'a') -- why"], header_filter: ["kong.response.set_header('X-B', 'b')"] | 200 [b][a]
             post-function | access: ["kong.service.request.clear_header('X-A')"] | 200 [][]

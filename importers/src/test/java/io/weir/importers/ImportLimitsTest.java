@@ -24,8 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("wire")
 class ImportLimitsTest {
-    private static final String SOURCE =
-            """
+    private static final String SOURCE = """
             _format_version: "3.0"
             services:
               - { name: unused, url: "http://unused.test" }

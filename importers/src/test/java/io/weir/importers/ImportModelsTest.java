@@ -35,8 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("wire")
 @NeedsFeature(MODELS)
 class ImportModelsTest {
-    private static final String LITELLM_PRICES =
-            """
+    private static final String LITELLM_PRICES = """
             {"sample_spec": {"litellm_provider": "one of the providers", "input_cost_per_token": 0.0},
              "gpt-a": {"litellm_provider": "openai", "mode": "chat", "max_input_tokens": 400000, "max_output_tokens": 128000,
                "input_cost_per_token": 2.5e-06, "output_cost_per_token": 1.5e-05, "cache_read_input_token_cost": 2.5e-07,
@@ -52,13 +51,11 @@ class ImportModelsTest {
              "film": {"litellm_provider": "openai", "mode": "video_generation", "output_cost_per_second": 0.1},
              "groq/open/small": {"litellm_provider": "groq", "input_cost_per_token": 1e-07, "output_cost_per_token": 2e-07}}
             """;
-    private static final String MODELS_DEV =
-            """
+    private static final String MODELS_DEV = """
             {"google":{"models":{"gem":{"cost":{"input":1.25,"output":10,"cache_read":0.125,"context_over_200k":{"input":2.5,"output":15}},
             "limit":{"context":1048576,"output":8192},"experimental":{"modes":{"fast":{"cost":{"input":2.5,"output":20}}}}},"no-cost":{}}}}
             """;
-    private static final String PROXY =
-            """
+    private static final String PROXY = """
             model_list:
               - model_name: smart
                 litellm_params: { model: azure/prod, api_base: "http://%s/", api_key: os.environ/AZURE, api_version: "2024-10-21" }
@@ -226,10 +223,7 @@ class ImportModelsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     rpm: 1 | '' | OPENAI_API_BASE
                     rpm: 1 | '' | OPENAI_BASE_URL
                     base_url: http://inside:81/v1, api_base: https://api.openai.com | '' | OTHER
@@ -285,10 +279,7 @@ class ImportModelsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     rpm: 1 | team_id: red | team_id restricts it
                     rpm: 1 | supported_environments: [staging] | supported_environments restricts it
                     rpm: 1 | blocked: true | it is blocked
@@ -309,9 +300,7 @@ class ImportModelsTest {
 
     @Test
     void includedFilesAddModelsAndReplaceSettings() throws IOException {
-        Files.writeString(
-                folder.resolve("more.yaml"),
-                """
+        Files.writeString(folder.resolve("more.yaml"), """
                 model_list: [{ model_name: b, litellm_params: { model: gpt-old } }]
                 litellm_settings: { max_budget: 7 }
                 general_settings: { master_key: sk-the-master-key }
@@ -328,13 +317,10 @@ class ImportModelsTest {
 
     @Test
     void aPriceBeyondTheListedContextRaisesIt() throws IOException {
-        Conversion result = convert(
-                Format.PRICES,
-                """
+        Conversion result = convert(Format.PRICES, """
                 {"long": {"litellm_provider": "anthropic", "max_input_tokens": 200000, "input_cost_per_token": 3e-06,
                   "input_cost_per_token_above_200k_tokens": 6e-06, "cache_creation_input_token_cost_above_1hr": 1e-06}}
-                """,
-                ImportOptions.Prices.NONE);
+                """, ImportOptions.Prices.NONE);
 
         assertThat(flat(result)).contains("max-input: 1048576");
         assertThat(reasons(result, Verdict.DIFFERENT))

@@ -138,10 +138,7 @@ class ImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '#',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '#', textBlock = """
             proxy_pass_request_headers # 501 # proxy_pass_request_headers off; location / { PASS }
             proxy_pass_request_body    # 501 # location / { proxy_pass_request_body off; PASS }
             proxy_set_body             # 501 # location / { proxy_set_body a; PASS }
@@ -162,9 +159,7 @@ class ImportTest {
 
     @Test
     void aLimitThatNginxOnlyLogsIsAShadowLimit() throws IOException {
-        Conversion result = convert(
-                Format.NGINX,
-                """
+        Conversion result = convert(Format.NGINX, """
                 limit_req_zone $binary_remote_addr zone=all:1m rate=1r/s;
                 server { listen 8080; limit_req zone=all; limit_req_dry_run on; location / { proxy_pass http://127.0.0.1:9001; } }
                 """);
@@ -174,10 +169,7 @@ class ImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '#',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '#', textBlock = """
             max_ranges 1; location / { PASS }
             include absent/*.conf; location / { PASS }
             location / { allow unix:; allow 10.0.0.0/8; deny all; PASS }
@@ -192,10 +184,7 @@ class ImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '#',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '#', textBlock = """
             NGINX # location / { auth_request /a; PASS } location = /a { proxy_pass https://a:1; } # verify: false
             NGINX # location / { auth_request /a; PASS } location = /a { proxy_pass https://a:1; proxy_ssl_verify on; proxy_ssl_trusted_certificate /ca.pem; } # file:/ca.pem
             NGINX # location / { proxy_set_header X-Request-Id $request_id; PASS } # trust: false
@@ -216,9 +205,7 @@ class ImportTest {
 
     @Test
     void anUpstreamOfKongThatNoServiceUsesIsNotNeeded() throws IOException {
-        Conversion result = convert(
-                Format.KONG,
-                """
+        Conversion result = convert(Format.KONG, """
                 _format_version: "3.0"
                 services: [{ name: a, url: "http://a:1", routes: [{ name: a, paths: [/a] }] }]
                 upstreams: [{ name: spare, algorithm: round-robin, targets: [{ target: "b:1" }] }]
@@ -228,10 +215,7 @@ class ImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '#',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '#', textBlock = """
             on  # A.test pool; b.test 10.0.0.2:443; default 10.0.0.3:443; # {to=10.0.0.3-443, sni={a.test=pool, b.test=10.0.0.2-443}}
             on  # hostnames; .a.test pool; *.b.test pool; default "";     # {sni={a.test=pool, *.a.test=pool, *.b.test=pool}}
             on  # ~^a pool; default pool;                                 # ''
@@ -242,16 +226,13 @@ class ImportTest {
             off # a.test pool;                                            # ''
             """)
     void aMapOfServerNamesRoutesTcp(String preread, String entries, String expected) throws IOException {
-        Conversion result = convert(
-                Format.NGINX,
-                """
+        Conversion result = convert(Format.NGINX, """
                 stream {
                   map $ssl_preread_server_name $name { %s }
                   upstream pool { server 10.0.0.1:443; }
                   server { listen 443; listen [::]:443; ssl_preread %s; proxy_pass $name; }
                 }
-                """
-                        .formatted(entries, preread));
+                """.formatted(entries, preread));
 
         Map<String, List<Map<String, Object>>> document = new Yaml().load(result.yaml());
         assertThat(document.getOrDefault("listeners", List.of()).stream()
@@ -262,10 +243,7 @@ class ImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '#',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '#', textBlock = """
             http-request deny unless { hdr(X-Key) "$KEY" }                       # 0
             http-request deny unless { hdr(X-Key) "${KEY-other}" }               # 0
             http-request deny unless { env(KEY) -m str k } { hdr(X-Key) k }      # 0
@@ -321,10 +299,7 @@ class ImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     location / { deny all; add_header X-A a always; add_header X-A b; } | / | X-A | 403 [a]
                     location / { allow 10.0.0.1; deny all; add_header X-A a always; } | / | X-A | 403 [a]
                     location / { internal; add_header X-A $host always; error_page 404 /; } | http://b.test/ | X-A | 404 [b.test]
@@ -403,10 +378,7 @@ class ImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '#',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '#', textBlock = """
             .if defined(A); server a one:1; .else; server a two:1; .endif # one
             .if !defined(A); server a one:1; .else; server a two:1; .endif # two
             .if streq("$A",b); server a one:1; .elif streq("${A}",a); server a two:1; .else; server a three:1; .endif # two
@@ -493,10 +465,7 @@ class ImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         server { sendfile on; return 204; } | The site will work.
         server { location /files/ { internal; root /srv; } location / { proxy_pass http://a; } } | The site will work.
         server { location /files/ { autoindex on; root /srv; } } | The site will work only if it can do without the line that was not possible.
@@ -525,10 +494,7 @@ class ImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             option httpchk; server a 10.0.0.1:1 check port 8008 | path: /, method: OPTIONS, port: 8008,
             option httpchk; server a 10.0.0.1:1 check port 8008; server b 10.0.0.1:2 check port 8009 | probe-port: 8009 health:
             server a 10.0.0.1:1 send-proxy-v2-ssl-cn | proxy-protocol: v2-tls
@@ -552,10 +518,7 @@ class ImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             bind ::1:80 | '[::1]:80'
             bind tcp4@:80,ipv6@:81 | 0.0.0.0:80 0.0.0.0:81
             bind 127.0.0.1:80-82 | 127.0.0.1:80 127.0.0.1:81 127.0.0.1:82
@@ -583,10 +546,7 @@ class ImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             a.pem | '' | true
             a.pem [alpn h2] a.test | '' | true
             a.pem a.test | strict-sni | false
@@ -602,10 +562,7 @@ class ImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             HAPROXY | mode http; timeout queue 30s; default-server maxconn 8 maxqueue 5; server a a:1; server b b:1 | endpoint-concurrency: 8 queue: 10 wait: 30s
             HAPROXY | mode http; timeout connect 50; server a a:1 maxconn 4; server b b:1 maxconn 9 | endpoint-concurrency: 4 queue: 1000000 wait: 100ms
             HAPROXY | mode http; server a a:1 maxconn 4; server b b:1 maxconn 1 backup | endpoint-concurrency: 4 queue: 1000000 wait: 1d
@@ -623,10 +580,7 @@ class ImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             proxy_set_header X-Original-URI $request_uri; | true
             proxy_set_header X-Role guest; | false
             proxy_pass_request_headers off; | false

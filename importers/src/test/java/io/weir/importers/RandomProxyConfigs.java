@@ -62,8 +62,7 @@ final class RandomProxyConfigs {
     }
 
     String nginx() {
-        StringBuilder text = new StringBuilder(
-                """
+        StringBuilder text = new StringBuilder("""
                 upstream app { server ONE; }
                 map $http_x_role $backend { default ONE; guest TWO; ~^staff app; }
                 map $uri $moved { /a/x /new; ~^/b/(?<rest>.+)$ /new/$rest; }

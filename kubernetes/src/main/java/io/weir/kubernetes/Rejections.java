@@ -54,8 +54,9 @@ final class Rejections {
 
     /** Forgets the items whose objects have changed. */
     void expire(Function<ObjectKey, Optional<Resource>> objects) {
-        rejected.values().removeIf(rejection -> rejection.inputs.entrySet().stream()
-                .anyMatch(input -> !input.getValue().equals(version(objects, input.getKey()))));
+        rejected.values()
+                .removeIf(rejection -> rejection.inputs.entrySet().stream()
+                        .anyMatch(input -> !input.getValue().equals(version(objects, input.getKey()))));
     }
 
     /** An address may become free, and a certificate valid, without a change of any object. */

@@ -52,11 +52,7 @@ class ReconcilerTest implements ControllerHost {
     private volatile Result result = new Result.Applied();
 
     ReconcilerTest(@TempDir Path folder) throws IOException {
-        api = ApiClient.connect(
-                Optional.of(
-                        Files.writeString(
-                                folder.resolve("kubeconfig"),
-                                """
+        api = ApiClient.connect(Optional.of(Files.writeString(folder.resolve("kubeconfig"), """
                 current-context: test
                 contexts: [{ name: test, context: { cluster: test } }]
                 clusters: [{ name: test, cluster: { server: "http://api.invalid" } }]

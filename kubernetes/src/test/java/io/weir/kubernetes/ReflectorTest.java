@@ -229,14 +229,12 @@ class ReflectorTest implements Reflector.Sink<JsonNode> {
 
     private void writeKubeconfig() throws IOException {
         Files.writeString(
-                folder.resolve("kubeconfig"),
-                """
+                folder.resolve("kubeconfig"), """
                 current-context: test
                 contexts: [{ name: test, context: { cluster: test, user: test } }]
                 clusters: [{ name: test, cluster: { server: "http://127.0.0.1:%d" } }]
                 users: [{ name: test, user: { token: %s } }]
-                """
-                        .formatted(server.getAddress().getPort(), validToken));
+                """.formatted(server.getAddress().getPort(), validToken));
     }
 
     private void respond(HttpExchange exchange) throws IOException {

@@ -18,8 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RejectionsTest {
-    private static final String PART =
-            """
+    private static final String PART = """
             {"weir":1,
             "certificates":[
             {"name":"site","chain":"secret:shop/site/tls.crt@7"}
@@ -34,9 +33,14 @@ class RejectionsTest {
     private static final ObjectKey SECRET = new ObjectKey(Kind.SECRET, "shop", "site");
     private static final Item SITE = new Item("certificates", "site");
     private static final Item GUILTY = new Item("policies", "guilty");
-    private static final Translation TRANSLATION =
-            new Translation(PART, Map.of(), Set.of(), Set.of(), Map.of(), List.of(), item -> Optional.of(SECRET)
-                    .filter(any -> item.equals(SITE)));
+    private static final Translation TRANSLATION = new Translation(
+            PART,
+            Map.of(),
+            Set.of(),
+            Set.of(),
+            Map.of(),
+            List.of(),
+            item -> Optional.of(SECRET).filter(any -> item.equals(SITE)));
 
     private final Rejections rejections = new Rejections();
 

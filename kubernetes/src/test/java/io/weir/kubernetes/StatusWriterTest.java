@@ -40,13 +40,11 @@ class StatusWriterTest {
     private ApiClient start(Path folder) throws IOException {
         server.start();
         Path kubeconfig = Files.writeString(
-                folder.resolve("kubeconfig"),
-                """
+                folder.resolve("kubeconfig"), """
             current-context: test
             contexts: [{ name: test, context: { cluster: test } }]
             clusters: [{ name: test, cluster: { server: "http://127.0.0.1:%d" } }]
-            """
-                        .formatted(server.getAddress().getPort()));
+            """.formatted(server.getAddress().getPort()));
         return ApiClient.connect(Optional.of(kubeconfig));
     }
 

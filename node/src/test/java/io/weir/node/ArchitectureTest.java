@@ -126,8 +126,7 @@ final class ArchitectureTest {
                     NODE + "cluster..", NODE + "membership..", NODE + "internals.pekko", NODE + "upgrade")
             .should()
             .dependOnClassesThat()
-            .haveNameMatching(
-                    """
+            .haveNameMatching("""
                     (?x) io\\.weir\\.node\\.cluster\\.(MemberSystem|CoreRole|Replica|EdgeReplica)
                     | org\\.apache\\.pekko\\..*\\.(Cluster|ClusterSharding|ClusterSingleton|DistributedData|Replicator|Receptionist|ActorRefResolver)
                     """)

@@ -33,20 +33,16 @@ final class InternalsRules {
     private static final String INTERNAL_API = "org.apache.pekko.annotation.InternalApi";
 
     /** The JVM sees Scala's {@code private[pekko]} as public, and Netty marks some classes only in their Javadoc. */
-    private static final Pattern TYPES = Pattern.compile(
-            """
+    private static final Pattern TYPES = Pattern.compile("""
             (io\\.netty|org\\.apache\\.pekko)\\.(.*\\.)?(internal|impl)\\..*
             | io\\.netty\\..*(Unsafe.*|ChannelOutboundBuffer|unix\\.(Socket|Errors.*))
             | org\\.apache\\.pekko\\..*(Internal.*|\\.Reachability.*|\\.sbr\\..*|ActorCell|ActorSelectionMessage|SchedulerException)
-            """,
-            Pattern.COMMENTS);
+            """, Pattern.COMMENTS);
 
-    private static final Pattern MEMBERS = Pattern.compile(
-            """
+    private static final Pattern MEMBERS = Pattern.compile("""
             org\\.apache\\.pekko\\..*\\.(Member\\.(<init>|upNumber)|Cluster\\.(clusterCore|readView)|LWWMap\\.underlying
             | ExtendedActorSystem\\.printTree|DefaultFailureDetectorRegistry\\.failureDetector)
-            """,
-            Pattern.COMMENTS);
+            """, Pattern.COMMENTS);
 
     private static final Set<String> OPENING = Set.of("setAccessible", "trySetAccessible", "privateLookupIn");
 

@@ -76,9 +76,11 @@ public final class Access {
     public List<Grant> grants(RouteDescription route) {
         return hasCustomers
                 ? exact(route)
-                : shown.computeIfAbsent(exact(route), all -> all.stream()
-                        .flatMap(grant -> grant.withoutCustomers().stream())
-                        .toList());
+                : shown.computeIfAbsent(
+                        exact(route),
+                        all -> all.stream()
+                                .flatMap(grant -> grant.withoutCustomers().stream())
+                                .toList());
     }
 
     /** With the conditions on portal customers, even if there are none. */
@@ -241,9 +243,10 @@ public final class Access {
         List<Login> logins = entry.grant().logins();
         Stream<Grant> both = entry.grant().and(rule.grant()).stream();
         if (logins.isEmpty()) {
-            Optional<Consumer> assumed = entry.assumed().flatMap(name -> config.consumers().stream()
-                    .filter(one -> one.name().equals(name))
-                    .findFirst());
+            Optional<Consumer> assumed = entry.assumed()
+                    .flatMap(name -> config.consumers().stream()
+                            .filter(one -> one.name().equals(name))
+                            .findFirst());
             return rule.authenticated()
                     ? Stream.empty()
                     : both.flatMap(grant -> assumed.isPresent()

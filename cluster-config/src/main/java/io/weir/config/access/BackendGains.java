@@ -84,9 +84,11 @@ final class BackendGains {
 
     private Stream<List<Grant>> grantsAt(String server) {
         if (byServer.isEmpty()) {
-            gains.before.routes().forEach(route -> servers(route, oldUpstreams)
-                    .forEach(one -> byServer.computeIfAbsent(one, any -> new LinkedHashSet<>())
-                            .add(gains.before.exact(route))));
+            gains.before
+                    .routes()
+                    .forEach(route -> servers(route, oldUpstreams)
+                            .forEach(one -> byServer.computeIfAbsent(one, any -> new LinkedHashSet<>())
+                                    .add(gains.before.exact(route))));
         }
         return byServer.getOrDefault(server, Set.of()).stream();
     }
@@ -147,16 +149,18 @@ final class BackendGains {
 
     private static boolean isLessConfined(RouteDescription route, RouteDescription former) {
         Map<Object, Set<String>> now = confinements(route);
-        return confinements(former).entrySet().stream().anyMatch(before -> Optional.ofNullable(now.get(before.getKey()))
-                .filter(before.getValue()::containsAll)
-                .isEmpty());
+        return confinements(former).entrySet().stream()
+                .anyMatch(before -> Optional.ofNullable(now.get(before.getKey()))
+                        .filter(before.getValue()::containsAll)
+                        .isEmpty());
     }
 
     private static Map<Object, Set<String>> confinements(RouteDescription route) {
         Map<Object, Set<String>> byKind = new HashMap<>();
-        route.allPolicies().forEach(policy -> policy.confinement()
-                .ifPresent(names -> byKind.computeIfAbsent(policy.getClass(), any -> new HashSet<>())
-                        .addAll(names)));
+        route.allPolicies()
+                .forEach(policy -> policy.confinement()
+                        .ifPresent(names -> byKind.computeIfAbsent(policy.getClass(), any -> new HashSet<>())
+                                .addAll(names)));
         route.allPolicies().forEach(policy -> byKind.putAll(policy.allowedByCaller()));
         return byKind;
     }
@@ -172,9 +176,10 @@ final class BackendGains {
                 forward.host().ifPresent(parts::add);
             }
         }
-        route.version().ifPresent(version -> version.chain()
-                .forEach(step -> parts.add(
-                        List.of(step.rewrite(), step.adapt().map(adapt -> List.of(adapt.from(), adapt.request()))))));
+        route.version()
+                .ifPresent(version -> version.chain()
+                        .forEach(step -> parts.add(List.of(
+                                step.rewrite(), step.adapt().map(adapt -> List.of(adapt.from(), adapt.request()))))));
         route.allPolicies().forEach(policy -> policy.retargeting().ifPresent(parts::add));
         used(route, all).forEach(upstream -> parts.add(List.of(upstream.paths(), upstream.host())));
         return parts.stream().map(Object::toString).distinct().sorted().toList().toString();

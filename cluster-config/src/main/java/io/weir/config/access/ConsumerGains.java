@@ -42,9 +42,10 @@ final class ConsumerGains {
     private ConsumerGains(AccessGains gains, Instant now) {
         this.gains = gains;
         this.now = now;
-        gains.after.routes().forEach(route -> byGrants.computeIfAbsent(
-                        gains.after.exact(route), any -> new ArrayList<>())
-                .add(route.name()));
+        gains.after
+                .routes()
+                .forEach(route -> byGrants.computeIfAbsent(gains.after.exact(route), any -> new ArrayList<>())
+                        .add(route.name()));
         named = byGrants.keySet().stream()
                 .flatMap(List::stream)
                 .flatMap(grant -> grant.conditions().stream())
@@ -127,8 +128,9 @@ final class ConsumerGains {
             if (former != null && !former.plan().equals(consumer.plan())) {
                 former.plan()
                         .ifPresent(plan -> addOnRoutes(
-                                consumer, "its plan had a list of models", policy -> policy.allowedByCaller()
-                                        .containsKey(Policy.OF_PLAN + plan)));
+                                consumer,
+                                "its plan had a list of models",
+                                policy -> policy.allowedByCaller().containsKey(Policy.OF_PLAN + plan)));
             }
             Stream.concat(
                             consumer.apiKeys().stream().map(key -> holders.get(key.sha256())),

@@ -42,9 +42,10 @@ final class CredentialChecks {
     private static boolean isWithin(Credential credential, Credential former) {
         if (credential instanceof Credential.Jwt now && former instanceof Credential.Jwt old) {
             return isAtMost(now.leeway(), old.leeway())
-                    && old.maxAge().stream().allMatch(most -> now.maxAge()
-                            .filter(age -> isAtMost(age, most))
-                            .isPresent())
+                    && old.maxAge().stream()
+                            .allMatch(most -> now.maxAge()
+                                    .filter(age -> isAtMost(age, most))
+                                    .isPresent())
                     && keeps(now.type(), old.type())
                     && (old.keys().getClass() != now.keys().getClass()
                             || RoutePaths.hasAll(old.algorithms(), now.algorithms()));

@@ -137,8 +137,9 @@ final class ListenerGains {
 
     private static Map<String, Listener.Site> byHost(Listener listener) {
         Map<String, Listener.Site> all = new HashMap<>();
-        listener.sites().forEach(site -> (site.hosts().isEmpty() ? List.of("") : site.hosts())
-                .forEach(host -> all.put(host, site)));
+        listener.sites()
+                .forEach(site ->
+                        (site.hosts().isEmpty() ? List.of("") : site.hosts()).forEach(host -> all.put(host, site)));
         return all;
     }
 

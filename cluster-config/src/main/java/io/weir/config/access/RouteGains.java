@@ -41,8 +41,10 @@ final class RouteGains {
     private void pair() {
         Map<String, RouteDescription> gone = new LinkedHashMap<>();
         gains.before.routes().forEach(route -> gone.put(route.name(), route));
-        gains.after.routes().forEach(route -> Optional.ofNullable(gone.remove(route.name()))
-                .ifPresent(former -> formers.put(route.name(), former)));
+        gains.after
+                .routes()
+                .forEach(route -> Optional.ofNullable(gone.remove(route.name()))
+                        .ifPresent(former -> formers.put(route.name(), former)));
         Map<String, RouteDescription> byMatch = new HashMap<>();
         gone.values().forEach(route -> byMatch.put(route.match().toString(), route));
         for (RouteDescription route : gone.isEmpty() ? List.<RouteDescription>of() : gains.after.routes()) {

@@ -110,8 +110,9 @@ final class RoutePaths {
     static boolean haveCommonHosts(List<String> one, List<String> other) {
         return one.isEmpty()
                 || other.isEmpty()
-                || one.stream().anyMatch(host -> other.stream()
-                        .anyMatch(theirs -> includes(host, theirs) || includes(theirs, host)));
+                || one.stream()
+                        .anyMatch(host ->
+                                other.stream().anyMatch(theirs -> includes(host, theirs) || includes(theirs, host)));
     }
 
     private static boolean includes(String pattern, String host) {

@@ -32,10 +32,11 @@ public final class SharedCounts {
             return "";
         }
         if (places.isEmpty()) {
-            RouteDescription.of(config).forEach(other -> other.allPolicies().stream()
-                    .filter(SharedCounts::countsByClaim)
-                    .forEach(used -> places.computeIfAbsent(used.name(), any -> new HashSet<>())
-                            .add(placeOf(other))));
+            RouteDescription.of(config)
+                    .forEach(other -> other.allPolicies().stream()
+                            .filter(SharedCounts::countsByClaim)
+                            .forEach(used -> places.computeIfAbsent(used.name(), any -> new HashSet<>())
+                                    .add(placeOf(other))));
         }
         return places.getOrDefault(policy.name(), Set.of()).size() > 1 ? CallerNames.suffix(place) : "";
     }

@@ -20,7 +20,9 @@ final class ComputeRule implements CompiledRule {
 
     /** A compiled part; at most one of {@code pointer} and {@code spot} is set. */
     private record CompiledPart(
-            @Nullable String text, @Nullable WildcardPointer pointer, @Nullable ParameterPlace spot) {
+            @Nullable String text,
+            @Nullable WildcardPointer pointer,
+            @Nullable ParameterPlace spot) {
         /** The slot that the pointer is relative to. */
         JsonSlot from(AdaptedMessage message, JsonSlot base) {
             return pointer == null || pointer.isSingle() ? new JsonSlot.Root(message) : base;

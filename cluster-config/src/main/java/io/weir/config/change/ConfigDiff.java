@@ -140,12 +140,11 @@ public final class ConfigDiff {
 
         /** As the admin API and the history have it. */
         public ConfigReport.ObjectChange report() {
-            String section =
-                    switch (kind) {
-                        case POLICY -> "policies";
-                        case DEFAULTS -> "defaults";
-                        default -> EnumNames.of(kind) + "s";
-                    };
+            String section = switch (kind) {
+                case POLICY -> "policies";
+                case DEFAULTS -> "defaults";
+                default -> EnumNames.of(kind) + "s";
+            };
             return new ConfigReport.ObjectChange(section, name, EnumNames.of(what));
         }
 

@@ -116,9 +116,10 @@ public final class CountChanges {
         }
         Map<Counts, Set<String>> routes = new LinkedHashMap<>();
         for (RouteDescription route : byPolicy.isEmpty() ? List.<RouteDescription>of() : RouteDescription.of(config)) {
-            route.allPolicies().forEach(policy -> byPolicy.getOrDefault(policy.name(), List.of())
-                    .forEach(counts -> routes.computeIfAbsent(counts, any -> new LinkedHashSet<>())
-                            .add(route.name())));
+            route.allPolicies()
+                    .forEach(policy -> byPolicy.getOrDefault(policy.name(), List.of())
+                            .forEach(counts -> routes.computeIfAbsent(counts, any -> new LinkedHashSet<>())
+                                    .add(route.name())));
         }
         return routes;
     }

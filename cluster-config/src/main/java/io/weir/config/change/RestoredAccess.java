@@ -99,16 +99,17 @@ public final class RestoredAccess {
             }
         });
         Map<String, Set<String>> guarded = guardsByRoute(live);
-        guardsByRoute(next).forEach((route, remaining) -> guarded.getOrDefault(route, Set.of()).stream()
-                // The access rule of plans has their names in its own.
-                .filter(policy ->
-                        !remaining.contains(policy) && !(Policy.isImplied(policy) && remaining.contains(Plan.POLICY)))
-                .sorted()
-                .reduce((one, other) -> one + ", " + other)
-                .ifPresent(lost -> open(new Grant(
-                        List.of(route, remaining),
-                        route,
-                        "serve the route " + route + " without " + lost + " again"))));
+        guardsByRoute(next)
+                .forEach((route, remaining) -> guarded.getOrDefault(route, Set.of()).stream()
+                        // The access rule of plans has their names in its own.
+                        .filter(policy -> !remaining.contains(policy)
+                                && !(Policy.isImplied(policy) && remaining.contains(Plan.POLICY)))
+                        .sorted()
+                        .reduce((one, other) -> one + ", " + other)
+                        .ifPresent(lost -> open(new Grant(
+                                List.of(route, remaining),
+                                route,
+                                "serve the route " + route + " without " + lost + " again"))));
         Set<List<?>> signing = signingKeys(live).map(Grant::id).collect(Collectors.toSet());
         signingKeys(next).filter(keys -> !signing.contains(keys.id)).forEach(this::open);
         if (live.defaults().deniesWithoutRule() && !next.defaults().deniesWithoutRule()) {
@@ -256,8 +257,10 @@ public final class RestoredAccess {
     private static Map<String, Set<String>> guardsByRoute(GatewayConfig config) {
         Set<String> guards = guards(config).keySet();
         return config.policiesByRoute().entrySet().stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, route -> route.getValue().stream()
-                        .filter(guards::contains)
-                        .collect(Collectors.toSet())));
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey,
+                        route -> route.getValue().stream()
+                                .filter(guards::contains)
+                                .collect(Collectors.toSet())));
     }
 }

@@ -91,15 +91,17 @@ public final class SecretRecipients {
             Optional<Integer> port,
             Optional<String> host,
             Optional<Upstream.UpstreamTls> tls) {
-        edits.secrets().values().forEach(secret -> upstream.endpoints()
-                .forEach(endpoint -> found.add(new Recipient(
-                        secret.from(),
-                        upstream.name(),
-                        endpoint.id(),
-                        port.map(endpoint.probePort()::orElse),
-                        host,
-                        tls,
-                        Optional.empty()))));
+        edits.secrets()
+                .values()
+                .forEach(secret -> upstream.endpoints()
+                        .forEach(endpoint -> found.add(new Recipient(
+                                secret.from(),
+                                upstream.name(),
+                                endpoint.id(),
+                                port.map(endpoint.probePort()::orElse),
+                                host,
+                                tls,
+                                Optional.empty()))));
     }
 
     /** An upstream without endpoints counts too: they can be registered, and a token URL gets the secret. */

@@ -109,10 +109,13 @@ public sealed interface AccessRule {
         Set<String> names = new TreeSet<>();
         has(condition -> {
             if (condition instanceof Cel cel) {
-                Cel.HEADER.matcher(cel.text()).results().forEach(found -> IntStream.rangeClosed(1, found.groupCount())
-                        .mapToObj(found::group)
-                        .filter(Objects::nonNull)
-                        .forEach(names::add));
+                Cel.HEADER
+                        .matcher(cel.text())
+                        .results()
+                        .forEach(found -> IntStream.rangeClosed(1, found.groupCount())
+                                .mapToObj(found::group)
+                                .filter(Objects::nonNull)
+                                .forEach(names::add));
             }
             return false;
         });

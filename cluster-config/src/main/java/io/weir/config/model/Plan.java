@@ -60,8 +60,9 @@ public record Plan(
     /** By the name of each plan; empty unless they {@link #areBilled}. */
     public static Map<String, Price> prices(List<Plan> plans) {
         return areBilled(plans)
-                ? plans.stream().collect(Collectors.toMap(Plan::name, plan -> plan.price()
-                        .orElse(Price.FREE)))
+                ? plans.stream()
+                        .collect(Collectors.toMap(
+                                Plan::name, plan -> plan.price().orElse(Price.FREE)))
                 : Map.of();
     }
 

@@ -335,18 +335,14 @@ public interface Policy {
         public Instant periodEnd(Instant now) {
             ZonedDateTime time = now.atZone(zone);
             LocalDate date = time.toLocalDate();
-            ZonedDateTime end =
-                    switch (per) {
-                        case MINUTE -> time.truncatedTo(ChronoUnit.MINUTES).plusMinutes(1);
-                        case HOUR -> time.truncatedTo(ChronoUnit.MINUTES).plusMinutes(60L - time.getMinute());
-                        case DAY -> date.plusDays(1).atStartOfDay(zone);
-                        case WEEK ->
-                            date.with(TemporalAdjusters.next(DayOfWeek.MONDAY)).atStartOfDay(zone);
-                        case MONTH ->
-                            date.with(TemporalAdjusters.firstDayOfNextMonth()).atStartOfDay(zone);
-                        case YEAR ->
-                            date.with(TemporalAdjusters.firstDayOfNextYear()).atStartOfDay(zone);
-                    };
+            ZonedDateTime end = switch (per) {
+                case MINUTE -> time.truncatedTo(ChronoUnit.MINUTES).plusMinutes(1);
+                case HOUR -> time.truncatedTo(ChronoUnit.MINUTES).plusMinutes(60L - time.getMinute());
+                case DAY -> date.plusDays(1).atStartOfDay(zone);
+                case WEEK -> date.with(TemporalAdjusters.next(DayOfWeek.MONDAY)).atStartOfDay(zone);
+                case MONTH -> date.with(TemporalAdjusters.firstDayOfNextMonth()).atStartOfDay(zone);
+                case YEAR -> date.with(TemporalAdjusters.firstDayOfNextYear()).atStartOfDay(zone);
+            };
             return end.toInstant();
         }
     }

@@ -86,14 +86,13 @@ final class AlertConditionReader {
             fields.mistake("when", "storage takes no name", "storage(*)");
             return Scope.ALL;
         }
-        List<Scope> possible =
-                switch (signal) {
-                    case LIMITED -> List.of(Scope.POLICY);
-                    case UNHEALTHY -> List.of(Scope.UPSTREAM);
-                    case EXPIRY -> List.of(Scope.CERTIFICATE);
-                    case SPEND, TOKENS -> List.of(Scope.CONSUMER, Scope.MODEL);
-                    default -> List.of(Scope.API, Scope.ROUTE, Scope.UPSTREAM, Scope.CONSUMER);
-                };
+        List<Scope> possible = switch (signal) {
+            case LIMITED -> List.of(Scope.POLICY);
+            case UNHEALTHY -> List.of(Scope.UPSTREAM);
+            case EXPIRY -> List.of(Scope.CERTIFICATE);
+            case SPEND, TOKENS -> List.of(Scope.CONSUMER, Scope.MODEL);
+            default -> List.of(Scope.API, Scope.ROUTE, Scope.UPSTREAM, Scope.CONSUMER);
+        };
         for (Scope scope : possible) {
             boolean named = written.startsWith(EnumNames.of(scope) + ":");
             // Models, and consumers from tokens, are not declared.
@@ -125,8 +124,9 @@ final class AlertConditionReader {
             case ROUTE ->
                 Stream.concat(
                         lists.routes.items.stream().map(Route::name),
-                        lists.apis.items.stream().flatMap(api -> api.versions().stream()
-                                .map(version -> api.name() + "/" + version.name())));
+                        lists.apis.items.stream()
+                                .flatMap(api ->
+                                        api.versions().stream().map(version -> api.name() + "/" + version.name())));
             case UPSTREAM -> lists.upstreams.items.stream().map(Upstream::name);
             case CONSUMER -> lists.consumers.items.stream().map(consumer -> consumer.name());
             case POLICY ->
@@ -159,16 +159,15 @@ final class AlertConditionReader {
     }
 
     private Alert.Threshold threshold(Signal signal, String operator, String text) {
-        double value =
-                switch (signal) {
-                    case P50, P90, P95, P99, EXPIRY ->
-                        duration("the threshold", text, Duration.ZERO, Duration.ofDays(365))
-                                        .toNanos()
-                                / 1e6;
-                    case ERRORS, CLIENT_ERRORS, UNHEALTHY -> number(text, "%?", "a number, or a percentage up to 100%");
-                    case BUDGET -> number(text, "%", "a percentage up to 100%");
-                    case REQUESTS, BURN, LIMITED, SPEND, TOKENS, STORAGE -> number(text, "", "a number without a unit");
-                };
+        double value = switch (signal) {
+            case P50, P90, P95, P99, EXPIRY ->
+                duration("the threshold", text, Duration.ZERO, Duration.ofDays(365))
+                                .toNanos()
+                        / 1e6;
+            case ERRORS, CLIENT_ERRORS, UNHEALTHY -> number(text, "%?", "a number, or a percentage up to 100%");
+            case BUDGET -> number(text, "%", "a percentage up to 100%");
+            case REQUESTS, BURN, LIMITED, SPEND, TOKENS, STORAGE -> number(text, "", "a number without a unit");
+        };
         return new Alert.Threshold(operator.startsWith(">"), operator.endsWith("="), value, text.endsWith("%"));
     }
 

@@ -181,8 +181,9 @@ final class AmbiguousRoutes {
             return false;
         }
         Map<String, String> of = values(b);
-        return values(a).entrySet().stream().allMatch(field -> of.getOrDefault(field.getKey(), field.getValue())
-                .equals(field.getValue()));
+        return values(a).entrySet().stream()
+                .allMatch(field ->
+                        of.getOrDefault(field.getKey(), field.getValue()).equals(field.getValue()));
     }
 
     /** GET implies HEAD (RFC 9110 §9.3.2). */

@@ -242,13 +242,12 @@ public final class ConfigText {
         /** Numbers and booleans that exist only in YAML ({@code 0x10}, {@code yes}) are strings wherever they are valid. */
         private static void write(StringBuilder text, SyntaxNode.Scalar scalar) {
             String word = scalar.text();
-            boolean plain =
-                    switch (scalar.form()) {
-                        case TEXT -> false;
-                        case NUMBER -> JSON_NUMBER.matcher(word).matches();
-                        case TRUTH -> word.equals("true") || word.equals("false");
-                        case NOTHING -> true;
-                    };
+            boolean plain = switch (scalar.form()) {
+                case TEXT -> false;
+                case NUMBER -> JSON_NUMBER.matcher(word).matches();
+                case TRUTH -> word.equals("true") || word.equals("false");
+                case NOTHING -> true;
+            };
             if (plain) {
                 text.append(scalar.absent() ? "null" : word);
             } else {

@@ -156,8 +156,9 @@ public final class Conflicts {
                 .filter(use -> use.step().followsAdaptation() || use.part() == Part.UPSTREAM)
                 .forEach(all::add);
         Uses own = new Uses("the route");
-        branch.match().headers().forEach(field -> own.at(Step.Fixed.MATCH)
-                .add(Role.CHOOSES_BY, Part.HEADER, field.name()));
+        branch.match()
+                .headers()
+                .forEach(field -> own.at(Step.Fixed.MATCH).add(Role.CHOOSES_BY, Part.HEADER, field.name()));
         if (branch.action() instanceof Action.Forward forward) {
             branch.requestEdits().forEach(own::writes);
             forward.splitBy().ifPresent(own.at(Step.Fixed.BALANCE)::choosesBy);
@@ -169,9 +170,11 @@ public final class Conflicts {
     }
 
     private List<Use> declared(List<Policy> policies) {
-        return declared.computeIfAbsent(policies, any -> policies.stream()
-                .flatMap(policy -> PolicyKind.of(policy).usesOf(policy).stream())
-                .toList());
+        return declared.computeIfAbsent(
+                policies,
+                any -> policies.stream()
+                        .flatMap(policy -> PolicyKind.of(policy).usesOf(policy).stream())
+                        .toList());
     }
 
     private List<Use> ofUpstream(String name) {
@@ -213,31 +216,29 @@ public final class Conflicts {
                 && !write.step().isBefore(Step.Fixed.ADAPT)) {
             return Optional.empty();
         }
-        String what =
-                switch (read.part()) {
-                    case HEADER, QUERY ->
-                        " sets the " + (read.part() == Part.HEADER ? "header " : "parameter ") + write.name()
-                                + " after " + read.owner() + " has read it, so the client's value counts there";
-                    case HEADER_ORIGIN ->
-                        " fills the header " + write.name() + " from the request after " + read.owner()
-                                + (read.name().isEmpty() ? " may have set it" : " has set it")
-                                + ", so a client can choose it";
-                    case BODY -> " changes the body after " + read.owner() + " has judged it";
-                    case BODY_FORMAT ->
-                        " decodes the body after " + read.owner() + " has judged it, so a client can hide its content";
-                    case RECIPIENT -> " could give others a response that " + read.owner() + " has made for one caller";
-                    case UPSTREAM -> " would send the route's secret headers to all its providers";
-                };
-        String expected =
-                switch (read.part()) {
-                    case HEADER, QUERY ->
-                        read.step() == Step.Fixed.MATCH
-                                ? "an authorize policy that tests the caller"
-                                : "another name for one of the two; or a value that is set earlier, as by authenticate or ext-authz";
-                    case HEADER_ORIGIN -> "another name for one of the two";
-                    case BODY, BODY_FORMAT, RECIPIENT -> "a route with only one of the two";
-                    case UPSTREAM -> "credentials on each upstream";
-                };
+        String what = switch (read.part()) {
+            case HEADER, QUERY ->
+                " sets the " + (read.part() == Part.HEADER ? "header " : "parameter ") + write.name() + " after "
+                        + read.owner() + " has read it, so the client's value counts there";
+            case HEADER_ORIGIN ->
+                " fills the header " + write.name() + " from the request after " + read.owner()
+                        + (read.name().isEmpty() ? " may have set it" : " has set it")
+                        + ", so a client can choose it";
+            case BODY -> " changes the body after " + read.owner() + " has judged it";
+            case BODY_FORMAT ->
+                " decodes the body after " + read.owner() + " has judged it, so a client can hide its content";
+            case RECIPIENT -> " could give others a response that " + read.owner() + " has made for one caller";
+            case UPSTREAM -> " would send the route's secret headers to all its providers";
+        };
+        String expected = switch (read.part()) {
+            case HEADER, QUERY ->
+                read.step() == Step.Fixed.MATCH
+                        ? "an authorize policy that tests the caller"
+                        : "another name for one of the two; or a value that is set earlier, as by authenticate or ext-authz";
+            case HEADER_ORIGIN -> "another name for one of the two";
+            case BODY, BODY_FORMAT, RECIPIENT -> "a route with only one of the two";
+            case UPSTREAM -> "credentials on each upstream";
+        };
         return Optional.of(
                 new Conflict(route.label() + ": " + write.owner() + what, expected, read.role() == Role.JUDGES));
     }

@@ -112,13 +112,15 @@ public final class ConsumerJson {
             key.name().ifPresent(name -> item.put("name", name));
             writeTerms(item, key.notBefore(), key.expires(), key.scopes());
         }
-        consumer.basic().ifPresent(basic -> json.putObject("basic")
-                .put("username", basic.username())
-                .put("password", basic.password()));
-        consumer.tokens().forEach(token -> json.withArrayProperty("jwt")
-                .addObject()
-                .put("issuer", token.issuer())
-                .put("subject", token.subject()));
+        consumer.basic()
+                .ifPresent(basic -> json.putObject("basic")
+                        .put("username", basic.username())
+                        .put("password", basic.password()));
+        consumer.tokens()
+                .forEach(token -> json.withArrayProperty("jwt")
+                        .addObject()
+                        .put("issuer", token.issuer())
+                        .put("subject", token.subject()));
         consumer.certificates()
                 .forEach(name -> json.withArrayProperty("certificates").add(name));
         for (Consumer.SignatureKey key : consumer.signatureKeys()) {

@@ -57,9 +57,10 @@ public final class ExampleFile {
         List<String> lines = new ArrayList<>();
         for (Api api : parsed.apis()) {
             for (Api.Version version : api.versions()) {
-                version.adapt().ifPresent(adaptation -> adaptation
-                        .exampleFile()
-                        .ifPresent(reference -> lines.addAll(lines(adaptation, reference, document))));
+                version.adapt()
+                        .ifPresent(adaptation -> adaptation
+                                .exampleFile()
+                                .ifPresent(reference -> lines.addAll(lines(adaptation, reference, document))));
             }
         }
         return lines;

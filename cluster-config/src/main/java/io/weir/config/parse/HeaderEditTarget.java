@@ -25,8 +25,9 @@ public enum HeaderEditTarget {
 
     /** Accepts header names that policies may add to upstream requests. */
     public static Optional<String> addableHeader(String text) {
-        return ValueParsers.headerName(text).filter(name -> REQUEST.refusal(EditKind.ADD, name.toLowerCase(Locale.ROOT))
-                .isEmpty());
+        return ValueParsers.headerName(text)
+                .filter(name -> REQUEST.refusal(EditKind.ADD, name.toLowerCase(Locale.ROOT))
+                        .isEmpty());
     }
 
     /** The kind of header edit. */

@@ -109,9 +109,11 @@ public final class HeaderEditsReader {
                 values.put(name, value);
             }
         };
-        fields.pairs(field, "a mapping of header names to values", literal, (name, value, place) -> secret(
-                        value, head, how, place)
-                .ifPresent(secret -> {
+        fields.pairs(
+                field,
+                "a mapping of header names to values",
+                literal,
+                (name, value, place) -> secret(value, head, how, place).ifPresent(secret -> {
                     secrets.put(name, secret);
                     literal.pair(name, secret.placeholder(), place);
                 }));

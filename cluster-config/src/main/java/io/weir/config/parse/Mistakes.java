@@ -114,8 +114,9 @@ public final class Mistakes {
         for (int number = 1; lines.hasNext() && pasted.size() < MAX; number++) {
             String line = lines.next();
             if (inLine.test(number) && line.chars().anyMatch(c -> c > 127)) {
-                Matcher odd = PASTED.matcher(QUOTED_OR_COMMENT.matcher(line).replaceAll(part -> "x"
-                        .repeat(part.group().length())));
+                Matcher odd = PASTED.matcher(QUOTED_OR_COMMENT
+                        .matcher(line)
+                        .replaceAll(part -> "x".repeat(part.group().length())));
                 if (odd.find()) {
                     char c = odd.group().charAt(0);
                     boolean space = Character.isSpaceChar(c) || c == '\u200b';

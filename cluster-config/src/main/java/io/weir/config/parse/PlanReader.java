@@ -150,10 +150,12 @@ final class PlanReader {
         Map<String, List<String>> ofRoutes = new HashMap<>();
         Map<String, List<String>> ofApis = new HashMap<>();
         for (Plan plan : plans) {
-            plan.routes().forEach(route -> ofRoutes.computeIfAbsent(route, any -> new ArrayList<>())
-                    .add(plan.name()));
-            plan.apis().forEach(api -> ofApis.computeIfAbsent(api, any -> new ArrayList<>())
-                    .add(plan.name()));
+            plan.routes()
+                    .forEach(route -> ofRoutes.computeIfAbsent(route, any -> new ArrayList<>())
+                            .add(plan.name()));
+            plan.apis()
+                    .forEach(api -> ofApis.computeIfAbsent(api, any -> new ArrayList<>())
+                            .add(plan.name()));
         }
         Map<String, Policy> added = new TreeMap<>();
         Policy unsold = Plan.exclusionOf(plans.stream().map(Plan::name).toList());

@@ -83,8 +83,9 @@ final class PlanSelection {
         boolean priced = policies.stream()
                 .flatMap(List::stream)
                 .anyMatch(policy -> PolicyKind.of(policy).word().equals("budget"));
-        boolean ruled = policies.stream().allMatch(own -> own.stream()
-                .anyMatch(policy -> policy instanceof Policy.Authorize && !PlanReader.isOwn(policy.name())));
+        boolean ruled = policies.stream()
+                .allMatch(own -> own.stream()
+                        .anyMatch(policy -> policy instanceof Policy.Authorize && !PlanReader.isOwn(policy.name())));
         candidates.put(name, new Candidate(name, tags, identifies, sellable, priced, ruled));
     }
 

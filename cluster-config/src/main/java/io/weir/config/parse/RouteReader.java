@@ -246,8 +246,9 @@ final class RouteReader {
                         instanceof SyntaxNode.Sequence
                 ? fields.items("not", expected, (item, at) -> fields.item(item, at, expected))
                 : fields.child("not", expected).stream().toList();
-        all.stream().filter(MappingReader::isEmpty).forEach(one -> one.mistakes()
-                .add(one.place(), "excludes every request", expected));
+        all.stream()
+                .filter(MappingReader::isEmpty)
+                .forEach(one -> one.mistakes().add(one.place(), "excludes every request", expected));
         return all.stream().map(one -> match(one, 0, 0, internal, depth)).toList();
     }
 
@@ -301,8 +302,10 @@ final class RouteReader {
                 Optional<String> host = item instanceof SyntaxNode.Scalar scalar
                         ? ValueParsers.hostPattern(scalar.text())
                         : Optional.empty();
-                host.ifPresentOrElse(hosts::add, () -> RegexReader.only(fields.item(item, at, ValueParsers.HOST))
-                        .ifPresent(regexes::add));
+                host.ifPresentOrElse(
+                        hosts::add,
+                        () -> RegexReader.only(fields.item(item, at, ValueParsers.HOST))
+                                .ifPresent(regexes::add));
                 return host;
             });
         } else {

@@ -162,8 +162,10 @@ final class UpstreamReader {
             return;
         }
         for (Upstream user : List.of(upstream, upstream.forProbes())) {
-            user.tls().flatMap(UpstreamTls::certificate).ifPresent(name -> reading.names()
-                    .use(NameRegistry.Kind.CERTIFICATE, name, ConfigLocation.NOWHERE));
+            user.tls()
+                    .flatMap(UpstreamTls::certificate)
+                    .ifPresent(
+                            name -> reading.names().use(NameRegistry.Kind.CERTIFICATE, name, ConfigLocation.NOWHERE));
         }
     }
 

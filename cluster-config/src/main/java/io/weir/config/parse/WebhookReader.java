@@ -44,8 +44,9 @@ final class WebhookReader {
                                 "events",
                                 ValueType.text(
                                         "type of event",
-                                        text -> Optional.of(text).filter(any -> Webhook.TYPES.stream()
-                                                .anyMatch(type -> Webhook.matches(text, type))),
+                                        text -> Optional.of(text)
+                                                .filter(any -> Webhook.TYPES.stream()
+                                                        .anyMatch(type -> Webhook.matches(text, type))),
                                         "one of " + String.join(", ", Webhook.TYPES) + ", or a group such as key.*")),
                 fields.about(
                                 "The certificate authorities with which the receiver is verified, in PEM.",

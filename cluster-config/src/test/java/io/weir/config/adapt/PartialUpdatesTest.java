@@ -11,11 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A body that has only what changes stays one, and what cannot be told of it alone is refused; so is what a drop would lose. */
 final class PartialUpdatesTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             PATCH | { default: { at: /a, value: 1 } }                                     | {"b":2}        | {"b":2}       | no default in a partial update
             PUT   | { default: { at: /a, value: 1 } }                                     | {"b":2}        | {"b":2,"a":1} | but in a whole one
             PATCH | { default: { at: /a, value: 1 }, when: { methods: [POST, PATCH] } }   | {"b":2}        | {"b":2,"a":1} | unless the rule says so

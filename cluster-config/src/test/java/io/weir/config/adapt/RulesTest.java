@@ -19,11 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class RulesTest {
     /** A line for each: rules, body, what it becomes (or why it cannot be), and the reason of the row. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             { rename: { from: /a, to: /b } }                     | {"a":1}                  | {"b":1}                       | a rename
             { rename: { from: /a, to: /b } }                     | {"c":1}                  | {"c":1}                       | nothing there, nothing done
             { rename: { from: /a, to: /b } }                     | {"a":null}               | {"b":null}                    | null is a value
@@ -95,11 +91,7 @@ final class RulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             { move: { from: "query:p", to: "query:page" } }        |       | p=1&q=2     | -         | | page after q: what is set comes last | /a?q=2&page=1
             { rename: { from: "query:p", to: "query:page" } }      |       | p=1&p=2     | -         | | each of several      | /a?page=1&page=2
             { move: { from: "query:p", to: /page, as: number } }   |       | p=7         | {"a":1}   | | into the body        | /a {"a":1,"page":7}
@@ -145,11 +137,7 @@ final class RulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             { path: { from: "/{id}/lines", to: "/{id}/items" } }  | /7/lines       | /7/items      | a segment has another name
             { path: { from: "/{id}/lines", to: "/{id}/items" } }  | /7/lines/8     | /7/lines/8    | another path
             { path: { from: "/{id}/lines", to: "/{id}/items" } }  | //lines        | //lines       | nothing is no parameter
@@ -168,11 +156,7 @@ final class RulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {"id":"7"}        | /customers/7       | a segment
             {"id":"a b"}      | !                  | a space is for nobody's paths
             {"id":"a/b"}      | !                  | it would be two
@@ -234,8 +218,7 @@ final class RulesTest {
     }
 
     static Adaptation adaptation(String request, String response) {
-        String document =
-                """
+        String document = """
                 weir: 1
                 listeners: [ { name: public, address: 127.0.0.1:8080 } ]
                 upstreams: [ { name: orders, endpoints: [ "127.0.0.1:9001" ] } ]
@@ -249,8 +232,7 @@ final class RulesTest {
                           from: v2
                           request: %s
                           response: %s
-                """
-                        .formatted(request, response);
+                """.formatted(request, response);
         return ConfigReader.read(document, "test.yaml")
                 .orThrow()
                 .apis()

@@ -11,8 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(OwnKinds.class)
 class ConfigDiffTest {
-    private static final String BASE =
-            """
+    private static final String BASE = """
             weir: 1
             upstreams: [ { name: a, endpoints: [localhost:1] } ]
             routes:
@@ -22,8 +21,7 @@ class ConfigDiffTest {
 
     @Test
     void resourcesAreAddedChangedAndRemovedByName() {
-        String next =
-                """
+        String next = """
                 weir: 1
                 upstreams: [ { name: a, endpoints: [localhost:1] } ]
                 policies: [ { name: p, rate-limit: { key: address, rate: 1/s } } ]

@@ -31,8 +31,7 @@ class ErrorRateTest {
     @ParameterizedTest
     @CsvSource({"9001, 9002, a shop/v1", "1/s, 2/s, b", "/b, /c, b", "8080, 8081, *", "ann, bob, ''"})
     void watchesTheRoutesThatAChangeAffects(String from, String to, String routes) {
-        String text =
-                """
+        String text = """
         weir: 1
         listeners: [{name: l, address: "127.0.0.1:8080"}]
         upstreams: [{name: u, endpoints: ["127.0.0.1:9001"]}]

@@ -12,17 +12,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(OwnKinds.class)
 class PlanChangesTest {
     private static GatewayConfig with(String plan) {
-        return ConfigReader.read(
-                        """
+        return ConfigReader.read("""
                 weir: 1
                 consumers: [{ name: acme, plan: %s }]
                 policies:
                   - { name: monthly, rate-limit: { key: consumer, quota: { requests: 5, per: month }, plans: [{ name: gold, quota: { requests: 9, per: month } }] } }
                   - { name: fast, rate-limit: { key: consumer, rate: 5/s, plans: [{ name: gold, rate: 9/s }, { name: silver, rate: 7/s }] } }
-                """
-                                .formatted(plan),
-                        "weir.yaml")
-                .orThrow();
+                """.formatted(plan), "weir.yaml").orThrow();
     }
 
     @ParameterizedTest

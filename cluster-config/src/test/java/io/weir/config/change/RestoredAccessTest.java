@@ -23,8 +23,7 @@ class RestoredAccessTest {
                   - { name: keys, authenticate: { any-of: [{ api-key: { header: X-Key } }] } }
                   - { name: net, address: { deny: [%s] } }
                 routes: [{ name: shop, match: { path: /a }, policies: [%s], respond: { status: 200 } }]
-                """
-                .formatted(consumer, denied, policies)
+                """.formatted(consumer, denied, policies)
                 .replace("KEY", "Ab".repeat(32))
                 .replace("REVOKED", "0f".repeat(32));
     }

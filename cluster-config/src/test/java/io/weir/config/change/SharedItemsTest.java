@@ -7,8 +7,7 @@ import io.weir.config.parse.ConfigReader;
 import org.junit.jupiter.api.Test;
 
 class SharedItemsTest {
-    private static final String TEXT =
-            """
+    private static final String TEXT = """
             weir: 1
             upstreams: [{ name: a, endpoints: [127.0.0.1:1] }]
             routes:

@@ -114,9 +114,7 @@ class NodeSettingsReaderTest {
 
     @Test
     void aSetWinsOverTheEnvironmentWhichWinsOverTheFileWhichWinsOverTheProfile() throws Exception {
-        Path file = Files.writeString(
-                folder.resolve("node.conf"),
-                """
+        Path file = Files.writeString(folder.resolve("node.conf"), """
                 weir.profile = static
                 weir.node { name = from-file, data-dir = /var/lib/weir, port-offset = 1 }
                 weir.cluster { address = 10.0.0.1, seeds = ["10.0.0.1:7400", "10.0.0.2:7400"] }
@@ -155,10 +153,7 @@ class NodeSettingsReaderTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         local      | key=/k                                        | is not complete  | half of it protects nothing
         local      |                                               | ''               | loopback
         static     |                                               | is missing       | others may reach the port
@@ -186,10 +181,7 @@ class NodeSettingsReaderTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         address=127.0.0.1                                       | ''              | loopback
         address=127.8.8.8                                       | ''              | all of 127/8 is loopback
         address=localhost                                       | ''              | loopback
@@ -281,10 +273,7 @@ class NodeSettingsReaderTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         weir.admin.port=x         | --set weir.admin.port=x: weir.admin.port: is "x" (expected a whole number from 0 to 65535)
         weir.admin.prot=1         | --set weir.admin.prot=1: weir.admin.prot: is not a known setting; did you mean weir.admin.port?
         weir.transport=carrier    | --set weir.transport=carrier: weir.transport: is "carrier" (expected auto, io_uring, epoll, nio)

@@ -24,8 +24,7 @@ class SettingHelpTest {
     void explainsASettingByItsKeyOrItsVariable() {
         assertThat(SettingHelp.text(SettingHelp.find("weir.admin.address")))
                 .isEqualTo(SettingHelp.text(SettingHelp.find("WEIR_ADMIN_ADDRESS")))
-                .startsWith(
-                        """
+                .startsWith("""
                         weir.admin.address
                           Type: host
                           Default: 127.0.0.1; 0.0.0.0 in the profile kubernetes

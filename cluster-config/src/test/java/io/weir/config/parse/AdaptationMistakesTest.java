@@ -13,8 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What is wrong with an adaptation is said with its place, before anything is live. */
 @ExtendWith(OwnKinds.class)
 final class AdaptationMistakesTest {
-    private static final String HEAD =
-            """
+    private static final String HEAD = """
             weir: 1
             listeners: [ { name: public, address: 127.0.0.1:8080 } ]
             upstreams: [ { name: orders, endpoints: [ "127.0.0.1:9001" ] } ]
@@ -33,11 +32,7 @@ final class AdaptationMistakesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             { from: v3 }                                           | 9 [1].adapt.from: there is no version "v3"; did you mean v2? | a version that is not there
             { from: v1 }                                           | 9 [1].adapt.from: forms a cycle: v1, v1          | itself
             {}                                                     | 9 [1].adapt.from: is missing                        | of which one
@@ -80,9 +75,7 @@ final class AdaptationMistakesTest {
 
     @Test
     void aCircleIsRefusedOnceForEachOfItsVersions() {
-        assertThat(
-                        mistakes(
-                                """
+        assertThat(mistakes("""
                               - { name: v1, adapt: { from: v0 } }
                               - { name: v0, adapt: { from: v1 } }
                               - { name: v00, adapt: { from: v1 } }
@@ -92,14 +85,11 @@ final class AdaptationMistakesTest {
 
     @Test
     void whatTheOtherVersionRewritesHasToBeKnownOfTheClients() {
-        String document = HEAD.replace(
-                        "apis:",
-                        """
+        String document = HEAD.replace("apis:", """
                         policies:
                           - { name: tenant, rewrite: { request: { headers: { set: { X-Tenant: "{consumer.name}" } } } } }
                           - { name: known, authenticate: { any-of: [ { api-key: { header: X-Key } } ] } }
-                        apis:""")
-                .replace("to: orders }", "to: orders, policies: [known, tenant] }");
+                        apis:""").replace("to: orders }", "to: orders, policies: [known, tenant] }");
         assertThat(ConfigReader.read(document + "      - { name: v1, adapt: { from: v2 } }\n", "weir.yaml")
                         .mistakes())
                 .singleElement()
@@ -120,9 +110,7 @@ final class AdaptationMistakesTest {
 
     @Test
     void examplesAreProvedWithLineAndDifference() {
-        assertThat(
-                        mistakes(
-                                """
+        assertThat(mistakes("""
                               - name: v1
                                 adapt:
                                   from: v2
@@ -147,8 +135,7 @@ final class AdaptationMistakesTest {
 
     @Test
     void rulesThatUndoEachOtherHaveToDoSoInTheRightOrder() {
-        String swap =
-                """
+        String swap = """
                       - name: v1
                         adapt:
                           from: v2

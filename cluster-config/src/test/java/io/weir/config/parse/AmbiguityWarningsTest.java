@@ -20,8 +20,7 @@ class AmbiguityWarningsTest {
                 policies: [{ name: in, authenticate: { any-of: [{ jwt: { issuer: "https://id"%s } }] } }]
                 routes: [{ name: r, policies: [in], respond: { status: 200 } }]
                 consumers: [{ name: acme, %s }]
-                """
-                .formatted(jwt, consumer);
+                """.formatted(jwt, consumer);
     }
 
     @Test
@@ -46,8 +45,7 @@ class AmbiguityWarningsTest {
                 routes:
                   - { name: one, match: { path: "%s" }, to: b, policies: [office] }
                   - { name: two, match: { path: "%s" }, to: b }
-                """
-                .formatted(paths, one, two);
+                """.formatted(paths, one, two);
     }
 
     @Test
@@ -57,8 +55,9 @@ class AmbiguityWarningsTest {
                 .asString()
                 .contains("routes \"one\" and \"two\" have different policies");
         assertThat(warnings(routes("", "/docs", "/docs/")))
-                .satisfiesExactly(line -> assertThat(line).contains("have different policies"), line -> assertThat(line)
-                        .contains("write /docs/**"));
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("have different policies"),
+                        line -> assertThat(line).contains("write /docs/**"));
         assertThat(warnings(routes(", paths: { case: sensitive }", "/Docs/**", "/docs/**")))
                 .isEmpty();
         assertThat(warnings(routes("", "/docs", "/docs/**"))).isEmpty();

@@ -10,10 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class AmbiguousRoutesTest {
     @ParameterizedTest(name = "{0} and {1}: {3}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         path: /a                           | path: /a                            | true  | the same
         path: "/a/{x}"                     | path: "/a/{y}"                      | true  | parameters have names for people only
         path: /a                           | path: /b                            | false | another path
@@ -45,8 +42,7 @@ class AmbiguousRoutesTest {
 
     @Test
     void aRouteMustNotTakeWhatAnApiTakes() {
-        String text =
-                """
+        String text = """
                 weir: 1
                 upstreams: [ { name: a, endpoints: [localhost:1] } ]
                 apis: [ { name: orders, path: /orders, versions: [ { name: v1, to: a } ] } ]

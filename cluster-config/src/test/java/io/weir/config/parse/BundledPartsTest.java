@@ -90,8 +90,7 @@ class BundledPartsTest {
 
     @Test
     void onlyFieldsForPublicContentNameFiles() {
-        String text =
-                """
+        String text = """
                 weir: 1
                 defaults: { geo: { databases: ['bundle:geo.mmdb'] } }
                 certificates: [{ name: c, chain: 'bundle:chain.pem', key: 'bundle:key.pem' }]

@@ -19,8 +19,7 @@ class CertificateUsesTest {
 
     @Test
     void findsEachTrustFileAndWhatEachCertificateIsFor() {
-        String text =
-                """
+        String text = """
                 certificates:
                   - { name: own, uploaded: true }
                   - name: site
@@ -69,12 +68,11 @@ class CertificateUsesTest {
             String server, String profile, int names, boolean asClient, String warning) {
         String hosts =
                 IntStream.range(0, names).mapToObj(i -> "h" + i + ".test").collect(Collectors.joining(", "));
-        List<String> warnings = Warnings.of(read(
-                """
+        List<String> warnings =
+                Warnings.of(read("""
                 certificates: [{ name: site, acme: { directory: "https://%s/directory", profile: %s, hosts: [%s] } }]
                 upstreams: [{ name: bank, host: client, endpoints: ["bank.test:443"], tls: { %s } }]
-                """
-                        .formatted(server, profile, hosts, asClient ? "certificate: site" : "")));
+                """.formatted(server, profile, hosts, asClient ? "certificate: site" : "")));
 
         assertThat(warnings).hasSize(warning == null ? 0 : 1).allMatch(line -> line.contains(warning));
     }

@@ -34,9 +34,7 @@ class ConfigCheckerTest {
 
     @Test
     void aTagOfAnotherToolIsNamedWithoutItsText() throws Exception {
-        Path file = Files.writeString(
-                folder.resolve("weir.yaml"),
-                """
+        Path file = Files.writeString(folder.resolve("weir.yaml"), """
                 weir: 1
                 routes:
                   - { name: a, match: { path: /a }, respond: { body: !hunter2 token } }
@@ -62,9 +60,7 @@ class ConfigCheckerTest {
 
     @Test
     void whatIsHardlyMeantIsALineOfWarning() throws Exception {
-        Path file = Files.writeString(
-                folder.resolve("weir.yaml"),
-                """
+        Path file = Files.writeString(folder.resolve("weir.yaml"), """
                 weir: 1
                 defaults: { authorize: deny }
                 upstreams: [{ name: u, endpoints: ["127.0.0.1:1"] }]
@@ -85,9 +81,7 @@ class ConfigCheckerTest {
 
     @Test
     void examplesInAFileAreProvedWithTheirOwnLines() throws Exception {
-        Path file = Files.writeString(
-                folder.resolve("weir.yaml"),
-                """
+        Path file = Files.writeString(folder.resolve("weir.yaml"), """
                 weir: 1
                 listeners: [{ name: a, address: "[::1]:80" }]
                 upstreams: [{ name: u, endpoints: ["127.0.0.1:1"] }]

@@ -20,8 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DocumentMistakesTest {
     @Test
     void aDocumentWithTenMistakesReportsTenWithTheirLines() {
-        String text =
-                """
+        String text = """
                 weir: 1
                 listeners:
                   - { name: public, address: 8080 }
@@ -63,18 +62,15 @@ class DocumentMistakesTest {
     @Test
     void whatIsExpectedInsteadOfAnUnknownFieldIsNamedOnce() {
         String text = "weir: 1\nlisteners: [{ name: a, adress: \"0.0.0.0:80\" }]\n";
-        assertThat(ConfigReader.read(text, "weir.yaml").mistakes()).anySatisfy(mistake -> assertThat(mistake.toString())
-                .contains("did you mean address?")
-                .containsOnlyOnce("name, address,")
-                .doesNotContain("address, address"));
+        assertThat(ConfigReader.read(text, "weir.yaml").mistakes())
+                .anySatisfy(mistake -> assertThat(mistake.toString())
+                        .contains("did you mean address?")
+                        .containsOnlyOnce("name, address,")
+                        .doesNotContain("address, address"));
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         # line of the document                                                                   | where                      | message contains
         listeners: [{name: a, address: "0.0.0.0:80"}, {name: b, address: "127.0.0.1:80"}]         | listeners[1].address       | clashes with listener "a"
         listeners: [{name: a, address: "127.0.0.1:80", trusted: [10.0.0.0/33]}]                   | listeners[0].trusted[0]    | 10.0.0.0/33
@@ -221,8 +217,7 @@ class DocumentMistakesTest {
 
     @Test
     void policiesThatNeedAConsumerNeedAnAuthenticatePolicyBesideThem() {
-        String text =
-                """
+        String text = """
                 weir: 1
                 policies:
                   - { name: limit, rate-limit: { key: consumer, rate: 1/s } }
@@ -240,10 +235,7 @@ class DocumentMistakesTest {
     }
 
     @ParameterizedTest(name = "{0}: {1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         {}                                                   |                       | is not exactly one condition
         { group: gold, scope: x }                            |                       | is not exactly one condition
         { groups: [gold], group: gold }                      |                       | is not exactly one condition
@@ -281,8 +273,7 @@ class DocumentMistakesTest {
 
     @Test
     void aRuleThatNobodyCouldMeetIsAMistakeWhereItIsUsed() {
-        String text =
-                """
+        String text = """
                 weir: 1
                 policies:
                   - { name: in, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } }
@@ -367,8 +358,7 @@ class DocumentMistakesTest {
 
     @Test
     void anAliasStandsForAListOfTheDocument() {
-        String text =
-                """
+        String text = """
                 weir: 1
                 upstreams: [{ name: a, endpoints: &both [127.0.0.1:1, 127.0.0.1:2] }, { name: b, endpoints: *both }]
                 routes: &routes [{ name: a, match: { path: /a }, to: a }]

@@ -10,10 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class MergeKeysTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             { <<: *a, notes: null }  | {"notes":null,"x":1,"y":1}
             { <<: *a, x: 3 }         | {"x":3,"y":1}
             { x: 3, <<: *a }         | {"x":3,"y":1}
@@ -44,10 +41,7 @@ class MergeKeysTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             { name: b, to: x, host: i } | { <<: *a, name: b, host: i }
             { name: b, to: z, host: h } | { <<: *a, name: b, host: h, to: z }
             { name: b, host: h }        | { name: b, host: h }

@@ -12,11 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(OwnKinds.class)
 final class RewriteMistakesTest {
     @ParameterizedTest(name = "{0}: {1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         {}                                              | ``                | rewrites nothing
         { request: {} }                                 | request           | rewrites nothing
         { request: { method: HEAD } }                   | request.method    | "HEAD"
@@ -84,8 +80,7 @@ final class RewriteMistakesTest {
 
     @Test
     void theRestOfAPathIsThereWhereSomethingMayFollow() {
-        String text =
-                """
+        String text = """
                 weir: 1
                 upstreams: [{ name: up, endpoints: ["127.0.0.1:1"] }]
                 routes: [{ name: r, match: { path: "/a/**" }, policies: [x], to: up }]
@@ -109,8 +104,7 @@ final class RewriteMistakesTest {
 
     @Test
     void whatIsNotForwardedHasNoHeadToRewrite() {
-        String text =
-                """
+        String text = """
                 weir: 1
                 routes: [{ name: r, match: { path: "/a" }, policies: [x], respond: { status: 200 } }]
                 policies: [{ name: x, rewrite: { request: { path: "/b" } } }]

@@ -9,10 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SiteAndSplitMistakesTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             sites: [{ name: a }, { name: b }]                       | to: u | sites[1].hosts: is missing, but site "a"
             sites: [{ name: a, hosts: [x] }, { name: b, hosts: [x] }] | to: u | sites[1].hosts: has x, which belongs to site "a"
             sites: [{ name: a, certificates: [c] }]                 | to: u | not among the listener's certificates
@@ -35,23 +32,20 @@ class SiteAndSplitMistakesTest {
             sites: [{ name: a }] | redirect: { location: "/{request.id}" }             | uses {request.id}
             """)
     void namesPlaceAndCause(String listener, String route, String message) {
-        String text =
-                """
+        String text = """
                 weir: 1
                 certificates: [{ name: c, uploaded: true }]
                 upstreams: [{ name: u, endpoints: [] }]
                 listeners: [{ name: l, address: "127.0.0.1:0", %s }]
                 routes: [{ name: r, %s }]
-                """
-                        .formatted(listener, route);
+                """.formatted(listener, route);
 
         assertThatThrownBy(() -> ConfigReader.read(text, "t.yaml").orThrow()).hasMessageContaining(message);
     }
 
     @Test
     void viewersSeeNoCredentialsInConditionsOrItems() {
-        String text =
-                """
+        String text = """
                 weir: 1
                 routes:
                   - name: r

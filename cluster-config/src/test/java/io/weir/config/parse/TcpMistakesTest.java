@@ -17,16 +17,11 @@ class TcpMistakesTest {
                   - { name: web, address: "127.0.0.1:2" }
                 upstreams:
                   - { name: db, endpoints: ["10.0.0.1:5432"]%s }
-                """
-                .formatted(listener, upstream);
+                """.formatted(listener, upstream);
     }
 
     @ParameterizedTest(name = "{0}: {1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         # listener                                                      | where              | message contains
         tcp: {}                                                         | tcp.to             | is missing
         tcp: db                                                         | tcp                | "db"
@@ -63,11 +58,7 @@ class TcpMistakesTest {
     }
 
     @ParameterizedTest(name = "{0}: {1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         # upstream                                                   | where                       | message contains
         sticky: { cookie: c }                                        | listeners[0].tcp            | is sticky
         sticky: { learned: address }                                 | listeners[0].tcp            | is sticky
@@ -87,11 +78,7 @@ class TcpMistakesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         tcp: { to: db }                                                              |
         tcp: { to: db }, trusted: [10.0.0.0/8], limits: { connections-per-address: 5 } |
         tcp: { to: db }, trusted: [10.0.0.0/8], proxy-protocol: accept               | , proxy-protocol: v1
@@ -108,15 +95,17 @@ class TcpMistakesTest {
     void aRouteCannotBeOfAListenerThatTakesNoRequests() {
         String text = document("tcp: { to: db }", "")
                 + "routes: [{ name: r, match: { path: /, listeners: [raw] }, to: db }]\n";
-        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> assertThat(mistake.toString())
-                .contains("listener \"raw\" has tcp and serves no HTTP requests"));
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes())
+                .anySatisfy(mistake -> assertThat(mistake.toString())
+                        .contains("listener \"raw\" has tcp and serves no HTTP requests"));
     }
 
     @Test
     void requestsCannotGoWhereAHeaderIsExpected() {
         String text = document("tcp: { to: db }", ", proxy-protocol: v2")
                 + "routes: [{ name: r, match: { path: / }, to: db }]\n";
-        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> assertThat(mistake.toString())
-                .contains("upstream \"db\" has proxy-protocol, which only tcp listeners send"));
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes())
+                .anySatisfy(mistake -> assertThat(mistake.toString())
+                        .contains("upstream \"db\" has proxy-protocol, which only tcp listeners send"));
     }
 }

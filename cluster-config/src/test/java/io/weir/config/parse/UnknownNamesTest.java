@@ -14,8 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(OwnKinds.class)
 class UnknownNamesTest {
     private static GatewayConfig config(String consumer, String when) {
-        return Configuration.of(
-                        """
+        return Configuration.of("""
                 weir: 1
                 consumers: [{ name: acme, plan: basic }, { name: beta, %s }]
                 policies:
@@ -24,9 +23,7 @@ class UnknownNamesTest {
                   - { name: keys, authenticate: { any-of: [{ api-key: { header: K } }] } }
                 routes: [{ name: r, policies: [keys, tier, staff], respond: { status: 200 } }]
                 alerts: [{ name: watch, when: "%s > 1", to: [] }]
-                """
-                                .formatted(consumer, when))
-                .document();
+                """.formatted(consumer, when)).document();
     }
 
     @ParameterizedTest

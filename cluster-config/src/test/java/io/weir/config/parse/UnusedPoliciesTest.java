@@ -9,14 +9,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class UnusedPoliciesTest {
     private static List<String> check(String rest) {
-        String text =
-                """
+        String text = """
                 weir: 1
                 upstreams: [{ name: app, endpoints: ["127.0.0.1:3000"] }]
                 policies:
                   - { name: closed, maintenance: {} }
-                """
-                        + rest;
+                """ + rest;
         return ConfigChecker.lines(ConfigReader.read(text, "weir.yaml"), "weir.yaml");
     }
 

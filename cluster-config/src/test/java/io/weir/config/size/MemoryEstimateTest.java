@@ -11,16 +11,13 @@ import org.junit.jupiter.api.Test;
 
 class MemoryEstimateTest {
     private static final long MIB = 1 << 20;
-    private static final GatewayConfig ONE = ConfigReader.read(
-                    """
+    private static final GatewayConfig ONE =
+            ConfigReader.read("""
                     weir: 1
                     upstreams: [{ name: a, endpoints: [127.0.0.1:1] }]
                     routes: [{ name: r, match: { path: /r }, to: a }]
                     consumers: [{ name: c, api-keys: [{ sha256: "%s" }] }]
-                    """
-                            .formatted("0".repeat(64)),
-                    "one.yaml")
-            .orThrow();
+                    """.formatted("0".repeat(64)), "one.yaml").orThrow();
 
     @Test
     void tellsWhatIsTooLargeAndTheSettingThatRaisesTheLimit() {

@@ -99,10 +99,12 @@ final class Addresses {
             }
         }
         for (Resource gateway : gateways) {
-            assigned.computeIfAbsent(gateway.key(), any -> pool.takeNext()
-                    .map(Addresses::own)
-                    .orElseGet(
-                            () -> Assignment.none(NOT_ASSIGNED, "weir.kubernetes.address-pool has no free address")));
+            assigned.computeIfAbsent(
+                    gateway.key(),
+                    any -> pool.takeNext()
+                            .map(Addresses::own)
+                            .orElseGet(() ->
+                                    Assignment.none(NOT_ASSIGNED, "weir.kubernetes.address-pool has no free address")));
         }
         return assigned;
     }

@@ -182,11 +182,12 @@ final class GatewayStatuses {
         Optional<Problem> idle = gateway.isAccepted() || attachedSets > 0
                 ? assignment(gateway).flatMap(Addresses.Assignment::problem)
                 : Optional.of(new Problem("Invalid", "the Gateway has no valid listener"));
-        Optional<Problem> unresolved = gateway.unresolved().or(() -> gateway.listeners().stream()
-                .filter(one -> one.unresolved().isPresent())
-                .findFirst()
-                .map(one -> new Problem(
-                        "ListenersNotResolved", "the listener " + one.name() + " has an invalid reference")));
+        Optional<Problem> unresolved = gateway.unresolved()
+                .or(() -> gateway.listeners().stream()
+                        .filter(one -> one.unresolved().isPresent())
+                        .findFirst()
+                        .map(one -> new Problem(
+                                "ListenersNotResolved", "the listener " + one.name() + " has an invalid reference")));
         List<Statuses.Condition> conditions = new ArrayList<>(List.of(
                 accepted(gateway, accepted),
                 Statuses.Condition.unless(Statuses.PROGRAMMED, idle),

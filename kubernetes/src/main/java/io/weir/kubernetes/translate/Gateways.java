@@ -63,8 +63,9 @@ final class Gateways {
                 .assign(gateways.stream().filter(one -> refusal(one).isEmpty()).toList());
         Map<ObjectKey, List<Resource>> sets = new HashMap<>();
         for (Resource set : inputs.allWithoutStatus(Kind.LISTENER_SET)) {
-            gatewayOf(inputs, set).ifPresent(gateway -> sets.computeIfAbsent(gateway, any -> new ArrayList<>())
-                    .add(set));
+            gatewayOf(inputs, set)
+                    .ifPresent(gateway -> sets.computeIfAbsent(gateway, any -> new ArrayList<>())
+                            .add(set));
         }
         Ports ports = new Ports(inputs);
         for (Resource gateway : gateways) {
@@ -90,8 +91,9 @@ final class Gateways {
     private static Optional<ObjectKey> gatewayOf(Inputs inputs, Resource set) {
         return inputs.derived(List.of("gateway of", set), () -> {
             JsonNode reference = set.spec().path("parentRef");
-            return Kind.of(reference, Kind.GATEWAY).filter(Kind.GATEWAY::equals).map(kind -> set.key()
-                    .resolve(kind, reference));
+            return Kind.of(reference, Kind.GATEWAY)
+                    .filter(Kind.GATEWAY::equals)
+                    .map(kind -> set.key().resolve(kind, reference));
         });
     }
 

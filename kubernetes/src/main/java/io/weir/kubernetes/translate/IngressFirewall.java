@@ -16,8 +16,7 @@ final class IngressFirewall {
     private static final String DEFAULTS_FILE = "/etc/nginx/modsecurity/modsecurity.conf";
 
     /** The settings of {@link #DEFAULTS_FILE}. The policy has its own rules for parsing bodies. */
-    private static final String DEFAULTS =
-            """
+    private static final String DEFAULTS = """
             SecRuleEngine DetectionOnly
             SecRequestBodyAccess On
             SecRequestBodyLimit 13107200

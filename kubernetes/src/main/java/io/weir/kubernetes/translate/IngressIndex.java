@@ -192,13 +192,14 @@ record IngressIndex(
         Optional<String> name = Json.text(ingress.spec().path("ingressClassName"))
                 .or(() -> Json.text(ingress.metadata().path("annotations").path("kubernetes.io/ingress.class")));
         // Several releases of Weir in one cluster have the same controller name, so only the class's name counts.
-        return name.map(settings.ingressClass()::equals).orElseGet(() -> classes.stream()
-                .anyMatch(one -> one.key().name().equals(settings.ingressClass())
-                        && one.spec().path("controller").asText().equals(CONTROLLER)
-                        && one.metadata()
-                                .path("annotations")
-                                .path("ingressclass.kubernetes.io/is-default-class")
-                                .asText()
-                                .equals("true")));
+        return name.map(settings.ingressClass()::equals)
+                .orElseGet(() -> classes.stream()
+                        .anyMatch(one -> one.key().name().equals(settings.ingressClass())
+                                && one.spec().path("controller").asText().equals(CONTROLLER)
+                                && one.metadata()
+                                        .path("annotations")
+                                        .path("ingressclass.kubernetes.io/is-default-class")
+                                        .asText()
+                                        .equals("true")));
     }
 }

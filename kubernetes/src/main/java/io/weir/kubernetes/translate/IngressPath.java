@@ -37,12 +37,11 @@ record IngressPath(ObjectKey ingress, int index, String host, Type type, String 
             String host = rule.path("host").asText(Hosts.ANY);
             hosts.add(host);
             for (JsonNode one : rule.path("http").path("paths")) {
-                Type type =
-                        switch (one.path("pathType").asText()) {
-                            case "Exact" -> Type.EXACT;
-                            case "Prefix" -> Type.PREFIX;
-                            default -> Type.START;
-                        };
+                Type type = switch (one.path("pathType").asText()) {
+                    case "Exact" -> Type.EXACT;
+                    case "Prefix" -> Type.PREFIX;
+                    default -> Type.START;
+                };
                 paths.add(new IngressPath(
                         key,
                         paths.size(),

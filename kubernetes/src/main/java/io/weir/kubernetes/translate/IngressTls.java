@@ -75,9 +75,10 @@ final class IngressTls {
                 || asking.filter(first -> first.ingress()
                                         .namespace()
                                         .equals(path.ingress().namespace())
-                                && Stream.of(SECRET, VERIFY, MATCH).allMatch(name -> of.apply(first)
-                                        .text(name)
-                                        .equals(of.apply(path).text(name))))
+                                && Stream.of(SECRET, VERIFY, MATCH)
+                                        .allMatch(name -> of.apply(first)
+                                                .text(name)
+                                                .equals(of.apply(path).text(name))))
                         .isPresent();
     }
 

@@ -120,9 +120,11 @@ final class IngressUpstream {
                                 .map(key -> Secrets.certificate(inputs, key).addTo(fragment)));
         return verify.equals("off")
                 ? tls.put("verify", false)
-                : Json.with(tls, "trust", secret.map(key -> Secrets.trust(
-                                key, Secrets.requireCertificates(inputs, key, "ca.crt"))
-                        .addTo(fragment)));
+                : Json.with(
+                        tls,
+                        "trust",
+                        secret.map(key -> Secrets.trust(key, Secrets.requireCertificates(inputs, key, "ca.crt"))
+                                .addTo(fragment)));
     }
 
     /** By default three tries, after errors and timeouts. */
@@ -130,8 +132,10 @@ final class IngressUpstream {
         List<String> conditions = annotations
                 .value(
                         "proxy-next-upstream",
-                        text -> Optional.of(List.of(text.split("\\s+"))).filter(words -> words.stream()
-                                .allMatch(word -> word.matches("error|timeout|invalid_header|http_[45]\\d\\d|off"))),
+                        text -> Optional.of(List.of(text.split("\\s+")))
+                                .filter(words -> words.stream()
+                                        .allMatch(word ->
+                                                word.matches("error|timeout|invalid_header|http_[45]\\d\\d|off"))),
                         "error, timeout, invalid_header, http_NNN or off")
                 .orElse(List.of("error", "timeout"));
         int tries = annotations.number("proxy-next-upstream-tries").orElse(3);

@@ -134,8 +134,9 @@ final class Ingresses {
             IngressTls tls = new IngressTls(inputs, host.name, paths, of);
             addRoutes(inputs, listen(inputs, host, paths, of, tls, served), tls, paths, canaries, of, served);
         }
-        canaries.values().forEach(path -> of.apply(path)
-                .warn("CanaryIgnored", "no other Ingress of this namespace has " + host.name + path.path()));
+        canaries.values()
+                .forEach(path -> of.apply(path)
+                        .warn("CanaryIgnored", "no other Ingress of this namespace has " + host.name + path.path()));
         annotations.values().forEach(one -> served.events.addAll(one.events()));
         return served;
     }

@@ -152,7 +152,13 @@ final class Part {
 
     Translation translation(Set<ObjectKey> needed, Map<ObjectKey, String> statuses, List<Event> events) {
         List<Piece> now = pieces;
-        return new Translation(text, secrets, servicePorts, needed, statuses, events, item -> find(now, item)
-                .map(Entry::origin));
+        return new Translation(
+                text,
+                secrets,
+                servicePorts,
+                needed,
+                statuses,
+                events,
+                item -> find(now, item).map(Entry::origin));
     }
 }

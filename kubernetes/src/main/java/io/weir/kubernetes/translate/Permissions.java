@@ -17,8 +17,9 @@ final class Permissions {
     static void require(Inputs inputs, ObjectKey from, ObjectKey to) {
         if (!from.namespace().equals(to.namespace())
                 && inputs
-                        .derived(List.of("grants", to.namespace()), () -> grants(inputs)
-                                .getOrDefault(to.namespace(), List.of()))
+                        .derived(
+                                List.of("grants", to.namespace()),
+                                () -> grants(inputs).getOrDefault(to.namespace(), List.of()))
                         .stream()
                         .noneMatch(grant -> allows(grant.spec(), from, to))) {
             throw Problem.failure(
@@ -29,8 +30,10 @@ final class Permissions {
     }
 
     private static Map<String, List<Resource>> grants(Inputs inputs) {
-        return inputs.derived(Kind.REFERENCE_GRANT, () -> inputs.all(Kind.REFERENCE_GRANT).stream()
-                .collect(Collectors.groupingBy(grant -> grant.key().namespace())));
+        return inputs.derived(
+                Kind.REFERENCE_GRANT,
+                () -> inputs.all(Kind.REFERENCE_GRANT).stream()
+                        .collect(Collectors.groupingBy(grant -> grant.key().namespace())));
     }
 
     private static boolean allows(JsonNode grant, ObjectKey from, ObjectKey to) {
@@ -67,8 +70,9 @@ final class Permissions {
     }
 
     private static boolean selects(JsonNode selector, JsonNode labels) {
-        return selector.path("matchLabels").propertyStream().allMatch(one -> one.getValue()
-                        .equals(labels.path(one.getKey())))
+        return selector.path("matchLabels")
+                        .propertyStream()
+                        .allMatch(one -> one.getValue().equals(labels.path(one.getKey())))
                 && items(selector.path("matchExpressions")).stream().allMatch(one -> holds(one, labels));
     }
 

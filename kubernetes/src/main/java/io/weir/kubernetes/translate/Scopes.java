@@ -17,7 +17,8 @@ final class Scopes {
 
     static Scope of(Inputs inputs, String namespace) {
         return inputs.derived(
-                List.of("scope", namespace), () -> inputs.find(new ObjectKey(Kind.NAMESPACE, "", namespace))
+                List.of("scope", namespace),
+                () -> inputs.find(new ObjectKey(Kind.NAMESPACE, "", namespace))
                         .map(found -> found.metadata().path("annotations"))
                         .map(annotations -> new Scope(
                                 list(annotations.path("weir.io/hosts"), ValueParsers::hostPattern, "none.invalid"),

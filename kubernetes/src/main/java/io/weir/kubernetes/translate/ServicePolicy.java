@@ -48,13 +48,15 @@ record ServicePolicy(ObjectNode fields, Fragment secrets, Optional<Problem> prob
     /** The one in force for a port. One that names the port replaces one for the whole Service. */
     static Optional<ServicePolicy> of(Inputs inputs, Backends.Port port) {
         PortKey key = new PortKey(port.service().key(), port.name());
-        return inputs.derived(key, () -> Stream.of(key.port, "")
-                .distinct()
-                .flatMap(section -> new PolicyTarget(key.service, section)
-                        .policies(inputs, Kind.WEIR_POLICY).stream().limit(1))
-                .map(policy -> of(inputs, policy))
-                .filter(policy -> policy.problemAt(inputs, key.service).isEmpty())
-                .findFirst());
+        return inputs.derived(
+                key,
+                () -> Stream.of(key.port, "")
+                        .distinct()
+                        .flatMap(section -> new PolicyTarget(key.service, section)
+                                .policies(inputs, Kind.WEIR_POLICY).stream().limit(1))
+                        .map(policy -> of(inputs, policy))
+                        .filter(policy -> policy.problemAt(inputs, key.service).isEmpty())
+                        .findFirst());
     }
 
     private static ServicePolicy of(Inputs inputs, ObjectKey policy) {

@@ -162,8 +162,9 @@ public final class Translator {
         for (Resource policy : policies) {
             ObjectKey key = policy.key();
             Set<ObjectKey> ofPolicy = users.getOrDefault(key, Set.of());
-            inputs.derived(List.of(key, ofPolicy), () -> inputs.find(key)
-                            .flatMap(one -> WeirPolicy.status(inputs, one, ofPolicy)))
+            inputs.derived(
+                            List.of(key, ofPolicy),
+                            () -> inputs.find(key).flatMap(one -> WeirPolicy.status(inputs, one, ofPolicy)))
                     .ifPresent(status -> statuses.put(key, status));
         }
     }

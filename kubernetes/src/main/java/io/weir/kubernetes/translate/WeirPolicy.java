@@ -224,11 +224,14 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
                     "namespace", policy.key().namespace(),
                     "name", reference.path("name").asText(),
                     "sectionName", Json.text(reference.path("sectionName")));
-            problems.put(ancestor, invalid.or(() -> target.filter(one -> ofServices
-                            ? one.isService()
-                            : TARGETS.contains(one.object().kind()))
-                    .map(one -> ofServices ? ServicePolicy.problem(inputs, policy.key(), one) : one.missing(inputs))
-                    .orElse(misplaced)));
+            problems.put(
+                    ancestor,
+                    invalid.or(() -> target.filter(one -> ofServices
+                                    ? one.isService()
+                                    : TARGETS.contains(one.object().kind()))
+                            .map(one ->
+                                    ofServices ? ServicePolicy.problem(inputs, policy.key(), one) : one.missing(inputs))
+                            .orElse(misplaced)));
         }
         new TreeSet<>(users)
                 .forEach(route -> problems.putIfAbsent(Statuses.reference(route), ofServices ? misplaced : invalid));

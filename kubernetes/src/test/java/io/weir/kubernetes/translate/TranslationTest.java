@@ -48,8 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("wire")
 final class TranslationTest {
-    private static final String BASE =
-            """
+    private static final String BASE = """
             Gateway gw: {gatewayClassName: weir, listeners: [{name: http, port: 80, protocol: HTTP}]}
             Namespace app: {labels: {team: app}}
             Namespace other: {labels: {team: other}}

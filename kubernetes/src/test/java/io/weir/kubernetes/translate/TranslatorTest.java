@@ -76,9 +76,7 @@ final class TranslatorTest {
 
     @Test
     void needsOnlyPermittedSecretsAndGivesNewContentANewId() {
-        cluster.put(
-                "Gateway gw",
-                """
+        cluster.put("Gateway gw", """
                 {gatewayClassName: weir, listeners: [{name: l, port: 443, protocol: HTTPS,
                   tls: {certificateRefs: [{name: cert}, {name: missing}, {name: cert, namespace: other}]}}]}""");
         cluster.put("Secret cert", "{hosts: x.test}");

@@ -35,12 +35,11 @@ final class AdminUrlFile {
             return () -> {};
         }
         Path file = admin.tokenFile().resolveSibling("admin-url-" + node);
-        String host =
-                switch (bound.host()) {
-                    case "0.0.0.0" -> "127.0.0.1";
-                    case "::" -> "::1";
-                    default -> bound.host();
-                };
+        String host = switch (bound.host()) {
+            case "0.0.0.0" -> "127.0.0.1";
+            case "::" -> "::1";
+            default -> bound.host();
+        };
         String text = (admin.tls().isPresent() ? "https://" : "http://") + new HostPort(host, bound.port()) + "\n"
                 + admin.tls()
                         .map(tls -> tls.certificate().toAbsolutePath().toString())

@@ -145,8 +145,9 @@ final class NodeCommand implements Callable<Integer> {
             }
             if (settings.pluginsDir().isPresent()) {
                 Plugins.load(settings.pluginsDir().get());
-                Plugins.describe().forEach(plugin -> LoggerFactory.getLogger(NodeCommand.class)
-                        .info("plugin {}", plugin));
+                Plugins.describe()
+                        .forEach(plugin ->
+                                LoggerFactory.getLogger(NodeCommand.class).info("plugin {}", plugin));
             }
             Optional<StartFile.Initial> document = StartFile.initial(settings);
             NodeProcess node = new NodeProcess(settings, document, formCluster, environment);

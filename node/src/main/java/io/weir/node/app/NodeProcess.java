@@ -150,10 +150,11 @@ final class NodeProcess {
         } catch (IOException | RuntimeException e) {
             if (!isEnding()) {
                 membership().ifPresent(Membership::abort);
-                membership().ifPresent(own -> own.whenEnded()
-                        .exceptionally(other -> Done.getInstance())
-                        .toCompletableFuture()
-                        .join());
+                membership()
+                        .ifPresent(own -> own.whenEnded()
+                                .exceptionally(other -> Done.getInstance())
+                                .toCompletableFuture()
+                                .join());
                 throw e;
             }
             LOG.debug("stopped while it started", e);

@@ -107,9 +107,7 @@ final class PrepareCommand implements Callable<Integer> {
                           - { name: closed, match: { path: /closed/** }, policies: [key], to: self }
                           - { name: there, match: { path: /there }, respond: { body: there } }
                           - { name: via, match: { path: /via }, policies: [limit], rewrite: { prefix: /via, replacement: /there }, to: self }
-                        """
-                .replace("@HASH@", "ab".repeat(32))
-                .replace("@PORT@", Integer.toString(port));
+                        """.replace("@HASH@", "ab".repeat(32)).replace("@PORT@", Integer.toString(port));
     }
 
     /** Whether the node has served a request. */

@@ -73,11 +73,16 @@ final class Recovery {
     /** See {@link LogRecovery#run}. */
     static LogRecovery.Result run(Path from, Path dataDir, String name, InstantSource clock) throws IOException {
         LoggedRevision stored = ConfigControl.salvagedRevision(dataDir);
-        return LogRecovery.run(from, dataDir, name, clock.millis(), sets -> Command.of(
-                        LoggedRevision.SET,
-                        newer(LoggedRevision.NONE.after(sets.apply(LoggedRevision.SET)), stored)
-                                .entries())
-                .changes());
+        return LogRecovery.run(
+                from,
+                dataDir,
+                name,
+                clock.millis(),
+                sets -> Command.of(
+                                LoggedRevision.SET,
+                                newer(LoggedRevision.NONE.after(sets.apply(LoggedRevision.SET)), stored)
+                                        .entries())
+                        .changes());
     }
 
     /** A damaged log may have an earlier revision than the node has stored, or only a part of one. */

@@ -38,8 +38,9 @@ final class BackupLines implements AutoCloseable {
     static CompletionStage<BackupLines> open(
             BackupService backups, ClusterUsage usage, InstantSource clock, boolean encrypted) {
         Optional<String> secret = encrypted ? backups.generatedSecret() : Optional.empty();
-        return usage.export().thenCompose(counts -> backups.fix()
-                .thenApply(state -> new BackupLines(state, counts, clock.instant(), secret)));
+        return usage.export()
+                .thenCompose(counts ->
+                        backups.fix().thenApply(state -> new BackupLines(state, counts, clock.instant(), secret)));
     }
 
     private BackupLines(BackupService.State state, ClusterUsage.Export counts, Instant now, Optional<String> secret) {

@@ -124,9 +124,10 @@ public final class CacheResource implements AdminExtension {
     }
 
     private static Optional<String> address(AdminRequest call, String name) {
-        return call.query(name).map(text -> normalizedUrl(text)
-                .orElseThrow(() -> AdminException.badRequest(
-                        name, "The value is not a valid URL of at most 1024 characters.", ADDRESS)));
+        return call.query(name)
+                .map(text -> normalizedUrl(text)
+                        .orElseThrow(() -> AdminException.badRequest(
+                                name, "The value is not a valid URL of at most 1024 characters.", ADDRESS)));
     }
 
     private static String tag(String tag) {

@@ -44,10 +44,11 @@ public record CacheWiring(Caches caches, ClusterPurges purges, ClusterPeers peer
 
     /** Responses are shared once the peer port is open. */
     public void shareWhenOpen(NodeContext node) {
-        caches.peerServer().ifPresent(server -> node.get(PeerPort.class).serve(server, port -> {
-            peers.open(port.number(), node.get(EndpointStatuses.class), clientTls(port.tls()));
-            caches.share(peers);
-        }));
+        caches.peerServer()
+                .ifPresent(server -> node.get(PeerPort.class).serve(server, port -> {
+                    peers.open(port.number(), node.get(EndpointStatuses.class), clientTls(port.tls()));
+                    caches.share(peers);
+                }));
     }
 
     private static Function<String, Optional<BackendTls>> clientTls(@Nullable PeerTls tls) {

@@ -188,9 +188,11 @@ final class AuthorityChanges {
                 && store.invitations().values().stream()
                         .anyMatch(one -> !one.ended() && one.expires() > now.toEpochMilli())) {
             InvitationStore.Edit edit = store.edit();
-            store.invitations().keySet().forEach(id -> edit.invitation(id)
-                    .filter(one -> one.expires() > now.toEpochMilli())
-                    .ifPresent(one -> edit.put(one.endedAt(now))));
+            store.invitations()
+                    .keySet()
+                    .forEach(id -> edit.invitation(id)
+                            .filter(one -> one.expires() > now.toEpochMilli())
+                            .ifPresent(one -> edit.put(one.endedAt(now))));
             done = edit.commit();
         }
     }

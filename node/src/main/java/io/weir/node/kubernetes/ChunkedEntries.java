@@ -99,8 +99,10 @@ final class ChunkedEntries {
             return CompletableFuture.completedFuture(null);
         }
         writing++;
-        return entries.store(texts).thenAccept(stored -> {}).whenComplete((done, failure) -> system.scheduler()
-                .scheduleOnce(CHECK_AFTER, this::written, system.executionContext()));
+        return entries.store(texts)
+                .thenAccept(stored -> {})
+                .whenComplete((done, failure) ->
+                        system.scheduler().scheduleOnce(CHECK_AFTER, this::written, system.executionContext()));
     }
 
     private synchronized void written() {

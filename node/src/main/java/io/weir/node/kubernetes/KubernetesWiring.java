@@ -91,9 +91,10 @@ public final class KubernetesWiring {
     /** Empty unless this node is elected to run the controller. */
     public Optional<ControllerProblem> problem() {
         ControllerRun current = run;
-        return (current == null ? startProblem : current.problem()).filter(problem -> problem.since()
-                .plus(MIN_PROBLEM_AGE)
-                .isBefore(NodeScope.clock(system).instant()));
+        return (current == null ? startProblem : current.problem())
+                .filter(problem -> problem.since()
+                        .plus(MIN_PROBLEM_AGE)
+                        .isBefore(NodeScope.clock(system).instant()));
     }
 
     /** Empty unless this node runs the controller. */

@@ -34,9 +34,10 @@ final class PodLists {
             }
             chunks.computeIfAbsent(number, any -> new ArrayList<>()).add(added);
         }
-        return chunks.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, chunk -> chunk.getValue().stream()
-                .map(PodLists::line)
-                .collect(Collectors.joining("\n"))));
+        return chunks.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey,
+                        chunk -> chunk.getValue().stream().map(PodLists::line).collect(Collectors.joining("\n"))));
     }
 
     /** In the same order on all nodes. */

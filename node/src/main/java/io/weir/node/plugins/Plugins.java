@@ -99,7 +99,10 @@ public final class Plugins {
     }
 
     private static void counters(Metrics metrics, String name, String help, ToLongFunction<Plugin> value) {
-        metrics.counters(name, help, "plugin", () -> LOADED.stream()
-                .collect(Collectors.toMap(Plugin::name, value::applyAsLong)));
+        metrics.counters(
+                name,
+                help,
+                "plugin",
+                () -> LOADED.stream().collect(Collectors.toMap(Plugin::name, value::applyAsLong)));
     }
 }

@@ -130,9 +130,10 @@ final class BrokenRoutes {
     }
 
     private static boolean changesSame(Revision one, Revision other) {
-        return one.note().objects().stream().anyMatch(object -> other.note().objects().stream()
-                .anyMatch(again ->
-                        again.section().equals(object.section()) && again.name().equals(object.name())));
+        return one.note().objects().stream()
+                .anyMatch(object -> other.note().objects().stream()
+                        .anyMatch(again -> again.section().equals(object.section())
+                                && again.name().equals(object.name())));
     }
 
     private static ErrorRate before(NavigableMap<Instant, ErrorRate> minutes, Revision revision) {

@@ -87,8 +87,10 @@ public final class DiagnosticsResource implements AdminExtension {
     @Override
     public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
         calls.serve(CLOCK, request -> CompletableFuture.completedFuture(new Time(clock.millis())));
-        calls.serve(CHECKS, request -> calls.gather(this::readClock)
-                .thenCombineAsync(lookUpSeeds(), (peers, seeds) -> examine(ports, peers, seeds), blocking));
+        calls.serve(
+                CHECKS,
+                request -> calls.gather(this::readClock)
+                        .thenCombineAsync(lookUpSeeds(), (peers, seeds) -> examine(ports, peers, seeds), blocking));
         routes.add(
                 "GET",
                 "/v1/diagnostics",

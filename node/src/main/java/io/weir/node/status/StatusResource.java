@@ -71,27 +71,33 @@ public final class StatusResource implements AdminExtension {
             Supplier<FormerRoutes> former,
             NodeClock clock) {
         this.rollouts = new Part<>(rollouts);
-        checks.put("resources", new Part<>(() -> resources.get().thenApply(byNode -> {
-            warmingUp = Findings.notesOfWarmUp(byNode);
-            return Findings.ofResources(byNode);
-        })));
+        checks.put(
+                "resources",
+                new Part<>(() -> resources.get().thenApply(byNode -> {
+                    warmingUp = Findings.notesOfWarmUp(byNode);
+                    return Findings.ofResources(byNode);
+                })));
         this.clock = clock;
         this.usage = usage;
         this.health = health;
         this.nodes = nodes;
         this.ofModules = ofModules;
         lastMinute = new Part<>(() -> readLastMinute(usage, clock.instant()));
-        checks.put("routes", new Part<>(() -> usage.stored(recent(clock.instant(), Dimension.ROUTE, Dimension.OUTCOME))
-                .thenApply(report -> RevisionFindings.ofUnrouted(report, former.get()))));
+        checks.put(
+                "routes",
+                new Part<>(() -> usage.stored(recent(clock.instant(), Dimension.ROUTE, Dimension.OUTCOME))
+                        .thenApply(report -> RevisionFindings.ofUnrouted(report, former.get()))));
     }
 
     @Override
     public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
         Part<ClusterReport> cluster = new Part<>(nodes::report);
         checks.put("endpoints", new Part<>(() -> troubledEndpoints(ports.cluster())));
-        checks.put("history", new Part<>(() -> history(ports.config())
-                .thenApply(all -> RevisionFindings.ofRollback(all, clock.instant()).stream()
-                        .toList())));
+        checks.put(
+                "history",
+                new Part<>(() -> history(ports.config())
+                        .thenApply(all -> RevisionFindings.ofRollback(all, clock.instant()).stream()
+                                .toList())));
         checks.put(
                 "effects of changes", new Part<>(() -> history(ports.config()).thenCompose(this::brokenRoutes)));
         ofModules.slow().forEach((subject, check) -> checks.put(subject, new Part<>(check)));

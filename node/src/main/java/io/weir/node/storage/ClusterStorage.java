@@ -49,18 +49,20 @@ public final class ClusterStorage {
 
     /** Those of the nodes that reply. Never fails. */
     public static CompletionStage<List<Finding>> problems(NodeCalls calls) {
-        return calls.callAll(PROBLEMS, true, TIMEOUT).thenApply(replies -> replies.byNode().values().stream()
-                .flatMap(Arrays::stream)
-                .map(StorageProblem::finding)
-                .distinct()
-                .toList());
+        return calls.callAll(PROBLEMS, true, TIMEOUT)
+                .thenApply(replies -> replies.byNode().values().stream()
+                        .flatMap(Arrays::stream)
+                        .map(StorageProblem::finding)
+                        .distinct()
+                        .toList());
     }
 
     /** The damage because of which this node takes no traffic. An isolated node serves what it can. Never blocks. */
     public static Optional<String> underRepair(ActorSystem<?> system) {
-        return Optional.of(
-                        CoreLog.get(system).status().map(LogStatus::repairing).orElseGet(() -> ClusterLog.get(system)
-                                .repairing()))
+        return Optional.of(CoreLog.get(system)
+                        .status()
+                        .map(LogStatus::repairing)
+                        .orElseGet(() -> ClusterLog.get(system).repairing()))
                 .filter(damage -> !damage.isEmpty() && !Members.of(system).isIsolated());
     }
 
@@ -106,8 +108,9 @@ public final class ClusterStorage {
         });
         metrics.gauges("weir.table.bytes", "Size of the files of each table on this node", "table", () -> {
             Map<String, Double> sizes = new TreeMap<>();
-            tables(system).forEach(files -> files.bytes()
-                    .forEach((table, bytes) -> sizes.merge(table, (double) bytes, Double::sum)));
+            tables(system)
+                    .forEach(files ->
+                            files.bytes().forEach((table, bytes) -> sizes.merge(table, (double) bytes, Double::sum)));
             return sizes;
         });
     }

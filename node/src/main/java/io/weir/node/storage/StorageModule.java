@@ -23,9 +23,11 @@ public final class StorageModule implements NodeModule {
         ClusterCalls calls = node.calls();
         new ClusterStorage(node.system(), calls, node.settings().dataDir()).registerMetrics(node.metrics());
         BackupModule.Schedules backups = node.get(BackupModule.Schedules.class);
-        node.provide(AlertsModule.StorageProblems.class, () -> ClusterStorage.problems(calls)
-                .thenApply(files -> Stream.concat(files.stream(), backups.report().findings().stream())
-                        .toList()));
+        node.provide(
+                AlertsModule.StorageProblems.class,
+                () -> ClusterStorage.problems(calls)
+                        .thenApply(files -> Stream.concat(files.stream(), backups.report().findings().stream())
+                                .toList()));
     }
 
     @Override

@@ -64,9 +64,10 @@ public final class VerificationResource implements AdminExtension {
     private CompletionStage<HttpResponse> start(AdminRequest call) {
         call.allowQuery();
         String id = UUID.randomUUID().toString();
-        return callAll(Verifier.START, new Verifier.Start(id, true)).thenCompose(replies -> voters.compare(id)
-                // Without a majority, the voters report that they have not compared.
-                .handle((written, failure) -> AdminResponses.json(202, report(id, replies))));
+        return callAll(Verifier.START, new Verifier.Start(id, true))
+                .thenCompose(replies -> voters.compare(id)
+                        // Without a majority, the voters report that they have not compared.
+                        .handle((written, failure) -> AdminResponses.json(202, report(id, replies))));
     }
 
     private CompletionStage<HttpResponse> progress(AdminRequest call) {

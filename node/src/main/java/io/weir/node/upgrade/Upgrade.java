@@ -139,8 +139,10 @@ public final class Upgrade {
         if (DurableDataAge.hasData(Members.of(system).self())) {
             upgrade.log.holdWritesUntil(upgrade.majorityVotes);
         }
-        calls.serve(INVENTORY, any -> CompletableFuture.supplyAsync(upgrade::inventory, upgrade.actor::tell)
-                .thenCompose(reply -> reply));
+        calls.serve(
+                INVENTORY,
+                any -> CompletableFuture.supplyAsync(upgrade::inventory, upgrade.actor::tell)
+                        .thenCompose(reply -> reply));
         calls.serve(REVISION, any -> CompletableFuture.completedFuture(upgrade.stored));
         Members.onChange(system, () -> upgrade.actor.tell(upgrade::check));
     }
@@ -203,9 +205,10 @@ public final class Upgrade {
                 members.cores().size() > 1 ? TICK.toMillis() : 0, TimeUnit.MILLISECONDS, actor::tell);
         return calls.callAll(INVENTORY, true, CALL_TIMEOUT)
                 .thenComposeAsync(this::merged, settled)
-                .thenCompose(
-                        entries -> node.files().get().thenApply(more -> Stream.concat(entries.stream(), more.stream())
-                                .toList()))
+                .thenCompose(entries -> node.files()
+                        .get()
+                        .thenApply(more ->
+                                Stream.concat(entries.stream(), more.stream()).toList()))
                 .thenAccept(entries -> {
                     if (!Members.ids(Members.of(system).all()).equals(Members.ids(members.all()))) {
                         throw new IllegalStateException("the members have changed");
@@ -233,9 +236,13 @@ public final class Upgrade {
                 newest.getValue().revision() == stored.mark().number()
                         ? CompletableFuture.completedFuture(stored)
                         : calls.call(newest.getKey(), REVISION, true, CALL_TIMEOUT);
-        return OldKeys.read(system, keys, Quorum.ALL).thenCombine(revision, (entries, live) -> Stream.concat(
-                        entries.stream(), Command.of(LoggedRevision.SET, live.entries()).changes().stream())
-                .toList());
+        return OldKeys.read(system, keys, Quorum.ALL)
+                .thenCombine(
+                        revision,
+                        (entries, live) -> Stream.concat(
+                                        entries.stream(),
+                                        Command.of(LoggedRevision.SET, live.entries()).changes().stream())
+                                .toList());
     }
 
     /** A founder that crashes before others vote may be replaced by a second one, so it must have acknowledged nothing. */

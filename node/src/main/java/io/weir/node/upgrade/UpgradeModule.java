@@ -28,9 +28,11 @@ public final class UpgradeModule implements NodeModule {
     public static CompletionStage<List<Change>> oldEntries(NodeContext node) {
         return node.get(OldAlerts.class)
                 .last()
-                .thenCombine(node.get(ClusterErrors.class).copiedNotes(), (alerts, notes) -> Stream.of(
-                                Command.of(AlertsModule.STATES, alerts), Command.of(ErrorsModule.NOTES, notes))
-                        .flatMap(command -> command.changes().stream())
-                        .toList());
+                .thenCombine(
+                        node.get(ClusterErrors.class).copiedNotes(),
+                        (alerts, notes) -> Stream.of(
+                                        Command.of(AlertsModule.STATES, alerts), Command.of(ErrorsModule.NOTES, notes))
+                                .flatMap(command -> command.changes().stream())
+                                .toList());
     }
 }

@@ -26,8 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AccessTest {
     private static final Instant NOW = Instant.parse("2026-06-01T00:00:00Z");
     private static final String CUSTOMER = "portal-0123456789abcdef01234567";
-    private static final String BASE =
-            """
+    private static final String BASE = """
             weir: 1
             listeners: [{name: public, address: "127.0.0.1:8080"}]
             upstreams:
@@ -60,8 +59,7 @@ class AccessTest {
             consumers:
               - {name: ann, groups: [staff], api-keys: [{sha256: %s, scopes: [write]}]}
               - {name: bob, api-keys: [{sha256: %s}]}
-            """
-                    .formatted("aa".repeat(32), "bb".repeat(32));
+            """.formatted("aa".repeat(32), "bb".repeat(32));
 
     private static GatewayConfig read(String text) {
         return ConfigReader.read(text, "weir.yaml").orThrow();
@@ -326,11 +324,7 @@ class AccessTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             [key, cost, providers] | [key, providers]       | chat
             [key, cost, providers] | [key, cost]            | chat
             {small: {              | {"*": {                | chat
@@ -343,8 +337,7 @@ class AccessTest {
             """)
     @NeedsFeature(PORTAL)
     void whatARouteHandsOutCanBeAGain(String from, String to, @Nullable String route) {
-        String before =
-                """
+        String before = """
                 weir: 1
                 upstreams: [{name: llm, endpoints: ["127.0.0.1:9001"], credentials: {bearer: "env:KEY"}}]
                 policies:
@@ -492,8 +485,7 @@ class AccessTest {
                 apis: [{name: o, path: /o, versioning: {by: "%s"}, policies: [key],
                         versions: [{name: v1, adapt: {from: v2}}, {name: v2, policies: [%s], to: app}]}]
                 plans: [{name: pro, apis: [o], price: {unit: 1}}]
-                """
-                        .formatted(by, policy);
+                """.formatted(by, policy);
         assertThat(Warnings.of(read(text)))
                 .filteredOn(line -> line.startsWith("API \"o/v1\""))
                 .hasSize(warning == null ? 0 : 1)
@@ -661,8 +653,7 @@ class AccessTest {
                 "name: one, signature-keys: [KEY]}, {name: two, groups: [staff], signature-keys: [OTHER]>name: one}, {name: two, groups: [staff], signature-keys: [KEY] | signed"
             })
     void namesTheRoutesThatAChangeOfSitesOrCredentialsOpens(String change, String routes) {
-        String before =
-                """
+        String before = """
             weir: 1
             certificates: [{name: c, uploaded: true}]
             upstreams: [{name: app, endpoints: ["127.0.0.1:1"]}, {name: other, endpoints: ["127.0.0.1:2"]}]
@@ -696,8 +687,7 @@ class AccessTest {
 
     @Test
     void onlyAListThatCanHaveTheNameOfARemovedConsumerGainsAccess() {
-        String text =
-                """
+        String text = """
                 weir: 1
                 policies: [{ name: keys, authenticate: { any-of: [{ api-key: { header: X-Key, keys: "secret:%s" } }] } }]
                 routes: [{ name: r, match: { path: / }, policies: [keys], respond: { status: 200 } }]

@@ -46,8 +46,7 @@ class ConfigReaderTest {
 
     @Test
     void readsBoundedLoadSlowStartAndOutliers() {
-        Upstream upstream =
-                read("""
+        Upstream upstream = read("""
                 weir: 1
                 upstreams:
                   - name: u
@@ -56,9 +55,7 @@ class ConfigReaderTest {
                     slow-start: 30s
                     health:
                       outliers: { error-margin: 9%, latency-factor: 4, min-requests: 7, ejection: 1m, max-ejection: 1h, max-share: 20% }
-                """)
-                        .upstreams()
-                        .get(0);
+                """).upstreams().get(0);
 
         assertThat(upstream.balance().maxLoadPercent()).isEqualTo(125);
         assertThat(upstream.balance().slowStart()).hasSeconds(30);
@@ -82,24 +79,21 @@ class ConfigReaderTest {
     @Test
     void pathsAndPointersMayBeLong() {
         String path = "/" + "a%20".repeat(50_000);
-        String document =
-                """
+        String document = """
                 weir: 1
                 upstreams: [{ name: o, endpoints: ["127.0.0.1:1"] }]
                 policies:
                   - name: t
                     transform: { request: { accept: [application/json], to: application/json, body: [{ patch: [{ op: add, path: "%s", value: 1 }] }] } }
                 routes: [{ name: a, match: { path: "%s" }, policies: [t], to: o }]
-                """
-                        .formatted("/a~0".repeat(50_000), path);
+                """.formatted("/a~0".repeat(50_000), path);
 
         assertThat(ConfigReader.read(document, "weir.yaml").mistakes()).isEmpty();
     }
 
     @Test
     void anUpstreamIsReadWithEverythingItCanSay() {
-        GatewayConfig document = read(
-                """
+        GatewayConfig document = read("""
                 weir: 1
                 upstreams:
                   - name: orders
@@ -154,8 +148,7 @@ class ConfigReaderTest {
 
     @Test
     void policiesAreReadWithTheirUnits() {
-        GatewayConfig document = read(
-                """
+        GatewayConfig document = read("""
                 weir: 1
                 policies:
                   - { name: hourly, rate-limit: { key: "header:X-Tenant", rate: 5000/h } }
@@ -179,8 +172,7 @@ class ConfigReaderTest {
 
     @Test
     void routesForwardRedirectOrRespond() {
-        GatewayConfig document = read(
-                """
+        GatewayConfig document = read("""
                 weir: 1
                 upstreams: [ { name: a, endpoints: [localhost:1] }, { name: b, endpoints: [localhost:2] } ]
                 routes:
@@ -207,8 +199,7 @@ class ConfigReaderTest {
     void jsonAndYamlAreTheSameDocument() {
         String json = "{\"weir\": 1,\n\t\"upstreams\": [{\"name\": \"a\", \"endpoints\": [\"localhost:1\"]}],\n"
                 + "\t\"routes\": [{\"name\": \"r\", \"match\": {\"path\": \"/**\"}, \"to\": \"a\"}]}";
-        String yaml =
-                """
+        String yaml = """
                 weir: 1
                 upstreams: [ { name: a, endpoints: [localhost:1] } ]
                 routes: [ { name: r, match: { path: /** }, to: a } ]

@@ -13,8 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ConfigTextTest {
-    private static final String TEXT =
-            """
+    private static final String TEXT = """
             # ours
             weir: 1
             consumers:
@@ -56,8 +55,7 @@ class ConfigTextTest {
                 .isEqualTo("{\"weir\":1,\"upstreams\":[{\"name\":\"a\",\"endpoints\":[\"[::1]:80\",\"b:81\"],"
                         + "\"timeouts\":{\"idle\":\"010\"}}]}");
         assertThat(ConfigText.yaml(ConfigText.json(text, Secrets.SHOWN), Secrets.SHOWN))
-                .isEqualTo(
-                        """
+                .isEqualTo("""
                         weir: 1
                         upstreams:
                           - name: a

@@ -9,8 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What was renamed can still be written as before. */
 class EarlierNamesTest {
-    private static final String TEXT =
-            """
+    private static final String TEXT = """
             weir: 1
             listeners: [ { name: main, address: "127.0.0.1:80" } ]
             upstreams:

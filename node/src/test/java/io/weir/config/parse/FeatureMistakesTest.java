@@ -10,11 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Mistakes that involve the policies of several features. The tests of {@code cluster-config} have the others. */
 class FeatureMistakesTest {
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         policies: [{name: a, hsts: {max-age: soon}}]                                              | policies[0].hsts.max-age   | "soon"
         policies: [{name: a, hsts: {max-age: 30d, preload: true}}]                                | policies[0].hsts.preload   | requirements for preloading are not met
         policies: [{name: a, https-redirect: {status: 303}}]                                      | policies[0].https-redirect.status | "303"
@@ -33,11 +29,7 @@ class FeatureMistakesTest {
     }
 
     @ParameterizedTest(name = "{0}, {1}: {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         x           | {path.id}           | ``
         x           | {path.idd}          | uses {path.idd}, but the path has no {idd}; did you mean id?
         x           | {jwt.sub}           | uses {jwt.sub}, but no policy here requires a token
@@ -58,8 +50,7 @@ class FeatureMistakesTest {
         x, keys, store | {consumer.name}  | which "store" does not include in its cache key
         """)
     void whatIsAskedForHasToBeThere(String policies, String variable, String message) {
-        String text =
-                """
+        String text = """
                 weir: 1
                 upstreams: [{ name: up, protocol: h2, endpoints: ["127.0.0.1:1"] }]
                 routes: [{ name: r, match: { path: "/a/{id}" }, policies: [%s], to: up }]
@@ -70,15 +61,15 @@ class FeatureMistakesTest {
                   - { name: tokens, authenticate: { any-of: [{ jwt: { issuer: "https://id.example.com", audience: a } }] } }
                   - { name: store, cache: { key: { query: [a], headers: [X-Tenant] } } }
                   - { name: grpc, transcode: { descriptors: "file:a.pb", services: [a.B] } }
-                """
-                        .formatted(policies, variable);
+                """.formatted(policies, variable);
         ParseResult result = ConfigReader.read(text, "t.yaml");
         if (message.isEmpty()) {
             assertThat(result.mistakes()).isEmpty();
         } else {
-            assertThat(result.mistakes()).anySatisfy(mistake -> assertThat(mistake.toString())
-                    .contains("routes[0].policies: ")
-                    .contains(message));
+            assertThat(result.mistakes())
+                    .anySatisfy(mistake -> assertThat(mistake.toString())
+                            .contains("routes[0].policies: ")
+                            .contains(message));
         }
     }
 }

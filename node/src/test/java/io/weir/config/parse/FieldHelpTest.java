@@ -13,8 +13,7 @@ class FieldHelpTest {
     @Test
     void printsTheTypeTheDefaultAndTheMeaningThatTheReaderStates() {
         assertThat(FieldHelp.text(FieldHelp.find(root, "upstreams.health.active.rise")))
-                .isEqualTo(
-                        """
+                .isEqualTo("""
                         upstreams[].health.active.rise
                           Type: 1 to 100
                           Default: 2

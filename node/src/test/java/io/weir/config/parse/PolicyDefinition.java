@@ -29,8 +29,7 @@ final class PolicyDefinition {
     /** The mappings from {@code spec} to the deepest valid one: a condition in eight levels of {@code authorize}. */
     private static final int DEPTH = 10;
 
-    private static final String RESOURCE =
-            """
+    private static final String RESOURCE = """
             apiVersion: apiextensions.k8s.io/v1
             kind: CustomResourceDefinition
             metadata:
@@ -82,8 +81,7 @@ final class PolicyDefinition {
                                   sectionName: { description: "A listener, a named rule or a port's name.", type: string, minLength: 1, maxLength: 253 }
             """;
 
-    private static final String ADMISSION =
-            """
+    private static final String ADMISSION = """
             apiVersion: admissionregistration.k8s.io/v1
             kind: ValidatingAdmissionPolicy
             metadata: { name: fields.weirpolicies.weir.io }
@@ -248,8 +246,7 @@ final class PolicyDefinition {
         return """
                 (type(VALUE) == list ? VALUE : [VALUE]).filter(m#, type(m#) == map).map(m#, m#.map(k#,
                   !(k# in FIELDS || '*' in FIELDS) ? ' ' + MAPPING + '.' + string(k#) :
-                  INNER).join('')).join('')"""
-                .replace(
+                  INNER).join('')).join('')""".replace(
                         "INNER",
                         level == DEPTH
                                 ? "''"

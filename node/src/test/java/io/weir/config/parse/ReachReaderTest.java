@@ -15,8 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class ReachReaderTest {
-    private static final String TEXT =
-            """
+    private static final String TEXT = """
             weir: 1
             upstreams:
               - { name: u, endpoints: ["127.0.0.1:1"], sticky: { key: address }, limits: { concurrency: 5 } }

@@ -18,8 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RevisionReaderTest {
-    private static final String BEGIN =
-            """
+    private static final String BEGIN = """
             weir: 1
             listeners:
               - { name: main, address: "127.0.0.1:80" }

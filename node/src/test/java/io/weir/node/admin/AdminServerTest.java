@@ -56,10 +56,7 @@ class AdminServerTest {
     static void startSystem() {
         // Membership is played by a port here, so Pekko Management's own check of it is switched off.
         system = ActorSystem.create(
-                Behaviors.empty(),
-                "admin",
-                ConfigFactory.parseString(
-                                """
+                Behaviors.empty(), "admin", ConfigFactory.parseString("""
                         pekko.loglevel = ERROR
                         pekko.http.server.remote-address-attribute = on
                         pekko.http.server.parsing.max-content-length = 16m
@@ -67,8 +64,7 @@ class AdminServerTest {
                           cluster-membership = ""
                           sharding = ""
                         }
-                        """)
-                        .withFallback(ConfigFactory.load()));
+                        """).withFallback(ConfigFactory.load()));
     }
 
     @AfterAll
@@ -180,10 +176,7 @@ class AdminServerTest {
     }
 
     @ParameterizedTest(name = "Accept: {0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             application/json                          | application/json
             application/yaml                          | application/yaml; charset=UTF-8
             */*                                       | application/yaml; charset=UTF-8

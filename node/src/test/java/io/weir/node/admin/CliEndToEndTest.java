@@ -54,8 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Tag("slow")
 class CliEndToEndTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1 # hunter2
             listeners:
               - { name: public, address: "127.0.0.1:@PORT@" }
@@ -220,22 +219,21 @@ class CliEndToEndTest {
     void renewsACertificate() throws Exception {
         try (Pebble pebble = new Pebble(folder)) {
             pebble.start(cluster.dataPort(0), cluster.tlsPort(0), false);
-            write(
-                    "tls.yaml",
-                    """
+            write("tls.yaml", """
                     weir: 1
                     listeners: [{ name: secure, address: "127.0.0.1:%d", tls: { certificates: [shop] } }]
                     certificates:
                       - { name: shop, acme: { directory: "%s", hosts: [shop.example.com], trust: "file:acme-ca.pem" } }
-                    """
-                            .formatted(cluster.tlsPort(0), pebble.directory()));
+                    """.formatted(cluster.tlsPort(0), pebble.directory()));
             weir("apply tls.yaml --part tls");
             awaitOutput("cert list", "shop.example.com +held");
             Await.until(() -> "the certificate", () -> served(pebble, 0).isPresent());
             Certificate old = served(pebble, 0).orElseThrow();
             change("cert order shop");
-            Await.until(() -> "a new certificate on all nodes", () -> IntStream.range(0, 3)
-                    .allMatch(node -> !served(pebble, node).orElse(old).equals(old)));
+            Await.until(
+                    () -> "a new certificate on all nodes",
+                    () -> IntStream.range(0, 3)
+                            .allMatch(node -> !served(pebble, node).orElse(old).equals(old)));
             weir("delete part tls --yes");
         }
     }
@@ -374,9 +372,11 @@ class CliEndToEndTest {
                 .filter(word -> !Feature.isLeftOut("/v1/" + word))
                 .toList()) {
             weir("get " + kind + " -o wide");
-            weir("get " + kind + " -o name").lines().limit(1).forEach(name -> assertThat(
-                            weir("describe " + kind + " " + name))
-                    .isNotBlank());
+            weir("get " + kind + " -o name")
+                    .lines()
+                    .limit(1)
+                    .forEach(name ->
+                            assertThat(weir("describe " + kind + " " + name)).isNotBlank());
         }
         assertThat(weir("get versions -o name")).isEqualTo("orders/v1\n");
         assertThat(weir("get limits -o name")).isEqualTo("once\n");
@@ -450,8 +450,9 @@ class CliEndToEndTest {
 
         change("apply store.yaml --yes --confirm 10m");
 
-        Await.until(() -> "an automatic rollback", () -> statuses("/store/moved", "")
-                .equals(List.of(200, 200, 200)));
+        Await.until(
+                () -> "an automatic rollback",
+                () -> statuses("/store/moved", "").equals(List.of(200, 200, 200)));
         awaitOutput("status", "is an automatic rollback: .* got 4xx from a backend");
         assertThat(weir("errors --route store")).containsPattern("404 +upstream-response");
     }
@@ -563,10 +564,12 @@ class CliEndToEndTest {
     }
 
     private static void awaitBackends(String... names) {
-        Await.until(() -> "responses of " + List.of(names), () -> IntStream.range(0, 24)
-                .mapToObj(i -> get(i % 3, "/hello/x", "").body())
-                .collect(Collectors.toSet())
-                .equals(Set.of(names)));
+        Await.until(
+                () -> "responses of " + List.of(names),
+                () -> IntStream.range(0, 24)
+                        .mapToObj(i -> get(i % 3, "/hello/x", "").body())
+                        .collect(Collectors.toSet())
+                        .equals(Set.of(names)));
     }
 
     private static Optional<Certificate> served(Pebble pebble, int node) {

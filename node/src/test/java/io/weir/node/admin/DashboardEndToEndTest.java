@@ -45,8 +45,7 @@ final class DashboardEndToEndTest {
 
     private static final int OWN_SCRIPTS = 3;
     private static final String SELECT_ALL = "\uE009a\uE000";
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
     weir: 1
     listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
     upstreams:
@@ -526,8 +525,9 @@ final class DashboardEndToEndTest {
                 "{ url: 'http://" + receiver.address() + "/', secret: 'file:" + secret
                         + "', events: consumer.deleted }");
         cluster.delete(0, "/v1/consumers/s-100");
-        Await.until(() -> "a disabled receiver", () -> cluster.get(0, "/v1/webhooks")
-                .contains("disabled"));
+        Await.until(
+                () -> "a disabled receiver",
+                () -> cluster.get(0, "/v1/webhooks").contains("disabled"));
         assertThat(weir("webhook pending crm")).containsPattern("consumer.deleted +s-100");
         press("Events");
         browser.awaitText("Disabled", "s-100");
@@ -612,17 +612,12 @@ final class DashboardEndToEndTest {
                 TestBackend.answering(request -> "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: "
                         + usage.length() + "\r\n\r\n" + usage);
         running.add(provider);
-        cluster.send(
-                0,
-                "PUT",
-                "/v1/config/parts/models",
-                """
+        cluster.send(0, "PUT", "/v1/config/parts/models", """
                 weir: 1
                 upstreams: [{ name: provider, endpoints: ["%s"] }]
                 policies: [{ name: cap, budget: { key: consumer, balance: 0.045, prices: { m: { input: 0, output: 1000 } } } }]
                 routes: [{ name: chat, match: { path: /v1/** }, policies: [key, cap], to: provider }]
-                """
-                        .formatted(provider.address()));
+                """.formatted(provider.address()));
         String body = "{\"model\":\"m\",\"max_tokens\":40,\"messages\":[]}";
         try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", cluster.dataPort(0)))) {
             String request = "POST /v1/chat/completions HTTP/1.1\r\nHost: a\r\nX-Api-Key: key-of-customer-2\r\n"

@@ -30,8 +30,7 @@ final class DashboardPictureTest {
     private static final int MINUTE_OF_CHANGE = 9;
     private static final List<String> CONSUMERS = List.of("acme", "globex", "initech", "umbrella", "hooli");
     private static final List<String> PATHS = List.of("/orders/v2/7", "/search", "/orders/v1/7", "/invoices");
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             upstreams:
@@ -50,10 +49,10 @@ final class DashboardPictureTest {
             alerts: [{ name: orders-failing, when: "errors(orders) > 5% over 5m", to: [] }]
             consumers:
             """
-                    + CONSUMERS.stream()
-                            .map(name -> "  - { name: %s, api-keys: [{ sha256: '%s' }] }%n"
-                                    .formatted(name, Sha256.hex("key-of-" + name)))
-                            .collect(Collectors.joining());
+            + CONSUMERS.stream()
+                    .map(name -> "  - { name: %s, api-keys: [{ sha256: '%s' }] }%n"
+                            .formatted(name, Sha256.hex("key-of-" + name)))
+                    .collect(Collectors.joining());
 
     private final Random random = new Random(1);
     private final AtomicBoolean fails = new AtomicBoolean();

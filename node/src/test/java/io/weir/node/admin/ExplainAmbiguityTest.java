@@ -12,11 +12,7 @@ class ExplainAmbiguityTest {
     @Test
     void namesTheListenersThatFitAndHowToChoose() throws Exception {
         FakeNode node = new FakeNode();
-        node.live = new ConfigService.Live(
-                13,
-                "",
-                Configuration.of(
-                        """
+        node.live = new ConfigService.Live(13, "", Configuration.of("""
                         weir: 1
                         listeners:
                           - { name: a, address: "127.0.10.1:80" }

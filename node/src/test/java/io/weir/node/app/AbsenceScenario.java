@@ -38,8 +38,7 @@ final class AbsenceScenario {
     private static final String LOST = "a-key-that-somebody-lost";
     private static final String LOST_LATER = "another-key-that-somebody-lost";
     private static final String KEPT = "a-key-of-somebody-else";
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [ { name: public, address: "127.0.0.1:@PORT@" } ]
             upstreams: [ { name: pages, endpoints: ["@PAGES@"], timeouts: { idle: 5m } } ]

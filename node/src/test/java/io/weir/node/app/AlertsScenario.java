@@ -18,8 +18,7 @@ import java.util.stream.IntStream;
 
 /** Errors and alerts on three real nodes. */
 final class AlertsScenario {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             routes: [{ name: orders, match: { path: /** }, respond: { status: 500, body: broken } }]

@@ -13,8 +13,7 @@ import java.util.stream.IntStream;
 /** A scanner that spreads its requests over three nodes, and the admin API of bans. */
 final class BanScenario {
     private static final String SCANNER = "203.0.113.7";
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
         weir: 1
         listeners:
           - { name: public, address: "127.0.0.1:@PORT@", trusted: [127.0.0.1], policies: [scanners] }
@@ -36,8 +35,9 @@ final class BanScenario {
         scan("203.0.113.8", 20);
         scan(SCANNER, 21);
         Await.until(() -> "the ban on all nodes", () -> !statuses(SCANNER).contains(200));
-        Await.until(() -> "the audit entry", () -> cluster.get(2, "/v1/audit")
-                .contains("banned " + SCANNER + " for 1h in scanners"));
+        Await.until(
+                () -> "the audit entry",
+                () -> cluster.get(2, "/v1/audit").contains("banned " + SCANNER + " for 1h in scanners"));
         assertThat(cluster.get(0, "/v1/bans")).contains(SCANNER, "21 responses within 1h, last 404 on hidden");
         assertThat(cluster.get(0, "/v1/status")).contains("The policy scanners has 1 ban.");
         assertThat(cluster.post(

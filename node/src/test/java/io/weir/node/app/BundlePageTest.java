@@ -21,9 +21,7 @@ class BundlePageTest {
         Path conf = Files.createDirectory(folder.resolve("conf"));
         // More than one line of a backup.
         Path list = Files.writeString(conf.resolve("bad.txt"), "192.0.2.0/24\n".repeat(50_000));
-        Files.writeString(
-                conf.resolve("weir.yaml"),
-                """
+        Files.writeString(conf.resolve("weir.yaml"), """
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:1" }]
                 upstreams: [{ name: app, endpoints: ["127.0.0.1:9"], credentials: { bearer: "secret:app" } }]

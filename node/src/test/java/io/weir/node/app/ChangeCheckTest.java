@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ChangeCheckTest {
-    private static final String OPEN =
-            """
+    private static final String OPEN = """
             weir: 1
             policies: [{name: office, address: {allow: [10.0.0.0/8]}}]
             routes: [{name: r, match: {path: /}, policies: [], respond: {status: 200}}]

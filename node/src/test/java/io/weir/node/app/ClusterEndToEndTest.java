@@ -21,8 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Tag("slow")
 class ClusterEndToEndTest {
-    static final String EMPTY =
-            """
+    static final String EMPTY = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             """;

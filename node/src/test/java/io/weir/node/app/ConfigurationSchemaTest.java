@@ -83,15 +83,12 @@ class ConfigurationSchemaTest {
 
     @Test
     void acceptsScalarsOfAnyTypeWhoseTextIsValid() {
-        assertThat(
-                        errors(
-                                """
+        assertThat(errors("""
                         weir: "1"
                         upstreams: [{ name: 2024, endpoints: [{ address: a:1, weight: "3", backup: "true" }], slow-start: 0 }]
                         policies: [{ name: true, authenticate: { any-of: [{ jwt: { issuer: a, secret: "env:A", algorithms: [HS256] } }] } }]
                         routes: [{ name: r, to: 2024, rewrite: { strip-prefix: / } }]
-                        """))
-                .isEmpty();
+                        """)).isEmpty();
     }
 
     static List<String> errors(String configuration) {

@@ -35,8 +35,7 @@ class DayEndToEndTest {
     private static final int NODES = 3;
     private static final int CLIENTS = Scale.of(3, 9);
 
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners:
               - { name: public, address: "127.0.0.1:@PORT@" }
@@ -53,8 +52,7 @@ class DayEndToEndTest {
               - { name: told, match: { path: /** }, respond: { status: 200, body: "@CHANGE@" } }
               - { name: works, match: { path: /works }, policies: [works], respond: { body: open } }
               - { name: keys, match: { path: /keys }, policies: [keys], respond: { body: in } }
-            """
-                    .formatted(Hashes.sha256("lost"), Hashes.sha256("kept"));
+            """.formatted(Hashes.sha256("lost"), Hashes.sha256("kept"));
 
     @TempDir
     private Path folder;
@@ -133,8 +131,9 @@ class DayEndToEndTest {
 
         assertThat(statusesOfWorks(cluster)).containsOnly(503);
         assertThat(cluster.delete(1, "/v1/maintenance/works").statusCode()).isIn(200, 202);
-        Await.until(() -> "the end of the maintenance", () -> !statusesOfWorks(cluster)
-                .contains(503));
+        Await.until(
+                () -> "the end of the maintenance",
+                () -> !statusesOfWorks(cluster).contains(503));
     }
 
     private static HttpResponse<String> maintenance(EmbeddedCluster cluster, String path) {
@@ -156,8 +155,9 @@ class DayEndToEndTest {
     private void crashOfTwo(EmbeddedCluster cluster) {
         cluster.node(0).kill();
         cluster.node(1).kill();
-        Await.until(() -> "it is told that the majority is gone", () -> log(cluster, 2)
-                .contains("node-2 cannot reach a majority"));
+        Await.until(
+                () -> "it is told that the majority is gone",
+                () -> log(cluster, 2).contains("node-2 cannot reach a majority"));
         Await.until(
                 () -> "it knows that it is alone",
                 () -> cluster.get(2, "/v1/cluster").replace(" ", "").contains("\"isolated\":true"));
@@ -189,8 +189,9 @@ class DayEndToEndTest {
         Path hidden = chain.resolveSibling("hidden.pem");
         Files.move(chain, hidden);
         cluster.startUnready(0);
-        Await.until(() -> "it names the file that it needs", () -> cluster.readiness(0)
-                .contains("site/server.pem"));
+        Await.until(
+                () -> "it names the file that it needs",
+                () -> cluster.readiness(0).contains("site/server.pem"));
         Await.until(
                 () -> "the reason in " + log(cluster, 0), () -> log(cluster, 0).contains("certificate site: "));
         Files.move(hidden, chain);
@@ -230,8 +231,9 @@ class DayEndToEndTest {
 
     private void awaitAgreement(EmbeddedCluster cluster) {
         String newest = Integer.toString(changes);
-        Await.until(() -> "all nodes have change " + newest, () -> IntStream.range(0, NODES)
-                .allMatch(node -> newest.equals(servedInOrder(cluster, node))));
+        Await.until(
+                () -> "all nodes have change " + newest,
+                () -> IntStream.range(0, NODES).allMatch(node -> newest.equals(servedInOrder(cluster, node))));
     }
 
     /** No node serves an earlier change than before, or one that was refused. */

@@ -32,8 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Tag("slow")
 class FeaturesDuringAReturnTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [ { name: public, address: "127.0.0.1:@PORT@" } ]
             policies:
@@ -167,8 +166,7 @@ class FeaturesDuringAReturnTest {
 
     @Test
     void aCacheKeepsItsResponsesAndEndedMemberSystemsAreCollected() {
-        String document =
-                """
+        String document = """
                 weir: 1
                 listeners: [ { name: public, address: "127.0.0.1:@PORT@" } ]
                 policies:
@@ -223,8 +221,9 @@ class FeaturesDuringAReturnTest {
                 cluster.post(AWAY, "/v1/verifications", "", cluster.token()).body();
         String path = "/v1/verifications/"
                 + new ObjectMapper().readTree(started).path("id").asText();
-        Await.until(() -> "it ends: " + cluster.get(AWAY, path), () -> cluster.get(AWAY, path)
-                .contains("\"running\":false"));
+        Await.until(
+                () -> "it ends: " + cluster.get(AWAY, path),
+                () -> cluster.get(AWAY, path).contains("\"running\":false"));
         return cluster.get(AWAY, path);
     }
 

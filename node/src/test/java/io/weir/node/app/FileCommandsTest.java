@@ -17,10 +17,7 @@ class FileCommandsTest {
     Path folder;
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             check --env | {weir: 1, routes: [{name: a, respond: {status: ${WEIR_TEST_UNSET:-204}}}]} | true
             check       | {weir: 1, routes: [{name: a, respond: {status: "${WEIR_TEST_UNSET:-204}"}}]} | false
             check --env | {weir: 1, routes: [{name: a, respond: {body: "${PATH}"}}]} | true

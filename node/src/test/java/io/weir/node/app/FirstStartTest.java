@@ -52,8 +52,7 @@ class FirstStartTest {
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:%d" }]
                 routes: [{ name: all, respond: { body: %s } }]
-                """
-                .formatted(port, body);
+                """.formatted(port, body);
     }
 
     private static String part(String name) {
@@ -176,8 +175,9 @@ class FirstStartTest {
         try (EmbeddedNode node = start(options)) {
             if (!byRestart) {
                 Await.until(node::output, () -> node.output().contains("cannot be used"));
-                Await.until(() -> cli("reload --dry-run"), () -> cli("reload --dry-run")
-                        .contains("Dry run"));
+                Await.until(
+                        () -> cli("reload --dry-run"),
+                        () -> cli("reload --dry-run").contains("Dry run"));
                 assertThat(cli("reload --yes")).contains("Revision 2 is live.");
             }
             awaitBody("/", "second");
@@ -213,8 +213,9 @@ class FirstStartTest {
             awaitBody("/blog", "first");
 
             // The node serves a revision a moment before it accepts changes that are based on it.
-            Await.until(() -> cli("rollback --dry-run"), () -> cli("rollback --dry-run")
-                    .contains("route blog: added"));
+            Await.until(
+                    () -> cli("rollback --dry-run"),
+                    () -> cli("rollback --dry-run").contains("route blog: added"));
             assertThat(cli("rollback --yes")).contains("Revision 5 is live.");
             assertThat(body("/blog")).isEqualTo("blog");
             assertThat(cli("reload --yes")).contains("route blog: removed");

@@ -38,8 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Folders, bundled files, named secrets and the role of a pipeline, through the command line. */
 @Tag("cluster")
 class FoldersEndToEndTest {
-    private static final String MAIN =
-            """
+    private static final String MAIN = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:1" }]
             upstreams:
@@ -52,8 +51,7 @@ class FoldersEndToEndTest {
               - { name: guarded, match: { path: /guarded }, policies: [pages, blocked], to: app }
               - { name: keyed, match: { path: /keyed }, to: keyed }
             """;
-    private static final String SHOP =
-            """
+    private static final String SHOP = """
             weir: 1
             policies: [{ name: shop, address: { deny: ["bundle:shop/bad.txt"] } }]
             routes: [{ name: shop, match: { path: /shop }, policies: [shop], to: app }]
@@ -271,15 +269,12 @@ class FoldersEndToEndTest {
         setSecret(first, 0, "key", before.keyPem());
         setSecret(first, 0, "passphrase", "long enough for a backup");
         write("tls/clients.pem", authority.pem());
-        write(
-                "tls/weir.yaml",
-                """
+        write("tls/weir.yaml", """
         weir: 1
         certificates: [{ name: shop, chain: "secret:chain", key: "secret:key" }]
         listeners: [{ name: public, address: "127.0.0.1:1", tls: { certificates: [shop], client: { trust: "bundle:clients.pem", mode: optional } } }]
         backups: [{ name: daily, folder: "%s", passphrase: "secret:passphrase" }]
-        """
-                        .formatted(Files.createDirectory(folder.resolve("backups"))));
+        """.formatted(Files.createDirectory(folder.resolve("backups"))));
         first.cli(0, "apply tls");
         assertThat(served(authority)).isEqualTo(before.leaf());
 
@@ -401,9 +396,11 @@ class FoldersEndToEndTest {
         assertThat(as("pipeline", 1, "diff conf --no-new-access"))
                 .contains("policy blocked: changed", "bundle:lists/bad.txt")
                 .doesNotContainPattern("[0-9a-f]{64}");
-        Await.until(() -> "the request", () -> first.cli("what-if conf", folder.resolve("pipeline"), "")
-                .output()
-                .contains("1 of 1 recent"));
+        Await.until(
+                () -> "the request",
+                () -> first.cli("what-if conf", folder.resolve("pipeline"), "")
+                        .output()
+                        .contains("1 of 1 recent"));
         assertThat(as("pipeline", 2, "apply conf --yes")).contains("has the role preview");
 
         write("conf/lists/bad.txt", "no network\n");
@@ -421,14 +418,11 @@ class FoldersEndToEndTest {
                     .doesNotContain("does not exist", Files.readString(token).strip());
         }
         try (TestBackend issuer = TestBackend.saying("{}")) {
-            write(
-                    "conf/debug.yaml",
-                    """
+            write("conf/debug.yaml", """
         weir: 1
         policies: [{ name: x, authenticate: { any-of: [{ jwt: { issuer: i, audience: a, jwks: "http://%s/keys" } }] } }]
         routes: [{ name: debug, match: { path: /debug }, policies: [x], to: app }]
-        """
-                            .formatted(issuer.address()));
+        """.formatted(issuer.address()));
             as("pipeline", 1, "diff conf");
             assertThat(first.json("history")).hasSize(1);
             // A fetch that the preview had begun would come first, and would have the other path.

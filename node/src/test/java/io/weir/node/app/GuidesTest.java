@@ -72,8 +72,9 @@ class GuidesTest {
                             : List.of(new Tour.Step(
                                     "cat >" + block.group(1) + " <<'EOF'\n" + block.group(2) + "EOF", "")));
         }
-        assertThat(steps).as("steps that start a node").anyMatch(step -> step.command()
-                .contains("weir node"));
+        assertThat(steps)
+                .as("steps that start a node")
+                .anyMatch(step -> step.command().contains("weir node"));
 
         boolean imports = steps.stream().anyMatch(step -> step.command().contains("weir import"));
         List<String> outputs = List.of(run(steps, shift, imports).split(END_OF_STEP, -1));
@@ -105,8 +106,7 @@ class GuidesTest {
                 .findFirst()
                 .orElseThrow()
                 .group(2);
-        String bill =
-                """
+        String bill = """
             {"month":"2027-01","lines":[{"id":"1","externalId":"c","plan":"p","corrects":"","units":1,"currency":"%s","amount":"%s"}]}""";
         Process python = new ProcessBuilder("python3", "-c", script, "--preview")
                 .redirectInput(Files.writeString(folder.resolve("bill"), bill.formatted(currency, amount))

@@ -20,8 +20,7 @@ import java.util.stream.IntStream;
 
 /** Chromium loads a page, its script and an echo over HTTP/3 from each node. */
 final class Http3Scenario {
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
         weir: 1
         certificates: [{ name: own, chain: "file:%1$s/own.pem", key: "file:%1$s/own.key" }]
         listeners:
@@ -33,8 +32,7 @@ final class Http3Scenario {
           - { name: closed, match: { path: /closed }, respond: { status: 401 } }
         """;
 
-    private static final String SCRIPT =
-            """
+    private static final String SCRIPT = """
         (async () => {
           const text = await (await fetch('/echo', { method: 'POST', body: 'x'.repeat(300000) })).text();
           const early = await fetch('/closed', { method: 'POST', body: new Blob([new Uint8Array(30e6)]) });
@@ -68,8 +66,9 @@ final class Http3Scenario {
 
                 browser.awaitText("page over h3, echo of 300000, early 401");
                 int asked = node;
-                Await.until(() -> "the connection in the metrics", () -> cluster.get(asked, "/metrics")
-                        .contains("weir_http3_connections_opened_total 1"));
+                Await.until(
+                        () -> "the connection in the metrics",
+                        () -> cluster.get(asked, "/metrics").contains("weir_http3_connections_opened_total 1"));
             }
             assertThat(site.requests())
                     .allMatch(request -> String.join(",", request.values("via")).matches("3\\.0 weir-[0-9a-f]{8}"));

@@ -67,8 +67,7 @@ final class IdleScenario {
     /** Of all types together. */
     private static final int MAX_MESSAGES_OF_PEKKO = 400;
 
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             upstreams:

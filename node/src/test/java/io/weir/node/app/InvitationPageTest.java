@@ -18,9 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class InvitationPageTest {
     @Test
     void invitesANodeAndShowsItJoining(@TempDir Path folder) throws IOException {
-        Path file = Files.writeString(
-                folder.resolve("weir.yaml"),
-                """
+        Path file = Files.writeString(folder.resolve("weir.yaml"), """
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:1" }]
                 upstreams: [{ name: app, endpoints: ["127.0.0.1:9"] }]

@@ -32,8 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code weir invite}, {@code weir join} and the authority of the nodes. {@link ProcessGrowthTest} has the package. */
 @Tag("cluster")
 class InvitationsEndToEndTest {
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:1" }]
             upstreams: [{ name: app, endpoints: ["%s"] }]
@@ -326,8 +325,9 @@ class InvitationsEndToEndTest {
         assertThat(first.cli(0, "get invitations")).contains("any");
 
         first.cli(0, "delete invitation -y " + id);
-        Await.until(() -> "a certificate for the new token", () -> !read(certificate)
-                .equals(before));
+        Await.until(
+                () -> "a certificate for the new token",
+                () -> !read(certificate).equals(before));
         assertThat(edges.get(1).node().awaitEnd()).isEqualTo(1);
         assertThat(edges.get(1).node().output()).contains("the invitation " + id + " was deleted");
         assertThat(edges.get(1).launch().awaitEnd()).isEqualTo(1);

@@ -129,8 +129,9 @@ final class InvitedMachines implements AutoCloseable {
             StringBuilder output = new StringBuilder();
             int status = CommandLine.populateCommand(
                             new JoinCommand(new NodeEnvironment(ownClock, variables, exit -> {})), arguments)
-                    .join(new ByteArrayInputStream(token.getBytes(UTF_8)), line -> output.append(line)
-                            .append('\n'));
+                    .join(
+                            new ByteArrayInputStream(token.getBytes(UTF_8)),
+                            line -> output.append(line).append('\n'));
             return new Outcome(status, output.toString());
         }
 

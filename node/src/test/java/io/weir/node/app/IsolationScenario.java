@@ -19,8 +19,7 @@ final class IsolationScenario {
     static final String[] SETTINGS = {"0:weir.isolated=refuse-credentials", "1:weir.isolated=stop"};
 
     private static final String KEY = "a-key-of-a-client";
-    private static final String GUARDED =
-            """
+    private static final String GUARDED = """
             weir: 1
             listeners: [ { name: public, address: "127.0.0.1:@PORT@" } ]
             policies: [ { name: signed-in, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } } ]

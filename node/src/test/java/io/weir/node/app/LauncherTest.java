@@ -230,9 +230,7 @@ class LauncherTest {
             Files.writeString(file, setting.substring(setting.indexOf('=') + 1) + "\n");
         }
         distribution();
-        script(
-                "machine",
-                """
+        script("machine", """
                 cd "${0%/*}"
                 exec unshare --map-root-user --mount sh -ec 'mount --bind meminfo /proc/meminfo
                     mount --bind cgroup /proc/$$/cgroup
@@ -463,9 +461,7 @@ class LauncherTest {
         Path home = folder.resolve("jdk-" + version);
         if (!Files.exists(home)) {
             script("jdk-" + version + "/release", "JAVA_VERSION=\"" + version + "\"");
-            script(
-                    "jdk-" + version + "/bin/java",
-                    """
+            script("jdk-" + version + "/bin/java", """
                     cd "${0%/jdk-*}"
                     echo >>calls
                     case $1 in
@@ -509,8 +505,9 @@ class LauncherTest {
 
     /** The launcher starts its background process before it ends, so afterwards nothing else can happen. */
     private void awaitBackground() {
-        Await.until(() -> "the end of " + processesIn(folder), () -> processesIn(folder)
-                .isEmpty());
+        Await.until(
+                () -> "the end of " + processesIn(folder),
+                () -> processesIn(folder).isEmpty());
     }
 
     private static List<ProcessHandle> processesIn(Path path) {

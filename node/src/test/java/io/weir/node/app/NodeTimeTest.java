@@ -23,8 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The date and the timers belong to a node, and not to its process. */
 @Tag("cluster")
 class NodeTimeTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             upstreams: [{ name: app, endpoints: ["%s"] }]

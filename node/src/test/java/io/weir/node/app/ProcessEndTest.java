@@ -17,8 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node as a real process that is asked to end. */
 @Tag("process")
 class ProcessEndTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners:
               - { name: public, address: "127.0.0.1:@PORT@" }

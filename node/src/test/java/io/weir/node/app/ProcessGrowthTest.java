@@ -41,8 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 class ProcessGrowthTest {
     private static final int QUOTA = 1_000_000;
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             weir: 1
             listeners:
               - { name: public, address: "0.0.0.0:8080" }

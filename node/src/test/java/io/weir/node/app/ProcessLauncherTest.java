@@ -57,17 +57,14 @@ class ProcessLauncherTest {
 
     /** The node is its own backend. */
     private List<String> arguments(int port) throws IOException {
-        Path document = Files.writeString(
-                folder.resolve("weir.yaml"),
-                """
+        Path document = Files.writeString(folder.resolve("weir.yaml"), """
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:%1$d" }]
                 upstreams: [{ name: self, endpoints: ["127.0.0.1:%1$d"] }]
                 routes:
                   - { name: there, match: { path: /there }, respond: { body: there } }
                   - { name: via, match: { path: /via }, rewrite: { prefix: /via, replacement: /there }, to: self }
-                """
-                        .formatted(port));
+                """.formatted(port));
         return List.of(
                 "node",
                 "--log-format=json",

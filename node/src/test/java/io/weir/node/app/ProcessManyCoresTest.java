@@ -17,8 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("process")
 class ProcessManyCoresTest {
     private static final Pattern TOTAL = Pattern.compile("Total +[0-9]+ +([0-9]+)");
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             upstreams: [{ name: self, endpoints: ["127.0.0.1:@PORT@"] }]

@@ -70,15 +70,12 @@ class ProcessStartTest {
 
     private List<String> classesOfAStart() throws IOException {
         List<Integer> ports = Ports.lasting(2);
-        Path document = Files.writeString(
-                folder.resolve("weir.yaml"),
-                """
+        Path document = Files.writeString(folder.resolve("weir.yaml"), """
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:%d" }]
                 upstreams: [{ name: app, endpoints: ["127.0.0.1:%d"] }]
                 routes: [{ name: app, to: app }]
-                """
-                        .formatted(ports.get(0), ports.get(1)));
+                """.formatted(ports.get(0), ports.get(1)));
         Path secret = Files.writeString(folder.resolve("secret"), Secret.text(1));
         Stream<String> settings = Stream.of(
                         "node.data-dir=" + folder.resolve("data"),

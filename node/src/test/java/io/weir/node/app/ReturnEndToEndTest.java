@@ -32,8 +32,7 @@ class ReturnEndToEndTest {
     private static final String LEAKED = "a-key-that-has-leaked";
 
     /** It has no failure limit, which responds to an unknown key with 429 while its owner is missing. */
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             consumers: [ { name: rotated, api-keys: [ { sha256: "@HASH@" } ] } ]
             listeners: [ { name: public, address: "127.0.0.1:@PORT@" } ]
@@ -76,8 +75,9 @@ class ReturnEndToEndTest {
                 return response.body().equals("third");
             });
             assertThat(get(cluster, 2, LEAKED).status()).isEqualTo(401);
-            Await.until(() -> "it is no longer listed", () -> cluster.get(0, "/v1/cluster")
-                    .contains("\"cutOff\":[]"));
+            Await.until(
+                    () -> "it is no longer listed",
+                    () -> cluster.get(0, "/v1/cluster").contains("\"cutOff\":[]"));
             assertThat(change(cluster, 0, "fourth")).doesNotContain("node-2");
         }
     }
@@ -124,8 +124,9 @@ class ReturnEndToEndTest {
                 "3:weir.node.region=ap",
                 "3:weir.node.role=edge")) {
             cluster.links.cut((from, to) -> from >= 2 != to >= 2);
-            Await.until(() -> "the region is removed", () -> cluster.get(0, "/v1/cluster")
-                    .contains("\"cutOff\":[\"node-2\",\"node-3\"]"));
+            Await.until(
+                    () -> "the region is removed",
+                    () -> cluster.get(0, "/v1/cluster").contains("\"cutOff\":[\"node-2\",\"node-3\"]"));
             Path list = changeWithMissingFile(cluster, folder);
             putMemberOfFirstGroup(cluster);
             cluster.post(0, "/v1/revocations", "{\"kind\":\"consumer\",\"value\":\"" + LEAKED + "\"}", cluster.token());
@@ -254,9 +255,11 @@ class ReturnEndToEndTest {
         }
         for (int node = 0; node < size; node++) {
             int one = node;
-            Await.until(() -> "node " + one + " has credit", () -> cluster.get(one, "/metrics")
-                    .lines()
-                    .anyMatch(line -> line.matches("weir_credit_held_ratio.* 0\\.0*[1-9].*")));
+            Await.until(
+                    () -> "node " + one + " has credit",
+                    () -> cluster.get(one, "/metrics")
+                            .lines()
+                            .anyMatch(line -> line.matches("weir_credit_held_ratio.* 0\\.0*[1-9].*")));
             assertThat(get(cluster, one, STORED).status()).isEqualTo(200);
         }
         return cluster;
@@ -271,14 +274,17 @@ class ReturnEndToEndTest {
         int other = node == 0 ? 1 : 0;
         cluster.links.isolate(node);
         Await.until(() -> "it is isolated", () -> cluster.readiness(node).contains("\"isolated\":true"));
-        Await.until(() -> "it is removed", () -> cluster.get(other, "/v1/cluster")
-                .contains("\"cutOff\":[\"node-" + node + "\"]"));
+        Await.until(
+                () -> "it is removed",
+                () -> cluster.get(other, "/v1/cluster").contains("\"cutOff\":[\"node-" + node + "\"]"));
     }
 
     private static void awaitReplacement(EmbeddedCluster cluster, int node) {
-        Await.until(() -> "another node has its seat", () -> IntStream.range(0, 4)
-                .anyMatch(other -> other != node
-                        && cluster.node(other).output().contains("node-" + node + " is no voter any more")));
+        Await.until(
+                () -> "another node has its seat",
+                () -> IntStream.range(0, 4)
+                        .anyMatch(other -> other != node
+                                && cluster.node(other).output().contains("node-" + node + " is no voter any more")));
     }
 
     private static int someCore(Path folder, int except) {

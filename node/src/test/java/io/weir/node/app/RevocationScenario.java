@@ -21,8 +21,7 @@ final class RevocationScenario {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String LOST = "a-key-that-was-revoked-under-load";
     private static final String KEPT = "a-key-of-somebody-else";
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners:
               - { name: public, address: "127.0.0.1:@PORT@" }
@@ -61,8 +60,9 @@ final class RevocationScenario {
             System.out.println("revoked on three nodes under load, answered after " + millis + " ms");
         }
         assertThat(hammer.failures()).isEmpty();
-        assertThat(hammer.answers()).isNotEmpty().allSatisfy(response -> assertThat(response.status())
-                .isEqualTo(200));
+        assertThat(hammer.answers())
+                .isNotEmpty()
+                .allSatisfy(response -> assertThat(response.status()).isEqualTo(200));
         theAuditLogNamesWhoDidIt(cluster);
     }
 

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Publishers of address lists allow few downloads. */
 @Tag("cluster")
 class SharedListEndToEndTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             policies: [{ name: listed, address: { deny: ["%s"] } }]

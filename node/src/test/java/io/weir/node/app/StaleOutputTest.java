@@ -50,9 +50,10 @@ class StaleOutputTest {
         compile(module, goal);
         discard();
 
-        Stream<String> gone = MODULES.stream().flatMap(each -> GOALS.stream()
-                .filter(made -> !Files.exists(checkout.resolve(classFile(each, made))))
-                .map(made -> each + " " + made));
+        Stream<String> gone = MODULES.stream()
+                .flatMap(each -> GOALS.stream()
+                        .filter(made -> !Files.exists(checkout.resolve(classFile(each, made))))
+                        .map(made -> each + " " + made));
         assertThat(String.join("; ", gone.toList())).isEqualTo(expected);
     }
 

@@ -28,8 +28,7 @@ final class TrafficScenario {
     /** Before and after each event. */
     private static final int RESPONSES = 300;
 
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners:
               - { name: public, address: "127.0.0.1:@PORT@" }

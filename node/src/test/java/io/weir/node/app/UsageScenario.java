@@ -17,8 +17,7 @@ import java.util.stream.IntStream;
 /** Three nodes: a report by consumer from any node equals what the backend has counted. */
 final class UsageScenario {
     private static final int CONSUMERS = 50;
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             upstreams: [{ name: app, endpoints: ["%s"] }]
@@ -63,8 +62,9 @@ final class UsageScenario {
                 .collect(Collectors.groupingBy(
                         request -> request.field("X-Consumer-Name").orElseThrow(), Collectors.counting()));
         assertThat(counted).hasSize(CONSUMERS);
-        Await.until(() -> reported(cluster, node) + " becomes " + counted, () -> reported(cluster, node)
-                .equals(counted));
+        Await.until(
+                () -> reported(cluster, node) + " becomes " + counted,
+                () -> reported(cluster, node).equals(counted));
     }
 
     private static Map<String, Long> reported(NodeCluster cluster, int node) {

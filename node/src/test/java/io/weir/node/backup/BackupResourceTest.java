@@ -60,8 +60,7 @@ class BackupResourceTest {
 
     @Test
     void readsTheSecretOfAStoredBackupAndIgnoresUnknownFieldsOfItsHead() throws Exception {
-        String stored =
-                """
+        String stored = """
                 {"head":{"format":2,"created":"2027-01-04T00:00:00Z","revision":0,"missing":[],"index":7,"secret":"AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=\\n","later":1}}
                 {"entry":{"set":"vault","id":"kind/name","text":"AX0Uk0bL9VjHh3St2NQbXX+iSLd/YQ9mkKxeR/Y7KizqvOtEDvNFw1xd"}}
                 {"end":true}

@@ -210,11 +210,7 @@ class BackupWriterTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             folder: /x                                                 | backups[0].passphrase
             passphrase: my own passphrase, folder: /x                  | backups[0].passphrase
             passphrase: 'env:P'                                        | an absolute path, or s3

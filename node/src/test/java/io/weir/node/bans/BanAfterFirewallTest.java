@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("process")
 class BanAfterFirewallTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
         weir: 1
         listeners: [{ name: public, address: "127.0.0.1:0" }]
         policies:

@@ -43,8 +43,7 @@ class CacheEndToEndTest {
     private static final int ROUNDS = Scale.of(14, 400);
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners:
               - { name: public, address: "127.0.0.1:@PORT@" }

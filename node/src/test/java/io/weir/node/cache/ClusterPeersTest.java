@@ -82,8 +82,7 @@ final class ClusterPeersTest {
                   - { name: cache, cache: { memory: 16MiB, max-entry: 4MiB } }
                 routes:
                   - { name: all, match: { path: /** }, policies: [ cache ], to: origin }
-                """
-                .formatted(backend.address());
+                """.formatted(backend.address());
     }
 
     private static String answer(String body) {
@@ -187,13 +186,12 @@ final class ClusterPeersTest {
     /** Whether all members have done it. */
     private static boolean purge(List<Node> nodes, AtomicInteger version, int round, Random random) throws Exception {
         version.set(round);
-        Purge purge =
-                switch (random.nextInt(4)) {
-                    case 0 -> new Purge(Purge.Kind.TAG, "t");
-                    case 1 -> new Purge(Purge.Kind.PREFIX, "http://example.com/k");
-                    case 2 -> new Purge(Purge.Kind.ALL, "");
-                    default -> new Purge(Purge.Kind.URL, "http://example.com/k0");
-                };
+        Purge purge = switch (random.nextInt(4)) {
+            case 0 -> new Purge(Purge.Kind.TAG, "t");
+            case 1 -> new Purge(Purge.Kind.PREFIX, "http://example.com/k");
+            case 2 -> new Purge(Purge.Kind.ALL, "");
+            default -> new Purge(Purge.Kind.URL, "http://example.com/k0");
+        };
         Purged purged = nodes.get(random.nextInt(nodes.size()))
                 .purges
                 .purge(purge)

@@ -20,8 +20,7 @@ public final class FrozenFetchScenario {
     private static final int READERS = 30;
     private static final String PATH = "/halting";
     private static final String HALF = "0123456789abcdef".repeat(16 * 1024);
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             upstreams: [{ name: origin, endpoints: ["%s"] }]

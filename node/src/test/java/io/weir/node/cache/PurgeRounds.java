@@ -122,8 +122,10 @@ final class PurgeRounds {
         switch (random.nextInt(all ? 4 : 3)) {
             case 0 -> purge(node, "url=" + coded(path), resource -> resource == one);
             case 1 ->
-                purge(node, "prefix=" + coded(prefix), resource -> origin.path(resource)
-                        .startsWith(prefix));
+                purge(
+                        node,
+                        "prefix=" + coded(prefix),
+                        resource -> origin.path(resource).startsWith(prefix));
             case 2 -> purge(node, "tag=" + tag, resource -> origin.tag(resource).equals(tag));
             default -> purge(node, "all=true", resource -> true);
         }

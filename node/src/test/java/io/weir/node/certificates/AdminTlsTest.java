@@ -207,8 +207,10 @@ class AdminTlsTest {
                     .allSatisfy(event -> assertThat(event.outcome()).isEqualTo(401));
         }
         if (drain == 200) {
-            assertThat(node.audit.events).last().satisfies(event -> assertThat(event.who())
-                    .isEqualTo(who.equals("admin") ? "cn=boss,o=acme" : "spiffe://example.com/operator"));
+            assertThat(node.audit.events)
+                    .last()
+                    .satisfies(event -> assertThat(event.who())
+                            .isEqualTo(who.equals("admin") ? "cn=boss,o=acme" : "spiffe://example.com/operator"));
         }
     }
 

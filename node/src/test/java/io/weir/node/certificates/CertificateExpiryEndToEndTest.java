@@ -23,8 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class CertificateExpiryEndToEndTest {
     private static final TestCa CA = TestCa.root("cluster");
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             upstreams: [{ name: bank, endpoints: ["127.0.0.1:1"], tls: { trust: "file:bank.pem" } }]
@@ -60,8 +59,9 @@ class CertificateExpiryEndToEndTest {
     }
 
     private static void awaitIn(EmbeddedCluster cluster, int node, String path, String part) {
-        Await.until(() -> part + " in " + cluster.get(node, path), () -> cluster.get(node, path)
-                .contains(part));
+        Await.until(
+                () -> part + " in " + cluster.get(node, path),
+                () -> cluster.get(node, path).contains(part));
     }
 
     @Test
@@ -115,8 +115,9 @@ class CertificateExpiryEndToEndTest {
             cluster.startUnready(1);
 
             Await.until(() -> cluster.readiness(1), () -> cluster.readiness(1).contains("own-1.pem) expired at"));
-            Await.until(() -> cluster.readiness(0), () -> cluster.readiness(0)
-                    .contains("the node CN=weir-node expired at"));
+            Await.until(
+                    () -> cluster.readiness(0),
+                    () -> cluster.readiness(0).contains("the node CN=weir-node expired at"));
             Await.until(() -> "its warning", () -> cluster.node(1).output().contains("waits for a usable certificate"));
             assertThat(cluster.readiness(0)
                             + cluster.readiness(1)
@@ -157,8 +158,9 @@ class CertificateExpiryEndToEndTest {
             assertThat(cluster.get(0, "/v1/status")).doesNotContain("the certificate of node-0");
 
             next.leaf("weir-node").both().issue().write(folder, "own-1");
-            Await.until(() -> cluster.get(0, "/v1/status"), () -> !cluster.get(0, "/v1/status")
-                    .contains("weir.cluster.tls"));
+            Await.until(
+                    () -> cluster.get(0, "/v1/status"),
+                    () -> !cluster.get(0, "/v1/status").contains("weir.cluster.tls"));
         }
     }
 }

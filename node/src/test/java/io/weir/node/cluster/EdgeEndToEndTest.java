@@ -40,8 +40,7 @@ class EdgeEndToEndTest {
     private static final int OTHER_EDGE = 2;
 
     private static final String KEY = "a-key-that-somebody-lost";
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners:
               - { name: public, address: "127.0.0.1:@PORT@" }
@@ -168,8 +167,9 @@ class EdgeEndToEndTest {
         assertThat(stored.statusCode()).as(stored.body()).isBetween(200, 202);
         document += "certificates:\n  - { name: site, uploaded: true }\n";
         change(CORE, "second");
-        Await.until(() -> "it is loaded", () -> cluster.get(OTHER_EDGE, "/v1/certificates")
-                .contains("example.com"));
+        Await.until(
+                () -> "it is loaded",
+                () -> cluster.get(OTHER_EDGE, "/v1/certificates").contains("example.com"));
     }
 
     /** The core node orders, and the authority reaches only edge nodes. */
@@ -245,8 +245,9 @@ class EdgeEndToEndTest {
             get(client % 3, "/learned", "");
             get(client % 3, "/cookie", "");
             String learned = get(EDGE, "/learned", header).body();
-            Await.until(() -> "one endpoint", () -> bodies("/learned", header).stream()
-                    .allMatch(learned::equals));
+            Await.until(
+                    () -> "one endpoint",
+                    () -> bodies("/learned", header).stream().allMatch(learned::equals));
             Answer assigned = get(EDGE, "/cookie", "");
             String cookie = assigned.headers().getOrDefault("set-cookie", "").split(";", 2)[0];
             assertThat(bodies("/cookie", "Cookie: " + cookie + "\r\n")).containsOnly(assigned.body());
@@ -301,8 +302,9 @@ class EdgeEndToEndTest {
     }
 
     private void crashOfAllStopsNothing() {
-        Await.until(() -> "all admit", () -> bodies("/limit", "X-Client: a\r\n").stream()
-                .allMatch("ok"::equals));
+        Await.until(
+                () -> "all admit",
+                () -> bodies("/limit", "X-Client: a\r\n").stream().allMatch("ok"::equals));
         cluster.node(EDGE).kill();
         cluster.node(OTHER_EDGE).kill();
         assertThat(get(CORE, "/limit", "X-Client: b\r\n").status()).isEqualTo(200);
@@ -311,10 +313,12 @@ class EdgeEndToEndTest {
         assertThat(get(CORE, "/change", "").body()).isEqualTo("alone");
         Await.until(() -> "they are removed", () -> roles(CORE).size() == 1);
         assertThat(change(CORE, "complete")).isEmpty();
-        Await.until(() -> "usage names both crashes", () -> json(cluster.get(CORE, "/v1/usage"))
-                .path("crashes")
-                .findValuesAsText("node")
-                .containsAll(List.of("node-1", "node-2")));
+        Await.until(
+                () -> "usage names both crashes",
+                () -> json(cluster.get(CORE, "/v1/usage"))
+                        .path("crashes")
+                        .findValuesAsText("node")
+                        .containsAll(List.of("node-1", "node-2")));
     }
 
     private int claimed() {

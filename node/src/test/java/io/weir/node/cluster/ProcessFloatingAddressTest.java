@@ -249,8 +249,10 @@ class ProcessFloatingAddressTest {
         }
 
         private void awaitOwnAddresses() {
-            Await.until(() -> "each node has its own address", () -> NODES.stream()
-                    .allMatch(node -> holders(ADDRESSES.get(node)).equals(List.of(node))));
+            Await.until(
+                    () -> "each node has its own address",
+                    () -> NODES.stream()
+                            .allMatch(node -> holders(ADDRESSES.get(node)).equals(List.of(node))));
         }
 
         private void startNodes() throws IOException, GeneralSecurityException {

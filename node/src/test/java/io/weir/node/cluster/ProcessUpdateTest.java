@@ -49,8 +49,7 @@ class ProcessUpdateTest {
     private static final List<String> CONSUMERS = List.of("configured", "stored");
     private static final BigDecimal COST = new BigDecimal("0.25");
     private static final String USAGE = "{\"usage\":{\"prompt_tokens\":50,\"completion_tokens\":100}}";
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             upstreams:
@@ -69,8 +68,7 @@ class ProcessUpdateTest {
               - { name: model, match: { path: /chat/completions }, policies: [keys, month, monthly, prepaid], to: model }
               - { name: app, match: { path: /app }, to: app }
             """;
-    private static final String ONE_QUOTA =
-            """
+    private static final String ONE_QUOTA = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             policies: [{ name: month, rate-limit: { key: "header:X-Session", quota: { requests: 100, per: month } } }]
@@ -204,7 +202,8 @@ class ProcessUpdateTest {
         String name = "node-" + node;
         links.isolate(node);
         Await.until(
-                () -> "the removal of " + name, () -> !RecordTexts.decode(cluster.get(1, "/v1/cluster"), JsonNode.class)
+                () -> "the removal of " + name,
+                () -> !RecordTexts.decode(cluster.get(1, "/v1/cluster"), JsonNode.class)
                         .path("members")
                         .findValuesAsText("name")
                         .contains(name));
@@ -272,8 +271,9 @@ class ProcessUpdateTest {
                     read(cluster, "/v1/limits?policy=month&key=" + consumer).at("/quota/spent") + " requests",
                     budget(cluster, "monthly", consumer),
                     budget(cluster, "prepaid", consumer));
-            Await.until(() -> consumer + " has " + expected + ", not " + account.get(), () -> account.get()
-                    .equals(expected));
+            Await.until(
+                    () -> consumer + " has " + expected + ", not " + account.get(),
+                    () -> account.get().equals(expected));
         }
     }
 
@@ -289,12 +289,14 @@ class ProcessUpdateTest {
     }
 
     private static void awaitSessions(ProcessCluster cluster, int node, List<String> sessions) {
-        Await.until(() -> "sessions " + sessions + " at node " + node, () -> endpoints(cluster, node)
-                .equals(sessions));
+        Await.until(
+                () -> "sessions " + sessions + " at node " + node,
+                () -> endpoints(cluster, node).equals(sessions));
         Supplier<String> list =
                 () -> cluster.send(node, "GET", "/v1/sessions?upstream=app", "").body();
-        Await.until(() -> "all sessions in the list of node " + node + ": " + list.get(), () -> list.get()
-                .matches("(?s).*\"count\" ?: ?" + SESSIONS + "\\b.*"));
+        Await.until(
+                () -> "all sessions in the list of node " + node + ": " + list.get(),
+                () -> list.get().matches("(?s).*\"count\" ?: ?" + SESSIONS + "\\b.*"));
     }
 
     private static void revoke(ProcessCluster cluster, int through, String consumer) {
@@ -312,8 +314,11 @@ class ProcessUpdateTest {
                 () -> cluster.tryPut(through, configuration.replace("@CHANGE@", text))
                                 .statusCode()
                         == 200);
-        Await.until(() -> "all have " + text, () -> IntStream.range(0, size)
-                .allMatch(node -> get(cluster, node, "/change", 0).body().equals(text)));
+        Await.until(
+                () -> "all have " + text,
+                () -> IntStream.range(0, size)
+                        .allMatch(
+                                node -> get(cluster, node, "/change", 0).body().equals(text)));
     }
 
     private static List<String> endpoints(ProcessCluster cluster, int node) {

@@ -35,8 +35,7 @@ final class CallerGateway implements AutoCloseable {
     static final String EMPTY = "weir: 1\nlisteners: [{ name: public, address: '127.0.0.1:@PORT@' }]\n";
 
     private static final String SECRET = "0123456789abcdef".repeat(2);
-    private static final String BASE =
-            """
+    private static final String BASE = """
             weir: 1
             defaults:
               currency: EUR

@@ -150,10 +150,7 @@ class CombinationsEndToEndTest {
     /** One object on each line. {@code byLine} gets the start of each, up to its name. */
     private static String text(List<Combination> combinations, Map<String, Combination> byLine) {
         Map<String, StringBuilder> sections = new TreeMap<>();
-        sections.put(
-                "routes",
-                new StringBuilder(
-                        """
+        sections.put("routes", new StringBuilder("""
                   - { name: relay, match: { listeners: [relay], path: /** }, priority: 1, to: app }
                   - { name: of-plan, match: { path: /of-plan }, policies: [keys], to: app }
                 """));

@@ -17,8 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class CompressedRangesTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
           - { name: plain, match: { path: /plain }, policies: [cache, compress], to: backend }
           - { name: steps, match: { path: /steps }, policies: [steps, cache, compress], to: backend }
         policies:

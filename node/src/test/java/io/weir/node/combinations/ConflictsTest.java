@@ -30,16 +30,11 @@ class ConflictsTest {
                   - { name: a, %s }
                   - { name: b, %s }
                 routes: [{ name: r, policies: [keys, a, b], to: u%s }]
-                """
-                .formatted(first, second == null ? "hsts: {}" : second, route == null ? "" : ", " + route);
+                """.formatted(first, second == null ? "hsts: {}" : second, route == null ? "" : ", " + route);
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             rate-limit: { key: "header:x_team", rate: 1/s }  | rewrite: { request: { headers: { set: { X-Team: "{consumer.name}" } } } } | | rejects | "b" sets the header X-Team after "a"
             rate-limit: { key: "header:X-Team", rate: 1/s }  | rewrite: { request: { headers: { rename: { X-A: X-Team } } } }            | | rejects | sets the header X-Team
             concurrency: { key: "query:team", max: 1 }       | rewrite: { request: { query: { set: { team: red } } } }                   | | rejects | sets the parameter team
@@ -74,10 +69,7 @@ class ConflictsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             mcp: {}                                          | transform: { request: { body: [{ merge: { a: 1 } }] } }                   | | rejects | changes the body
             models: { routes: [{ model: m, to: u }] }        | | request-headers: { set: { Authorization: literal } }                      | warns   | to all its providers
             mcp: {}                                          | decompress: {}                                                            | | accepts |
@@ -107,8 +99,7 @@ class ConflictsTest {
 
     @Test
     void subjectsOfTwoIssuersThatShareACountGetAWarning() {
-        String text =
-                """
+        String text = """
                 weir: 1
                 policies:
                   - { name: two, authenticate: { any-of: [{ jwt: { issuer: ["https://a.example.com", "https://b.example.com"], audience: x } }] } }

@@ -117,8 +117,7 @@ class FeaturesTogetherEndToEndTest {
 
     @Test
     void tenantsThatAServerOrATokenNamesGetTheirOwnCachedResponses() {
-        configure(
-                """
+        configure("""
                 policies:
                   - { name: ask, ext-authz: { upstream: authz, timeout: 30s } }
                   - { name: tenants, authenticate: { any-of: [{ api-key: { header: X-Key } }], forward: { X-Team: "{consumer.metadata.team}" } } }
@@ -147,8 +146,7 @@ class FeaturesTogetherEndToEndTest {
     @Test
     @NeedsFeature(MODELS)
     void theTeamThatAServerSetsPaysAndIsJudged() {
-        configure(
-                """
+        configure("""
                 policies:
                   - { name: ask, ext-authz: { upstream: authz, timeout: 30s } }
                   - { name: teams, budget: { key: "header:X-Team", balance: 2, PRICES } }
@@ -166,8 +164,7 @@ class FeaturesTogetherEndToEndTest {
 
     @Test
     void aRuleJudgesTheHeaderThatTheBackendGets() {
-        configure(
-                """
+        configure("""
                 policies: [KEYS, { name: own, authorize: { cel: "request.headers['x-tenant'] == consumer.name" } }]
                 routes: [{ name: r, policies: [keys, own], to: app }]
                 """);
@@ -179,8 +176,7 @@ class FeaturesTogetherEndToEndTest {
 
     @Test
     void aCacheThatIsKeyedByTheCallerSharesNothingOfIt() {
-        configure(
-                """
+        configure("""
                 policies:
                   - { name: in-query, authenticate: { any-of: [{ api-key: { query: k } }] } }
                   - { name: by-key, cache: { key: { query: [k, shared] } } }
@@ -203,8 +199,7 @@ class FeaturesTogetherEndToEndTest {
 
     @Test
     void aCostCountsAlthoughARewriteHidesItFromTheClient() {
-        configure(
-                """
+        configure("""
                 policies:
                   - { name: costly, rate-limit: { key: all, quota: { requests: 20, per: year }, cost: { response-header: X-Cost } } }
                   - { name: hide, rewrite: { response: [{ headers: { remove: [X-Cost] } }] } }
@@ -219,8 +214,7 @@ class FeaturesTogetherEndToEndTest {
     @Test
     @NeedsFeature(MODELS)
     void noSpellingOfAPricedOperationPassesAsAnotherOne() {
-        configure(
-                """
+        configure("""
                 policies: [{ name: spent, budget: { key: all, balance: 0, PRICES, other-operations: ["POST /v1/**"] } }]
                 routes: [{ name: r, policies: [spent], to: app }]
                 """);
@@ -237,8 +231,7 @@ class FeaturesTogetherEndToEndTest {
     @Test
     void aCustomersKeyIsNoSecondCredentialWhereNothingNamesIt() {
         gateway.store(Gateway.CUSTOMER, "customer", Map.of("groups", List.of("portal")));
-        configure(
-                """
+        configure("""
                 policies:
                   - KEYS
                   - { name: both, authenticate: { all-of: [{ api-key: { header: X-Key } }, { api-key: { header: X-Second } }] } }
@@ -247,16 +240,16 @@ class FeaturesTogetherEndToEndTest {
                   - { name: a, match: { path: /a }, policies: [both], to: app }
                   - { name: b, match: { path: /b }, policies: [keys, unbanned], to: app }
                 """);
-        assertThat(Stream.of("bob", "customer").map(second -> get("ann", "/a", "X-Second: " + Gateway.keyOf(second))
-                        .status()))
+        assertThat(Stream.of("bob", "customer")
+                        .map(second -> get("ann", "/a", "X-Second: " + Gateway.keyOf(second))
+                                .status()))
                 .containsExactly(200, 403);
         assertThat(get("customer", "/b").status()).isEqualTo(403);
     }
 
     @Test
     void aHeaderThatWasOnlyRemovedIsStillAKey() {
-        configure(
-                """
+        configure("""
                 policies:
                   - KEYS
                   - { name: by-key, rate-limit: { key: "header:X-Key", quota: { requests: 1, per: year } } }
@@ -276,8 +269,7 @@ class FeaturesTogetherEndToEndTest {
     @Test
     @NeedsFeature(MODELS)
     void aValueThatTheGatewayLacksOrHasRenamedIsNotTheClientsToChoose() {
-        configure(
-                """
+        configure("""
                 policies:
                   - { name: no-value, authenticate: { any-of: [{ api-key: { header: X-Key } }], forward: { X-Team: "{consumer.metadata.none}" } } }
                   - { name: tenants, authenticate: { any-of: [{ api-key: { header: X-Key } }], forward: { X-Team: "{consumer.metadata.team}" } } }
@@ -307,8 +299,7 @@ class FeaturesTogetherEndToEndTest {
 
     @Test
     void aServerJudgesTheDecodedBodyOrNone() {
-        configure(
-                """
+        configure("""
                 policies:
                   - { name: ask, ext-authz: { upstream: authz, timeout: 30s, body: 64KiB } }
                   - { name: plain, decompress: {} }
@@ -363,14 +354,12 @@ class FeaturesTogetherEndToEndTest {
     void aWebSocketEndsWhenItsConsumerIsMovedAndDisabled() {
         try (TestBackend echo = WebSocketBackend.echo();
                 WireClient client = gateway.client()) {
-            configure(
-                    """
+            configure("""
                       - { name: echo, endpoints: ["%s"] }
                     policies: [KEYS]
                     routes: [{ name: r, policies: [keys], to: echo }]
                     consumers: [{ name: moved, api-keys: [{ sha256: %s }] }]
-                    """
-                            .formatted(echo.address(), Hashes.sha256(Gateway.keyOf("moved"))));
+                    """.formatted(echo.address(), Hashes.sha256(Gateway.keyOf("moved"))));
             gateway.send(
                     client,
                     request(
@@ -394,8 +383,7 @@ class FeaturesTogetherEndToEndTest {
 
     @Test
     void aCustomerReachesOnlyWhatNamesItWhateverItsGroupsAndAlsoWithoutPlans() {
-        String routes =
-                """
+        String routes = """
                 policies:
                   - KEYS
                   - { name: reads, authorize: { method: GET } }
@@ -408,10 +396,10 @@ class FeaturesTogetherEndToEndTest {
                   - { name: sold, match: { path: /sold }, policies: [keys], to: app }
                   - { name: internal, match: { path: /internal }, policies: [keys], to: app }
                 """
-                        + Stream.of("reads", "known", "not-banned", "not-free", "beta", "white")
-                                .map(rule -> "  - { name: %s, match: { path: /%s }, policies: [keys, %s], to: app }\n"
-                                        .formatted(rule, rule, rule))
-                                .collect(Collectors.joining());
+                + Stream.of("reads", "known", "not-banned", "not-free", "beta", "white")
+                        .map(rule -> "  - { name: %s, match: { path: /%s }, policies: [keys, %s], to: app }\n"
+                                .formatted(rule, rule, rule))
+                        .collect(Collectors.joining());
         Supplier<List<String>> reached =
                 () -> Stream.of("sold", "internal", "reads", "known", "not-banned", "not-free", "beta", "white")
                         .filter(route -> get("customer", "/" + route).status() != 403)
@@ -440,13 +428,11 @@ class FeaturesTogetherEndToEndTest {
                     connection.socket().close();
                 });
                 WireClient client = gateway.client()) {
-            configure(
-                    """
+            configure("""
                       - { name: slow, endpoints: ["%s"] }
                     policies: [KEYS, { name: prepaid, budget: { key: consumer, balance: 50, PRICES } }]
                     routes: [{ name: r, policies: [keys, prepaid], to: slow }]
-                    """
-                            .formatted(slow.address()));
+                    """.formatted(slow.address()));
             Supplier<String> budget = () -> {
                 JsonNode view =
                         gateway.get("/v1/budgets?policy=prepaid&key=ann").at("/budgets/0");
@@ -473,9 +459,7 @@ class FeaturesTogetherEndToEndTest {
     void providersGetNeitherTheSecretsNorTheHostOfTheRouteAndAMirrorGetsOneCopy() {
         String policy =
                 "policies: [{ name: providers, models: { routes: [{ model: m, to: [{ upstream: failing }, { upstream: spare }] }] } }]\n";
-        HttpResponse<String> adapted = gateway.tryConfigure(
-                policy
-                        + """
+        HttpResponse<String> adapted = gateway.tryConfigure(policy + """
                 apis:
                   - name: chat
                     path: /chat
@@ -510,8 +494,7 @@ class FeaturesTogetherEndToEndTest {
     @Test
     @NeedsFeature(MODELS)
     void aProvidersKeyGoesOnlyWithTheOperationsThatTheRouteIsFor() {
-        configure(
-                """
+        configure("""
                 policies:
                   - { name: small, models: { routes: [{ model: m, to: keyed }] } }
                   - { name: company, budget: { key: all, balance: 100, PRICES, other-operations: ["GET /paid/v1/batches/**"] } }
@@ -560,8 +543,7 @@ class FeaturesTogetherEndToEndTest {
     @Test
     @NeedsFeature(MODELS)
     void oneBudgetCoversAllRoutesAndExplainAgreesWithIt() {
-        String document =
-                """
+        String document = """
                 policies: [{ name: ceiling, budget: { key: %s, balance: 2, PRICES } }]
                 routes:
                   - { name: a, match: { path: /v1/** }, policies: [ceiling], to: app }
@@ -590,8 +572,7 @@ class FeaturesTogetherEndToEndTest {
 
     @Test
     void aRouteThatClientsCanChooseBesideThatOfAPlanGetsAWarning() {
-        String document =
-                """
+        String document = """
                 policies: [KEYS]
                 routes:
                   - { name: testers, match: { path: /shop/**, headers: { X-Canary: always } }, policies: [keys], to: spare }
@@ -604,8 +585,7 @@ class FeaturesTogetherEndToEndTest {
 
     @Test
     void aRepetitionIsReplayedWithAnotherKeyInTheQueryAndUsesNoQuota() {
-        configure(
-                """
+        configure("""
                 policies:
                   - { name: in-query, authenticate: { any-of: [{ api-key: { query: key } }] } }
                   - { name: once, idempotency: {} }
@@ -614,8 +594,7 @@ class FeaturesTogetherEndToEndTest {
                 consumers:
                   - { name: one, plan: three, api-keys: [{ sha256: %s }, { sha256: %s }] }
                   - { name: two, plan: three, api-keys: [{ sha256: %s }] }
-                """
-                        .formatted(Hashes.sha256("old"), Hashes.sha256("new"), Hashes.sha256("other")));
+                """.formatted(Hashes.sha256("old"), Hashes.sha256("new"), Hashes.sha256("other")));
         BiFunction<String, String, String> pay = (key, id) -> {
             Result result = send("", "POST /pay?a=1&key=" + key, "{}", "Idempotency-Key: " + id);
             return result.status() + (result.received.isEmpty() ? "" : " sent");
@@ -634,8 +613,7 @@ class FeaturesTogetherEndToEndTest {
     @Test
     @NeedsFeature(PORTAL)
     void noVisitOfAPortalIsCountedForAConsumer() {
-        configure(
-                """
+        configure("""
                 policies:
                   - KEYS
                   - { name: login, authenticate: { any-of: [{ jwt: { issuer: "https://id.example.com", audience: portal, secret: "file:ROUTE_SECRET" } }] } }

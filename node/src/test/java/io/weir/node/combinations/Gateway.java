@@ -75,8 +75,7 @@ final class Gateway implements AutoCloseable {
 
     /** Puts listeners and upstreams before the rest, and fills in the names of files. */
     String document(String rest) {
-        StringBuilder text = new StringBuilder(
-                """
+        StringBuilder text = new StringBuilder("""
                 weir: 1
                 listeners:
                   - { name: public, address: "127.0.0.1:@PORT@" }

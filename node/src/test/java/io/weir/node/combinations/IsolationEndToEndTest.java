@@ -207,12 +207,10 @@ class IsolationEndToEndTest {
                 policies.append(ban("b" + number, "key: " + key));
                 policies.append(cause.policy.isEmpty() ? "" : "  - { name: p" + number + ", " + cause.policy + " }\n");
                 routes.append(("  - { name: r#, match: { path: /#/** }, " + cause.route + " }\n").replace("#", number));
-                routes.append(
-                        """
+                routes.append("""
                       - { name: moved#, match: { path: /#-moved }, to: app }
                       - { name: probe#, match: { path: /#-probe }, policies: [key, b#], to: app }
-                    """
-                                .replace("#", number));
+                    """.replace("#", number));
             }
         }
         String document =
@@ -269,10 +267,8 @@ class IsolationEndToEndTest {
                         + """
                 routes: [{ name: main, match: { path: /main }, policies: [token, %s], to: app }, { name: sold, match: { path: /sold }, policies: [key], to: app }]
                 plans: [{ name: metered, routes: ["*sold"], price: { unit: 1 } }]
-                """
-                                .formatted(ofMain && !onListener ? name : "")));
-        String part =
-                """
+                """.formatted(ofMain && !onListener ? name : "")));
+        String part = """
             weir: 1
             policies:
               - { name: own-issuer, authenticate: { consumer-groups: [shop], other-routes: keep, any-of: [{ JWT } }] } }
@@ -282,11 +278,7 @@ class IsolationEndToEndTest {
             """;
         String customer = "customer-" + number;
         gateway.cluster.send(
-                0,
-                "PUT",
-                "/v1/consumers/" + customer,
-                "application/json",
-                """
+                0, "PUT", "/v1/consumers/" + customer, "application/json", """
             {"plan":"metered","api-keys":[{"sha256":"%s"}]}""".formatted(Hashes.sha256(customer)));
         assertThat(gateway.putPart(gateway.cluster.token(), part.formatted("", "")))
                 .isEqualTo(200);
@@ -323,9 +315,7 @@ class IsolationEndToEndTest {
     @Test
     void aChangeWithoutNewAccessServesNoRequestThatWasDenied() {
         List<String> secrets = List.of("a".repeat(32), "b".repeat(32));
-        String document = gateway.document(
-                "",
-                """
+        String document = gateway.document("", """
               - { name: office, address: { allow: [127.0.0.0/8] } }
               - { name: staff, authorize: { consumer: ann } }
               - { name: local, authenticate: { any-of: [{ jwt: { issuer: idp, secret: "SIGNING" } }] } }
@@ -336,8 +326,7 @@ class IsolationEndToEndTest {
               - { name: staff, match: { path: /staff }, policies: [key, staff], to: app }
               - { name: local, match: { path: /local }, policies: [local], to: app }
               - { name: issued, match: { path: /issued }, policies: [issued], to: app }
-            """
-                        .replace("SIGNING", gateway.file("one", secrets.get(0))));
+            """.replace("SIGNING", gateway.file("one", secrets.get(0))));
         Map<String, List<String>> choices = Map.of(
                 "trusted: [127.0.0.1]",
                 List.of("trusted: []", "trusted: [127.0.0.1, 198.51.100.0/24]"),
@@ -409,8 +398,7 @@ class IsolationEndToEndTest {
 
     @Test
     void aWayAroundAGuardOrAPriceGetsAWarning() {
-        String routes =
-                """
+        String routes = """
             routes:
               - { name: guarded, match: { path: /o/v2/** }, policies: [key, guard], to: app }
               - { name: way, match: { path: /o/v1/** }, %s, to: app }
@@ -433,11 +421,7 @@ class IsolationEndToEndTest {
                 "request-limits: { body: 1KiB }",
                 "rate-limit: { key: consumer, rate: 100/s, cost: 5 }");
         gateway.cluster.send(
-                0,
-                "PUT",
-                "/v1/consumers/payer",
-                "application/json",
-                """
+                0, "PUT", "/v1/consumers/payer", "application/json", """
             {"plan":"metered","api-keys":[{"sha256":"%s"}]}""".formatted(Hashes.sha256("payer")));
         ways.forEach((way, text) -> guards.forEach(guard -> {
             HttpResponse<String> change =

@@ -56,8 +56,7 @@ class RightCallerEndToEndTest {
 
     @Test
     void usersOfOneApplicationDoNotShareResponsesThatDependOnTheirTokens() {
-        gateway.configure(
-                """
+        gateway.configure("""
               - { name: of-app, authenticate: { any-of: [{ JWT, consumer: { claim: azp } } }] } }
               - { name: passed, authenticate: { forward-credentials: true, any-of: [{ JWT, from: { header: Token }, consumer: { claim: azp } } }] } }
               - { name: own, cache: { key: { consumer: true } } }
@@ -78,8 +77,7 @@ class RightCallerEndToEndTest {
 
     @Test
     void routesAndVersionsThatShareAUrlHaveTheirOwnCachedResponses() {
-        gateway.configure(
-                """
+        gateway.configure("""
               - { name: by-id, cache: { key: { query: [id] } } }
               - { name: plain, cache: {} }
             routes:
@@ -102,8 +100,7 @@ class RightCallerEndToEndTest {
 
     @Test
     void onlyACallersOwnLimitsGetItBanned() {
-        gateway.configure(
-                """
+        gateway.configure("""
               - { name: greedy, ban: { key: consumer, after: 2, within: 1h, on: [429] } }
               - { name: of-all, rate-limit: { key: all, quota: { requests: 1, per: year } } }
               - { name: of-address, rate-limit: { key: address, quota: { requests: 1, per: year } } }
@@ -123,14 +120,11 @@ class RightCallerEndToEndTest {
 
     @Test
     void guessesBanTheirAddressAndNotTheOwnerOfTheName() {
-        cluster.configure(gateway.document(
-                "guessers",
-                """
+        cluster.configure(gateway.document("guessers", """
               - { name: guessers, ban: { after: 4, within: 1h, on: [401] } }
               - { name: password, authenticate: { failure-limit: { failures: 1, per: 1d }, any-of: [{ basic: { users: "%s" } }] } }
             routes: [{ name: login, match: { path: /login }, policies: [password], respond: { body: ok } }]
-            """
-                        .formatted(gateway.users("bob"))));
+            """.formatted(gateway.users("bob"))));
         // Behind a translator, each IPv4 address has a limit of its own.
         for (int stranger = 1; stranger <= 10; stranger++) {
             assertThat(gateway.get("/login", sentBy("64:ff9b::198.51.100." + stranger), basic("bob", "guess"))
@@ -152,9 +146,7 @@ class RightCallerEndToEndTest {
 
     @Test
     void aRollbackLiftsTheBansThatItsChangeHasCaused() {
-        String right = gateway.document(
-                "clumsy",
-                """
+        String right = gateway.document("clumsy", """
               - { name: clumsy, ban: { after: 2, within: 1h, on: [401, 404, 410], for: 1d } }
             routes:
               - { name: orders, match: { path: /orders }, to: app }
@@ -186,8 +178,7 @@ class RightCallerEndToEndTest {
 
     @Test
     void bansKnowCallersByTheNamesThatAdminsUse() {
-        gateway.configure(
-                """
+        gateway.configure("""
               - { name: abusers, ban: { key: consumer, after: 2, within: 1h, on: [4xx], allow-consumers: [monitor] } }
               - { name: guest, authenticate: { any-of: [{ anonymous: { consumer: bob } }] } }
             routes:
@@ -218,8 +209,7 @@ class RightCallerEndToEndTest {
 
     @Test
     void anUnverifiedAddressNamesNobody() {
-        gateway.configure(
-                """
+        gateway.configure("""
               - { name: by-mail, authenticate: { any-of: [{ JWT, consumer: { claim: email } } }] } }
               - { name: boss, authorize: { claim: { name: email, value: ada@example.com } } }
               - { name: required, authenticate: { any-of: [{ JWT, required-claims: { email: ada@example.com } } }] } }
@@ -246,8 +236,7 @@ class RightCallerEndToEndTest {
 
     @Test
     void theClaimsOfATeamsIssuerDoNotReachTheCountsOfOthers() {
-        gateway.configure(
-                """
+        gateway.configure("""
               - { name: per-team, rate-limit: { key: "claim:team", quota: { requests: 1, per: year } } }
             routes:
               - { name: main, match: { path: /main }, policies: [token, per-team], to: app }
@@ -261,8 +250,7 @@ class RightCallerEndToEndTest {
 
     @Test
     void aTeamCannotResetTheCountsOfAnother() {
-        gateway.configure(
-                """
+        gateway.configure("""
               - { name: by-team, rate-limit: { key: "claim:team", quota: { requests: 1, per: year } } }
               - { name: of-lab, authenticate: { consumer-groups: [lab], other-routes: keep, any-of: [{ JWT } }] } }
             routes: [{ name: lab, match: { path: /lab }, policies: [of-lab, by-team], to: app }]
@@ -277,9 +265,7 @@ class RightCallerEndToEndTest {
 
     @Test
     void aTeamChangesNoPriceAndNoCountOfOthers() {
-        String main = gateway.document(
-                "logins",
-                """
+        String main = gateway.document("logins", """
               - { name: logins, ban: { on: [401], count-on-listener: false } }
               - { name: of-backend, rate-limit: { key: all, rate: 100/s } }
               - { name: of-team, rate-limit: { key: "metadata:team", rate: 100/s } }
@@ -290,8 +276,7 @@ class RightCallerEndToEndTest {
             plans: [{ name: metered, routes: ["*"], price: { unit: 1 } }]
             """);
         cluster.configure(main);
-        String part =
-                """
+        String part = """
             weir: 1
             policies: [{ name: own, rate-limit: { key: consumer, rate: 1000/s, cost: 100 } }]
             routes: [{ name: shop-cart, match: { path: /shop/** }, policies: [key, %s], to: app }]
@@ -349,8 +334,7 @@ class RightCallerEndToEndTest {
                 .atStartOfDay()
                 .toInstant(ZoneOffset.UTC);
         cluster.clock.setTo(month.plus(Duration.ofHours(36)));
-        gateway.configure(
-                """
+        gateway.configure("""
               - { name: reported, rate-limit: { key: consumer, rate: 1000/s, cost: { response-header: X-Cost } } }
             routes: [{ name: sold, match: { path: /sold }, policies: [key, reported], to: app }]
             plans: [{ name: gold, routes: [sold], price: { fixed: 310, unit: 1 } }]
@@ -378,8 +362,9 @@ class RightCallerEndToEndTest {
                 () -> gateway.billOf("acme").path("days").asInt() == days - 9);
 
         cluster.send(0, "PUT", "/v1/consumers/acme", "application/json", customer.formatted("Gold"));
-        Await.until(() -> "the unknown plan in the status", () -> cluster.get(0, "/v1/status")
-                .contains("is that of 1 stored consumer"));
+        Await.until(
+                () -> "the unknown plan in the status",
+                () -> cluster.get(0, "/v1/status").contains("is that of 1 stored consumer"));
     }
 
     private static WireMessage portal(String method, String call, String login, String json) {
@@ -393,9 +378,7 @@ class RightCallerEndToEndTest {
 
     @Test
     void aChangeNamesThePayingCompaniesWhoseOwnersItLocksOut() {
-        String document = gateway.document(
-                "",
-                """
+        String document = gateway.document("", """
             routes:
               - { name: portal, match: { path: /portal/** }, policies: [token], portal: { plans: [silver], company-claim: org } }
               - { name: sold, match: { path: /sold }, policies: [key], to: app }
@@ -419,24 +402,24 @@ class RightCallerEndToEndTest {
 
     @Test
     void aResponseForAnExchangedTokenIsSharedOnlyIfItSaysSo() {
-        gateway.configure(
-                """
+        gateway.configure("""
               - { name: of-all, cache: {} }
             routes: [{ name: me, match: { path: /me/** }, policies: [token, of-all], to: exchanging }]
             """);
-        Map.of("must-revalidate", 2, "public", 1).forEach((directive, bodies) -> assertThat(Stream.of("cy", "dan")
-                        .map(user -> gateway.get(
-                                        "/me/" + directive, gateway.bearer(user), "Control: max-age=60, " + directive)
-                                .body())
-                        .distinct())
-                .hasSize(bodies));
+        Map.of("must-revalidate", 2, "public", 1)
+                .forEach((directive, bodies) -> assertThat(Stream.of("cy", "dan")
+                                .map(user -> gateway.get(
+                                                "/me/" + directive,
+                                                gateway.bearer(user),
+                                                "Control: max-age=60, " + directive)
+                                        .body())
+                                .distinct())
+                        .hasSize(bodies));
     }
 
     @Test
     void rollbacksOfConsumersAndRolloutsLiftTheirBans() {
-        String right = gateway.document(
-                "hasty",
-                """
+        String right = gateway.document("hasty", """
               - { name: hasty, ban: { after: 2, within: 1h, on: [4xx] } }
             routes: [{ name: shop, match: { path: /shop }, policies: [key], to: app }]
             """);
@@ -466,9 +449,7 @@ class RightCallerEndToEndTest {
 
     @Test
     void clientsOfARemovedVersionAreNotBanned() {
-        String both = gateway.document(
-                "picky",
-                """
+        String both = gateway.document("picky", """
               - { name: picky, ban: { after: 2, within: 1h, on: [4xx] } }
             apis: [{ name: v, path: /v, versioning: { by: "header:V" }, versions: [{ name: v1, default: true, to: app }, { name: v2, to: app }] }]
             """);
@@ -489,14 +470,12 @@ class RightCallerEndToEndTest {
 
     @Test
     void aTeamSetsNoPricesForABudgetOfOthers() {
-        gateway.configure(
-                """
+        gateway.configure("""
               - { name: prepaid, budget: { key: consumer, balance: 50 } }
               - { name: priced, budget: { key: consumer, amount: 50, per: month, prices: { m: { input: 1, output: 1 } } } }
             routes: [{ name: chat, match: { path: /chat }, policies: [key, prepaid, priced], to: app }]
             """);
-        String part =
-                """
+        String part = """
             weir: 1
             policies: [{ name: own, budget: { key: consumer, amount: 9, per: day, prices: { m: { input: 900, output: 900 } } } }]
             routes: [{ name: shop-chat, match: { path: /shop/** }, policies: [key, %s], to: app }]
@@ -513,8 +492,7 @@ class RightCallerEndToEndTest {
 
     @Test
     void aCostIsFreeOnlyIfAllItsPartsAreKnown() {
-        gateway.configure(
-                """
+        gateway.configure("""
               - { name: parts, rate-limit: { key: consumer, rate: 1000/s, cost: { response-json: [/zero, /missing] } } }
             routes: [{ name: sold, match: { path: /sold }, policies: [key, parts], to: app }]
             plans: [{ name: metered, routes: [sold], price: { unit: 1 } }]
@@ -534,8 +512,7 @@ class RightCallerEndToEndTest {
 
     @Test
     void subjectsOfTwoIntrospectionServersAreTwoCallers() {
-        gateway.configure(
-                """
+        gateway.configure("""
               - name: asked
                 authenticate:
                   any-of:

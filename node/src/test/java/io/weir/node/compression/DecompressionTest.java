@@ -33,15 +33,12 @@ final class DecompressionTest {
     @BeforeAll
     void start() {
         backend = TestBackend.saying("taken");
-        gateway = TestGateway.single(Documents.to(backend)
-                .route("policies: [plain, json]")
-                .more(
-                        """
+        gateway = TestGateway.single(
+                Documents.to(backend).route("policies: [plain, json]").more("""
                         policies:
                           - { name: plain, decompress: { max-size: 200KiB, max-ratio: 50 } }
                           - { name: json, validate: { json: {} } }
-                        """)
-                .toString());
+                        """).toString());
     }
 
     @AfterAll

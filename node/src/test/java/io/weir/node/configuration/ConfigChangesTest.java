@@ -49,8 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class ConfigChangesTest {
     private static final String HASH = "$pbkdf2-sha256$i=4096$c2FsdHNhbHQ$ZiMD/VuDIBLM8rT9ZlFkcm8vO44PH2jtvpsH6s4pwvU";
-    private static final String MAIN =
-            """
+    private static final String MAIN = """
         weir: 1 # a private remark
         upstreams:
           - name: orders
@@ -365,8 +364,7 @@ class ConfigChangesTest {
     @Test
     void aScopeDeniesWhatItDoesNotList() {
         String[] token = tokenOfShop("listed");
-        String main = MAIN
-                + """
+        String main = MAIN + """
                 policies:
                   - {name: login, authenticate: {any-of: [{api-key: {header: X-Key}}]}}
                   - {name: boss, authorize: {cel: "consumer.name == 'shop-chief'"}}
@@ -488,13 +486,14 @@ class ConfigChangesTest {
     private void awaitRollback(Runnable meanwhile) {
         Await.until(() -> "the rollback", () -> {
             meanwhile.run();
-            return members.stream().allMatch(member -> member.node
-                    .config
-                    .live()
-                    .configuration()
-                    .parts()
-                    .pending()
-                    .isEmpty());
+            return members.stream()
+                    .allMatch(member -> member.node
+                            .config
+                            .live()
+                            .configuration()
+                            .parts()
+                            .pending()
+                            .isEmpty());
         });
     }
 

@@ -22,8 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Files that change under running nodes: lists, rules, the configuration file and the access log. */
 @Tag("cluster")
 class FilesEndToEndTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             policies: [{ name: list, address: { deny: ["file:deny.txt"] } }]
@@ -103,8 +102,7 @@ class FilesEndToEndTest {
                 .write(folder, "brief");
         ca.leaf("a.test").issue().write(folder, "lasting");
         Path page = Files.writeString(folder.resolve("page.html"), "old page");
-        String first =
-                """
+        String first = """
                 weir: 1
                 certificates: [{ name: a, chain: "file:brief.pem", key: "file:brief.key" }]
                 listeners: [{ name: public, address: "127.0.0.1:@PORT@", policies: [pages] }]

@@ -18,8 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @NeedsFeature(MODELS)
 class PartScopeTest {
     private static final AdminCaller TEAM = new AdminCaller("team", AdminRole.VIEWER, "", "shop");
-    private static final String MAIN =
-            """
+    private static final String MAIN = """
             weir: 1
             listeners: [{ name: web, address: "127.0.0.1:8080", policies: [doorman] }]
             upstreams:
@@ -82,10 +81,7 @@ class PartScopeTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     hosts: [shop.test]                | hosts: [shop.test]            |
                     hosts: [shop.test]                | hosts: [shop.test, bank.test] | the host bank.test
                     hosts: [shop.test]                | path: /cart                   | all hosts
@@ -98,10 +94,7 @@ class PartScopeTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     paths: [/]                       | to: orders                  | use the upstream orders
                     paths: [/], upstreams: [orders]  | to: orders                  |
                                                      | to: orders                  |
@@ -125,10 +118,7 @@ class PartScopeTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     consumer-groups: [a]                       | name: shop-x, groups: [a]                        |
                     consumer-groups: [a]                       | name: shop-x, groups: [a, b]                     | with these groups (expected groups among a)
                     consumer-groups: [a]                       | name: shop-x                                     | without groups
@@ -150,10 +140,7 @@ class PartScopeTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     [read, write] | [read]        |
                     [read]        | [read, write] | add scopes to api-keys
                     """)
@@ -164,10 +151,7 @@ class PartScopeTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     upstreams: [{ name: u, endpoints: ['a:1'] }]                                   | an endpoint of the upstream orders
                     upstreams: [{ name: u, endpoints: ['a:3'] }]                                   |
                     upstreams: [{ name: u, endpoints: ['unix:/run/admin'] }]                       | begin to use unix:/run/admin
@@ -186,10 +170,7 @@ class PartScopeTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     listeners: [{ name: l, address: '127.0.0.1:1' }]                                   | change listeners
                     plans: [{ name: own, routes: free-orders }]                                        | change plans
                     """)
@@ -198,10 +179,7 @@ class PartScopeTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     client-id: one | client-id: two |
                     a.test         | b.test         | begin to use env:ID
                     env:ID         | env:OTHER      | begin to use env:OTHER
@@ -213,10 +191,7 @@ class PartScopeTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     status: 200 | status: 204 |
                     path: /r    | path: /s    | use the upstream orders
                     rate: 1/s   | rate: 2/s   | use the upstream orders
@@ -232,10 +207,7 @@ class PartScopeTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     paths: [/]                     | r      | keys, own         | input: 1 | input: 0       |
                     paths: [/]                     | r      | keys, own, wallet | input: 1 | input: 0       | for the budget wallet
                     paths: [/]                     | r      | keys, own, wallet | amount: 1 | amount: 2     |

@@ -20,8 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which routes the patterns and tags of a plan select, and who may change that. */
 @NeedsFeature(PORTAL)
 class PlanSelectionTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             upstreams: [{ name: u, endpoints: ["a:1"] }]
             policies:
@@ -41,10 +40,7 @@ class PlanSelectionTest {
             """;
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             routes: "*"                           | get-order put-order
             routes: [get-*, get-order, wiki]      | get-order wiki
             tags: Order book                      | get-order put-order
@@ -59,10 +55,7 @@ class PlanSelectionTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             routes: post-*                | "post-*" matches no name in routes
             routes: /a/**                 | a name, in which * stands for any text
             tags: wrote                   | no route has the tag "wrote"; did you mean write?

@@ -35,8 +35,7 @@ class ConsumersEndToEndTest {
     private static final int CORE = 0;
     private static final int EDGE = 1;
     private static final TestKey ISSUER = TestKey.of("ES256", "k");
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             policies:
@@ -92,13 +91,11 @@ class ConsumersEndToEndTest {
     }
 
     private void authenticateByEachCredential() {
-        String json =
-                """
+        String json = """
                 {"plan": "gold", "external-id": "cus_1", "metadata": {"seats": 3, "tier": "x"}, "api-keys": [{"sha256": "%s"}],
-                 "basic": {"username": "a", "password": "%s"}, "jwt": [{"issuer": "https://id", "subject": "client"}]}"""
-                        .formatted(
-                                Sha256.hex("acme"),
-                                "$argon2id$v=19$m=256,t=2,p=1$c29tZXNhbHQ$nf65EOgLrQMR/uIPnA4rEsF5h7TKyQwu9U1bMCHGi/4");
+                 "basic": {"username": "a", "password": "%s"}, "jwt": [{"issuer": "https://id", "subject": "client"}]}""".formatted(
+                        Sha256.hex("acme"),
+                        "$argon2id$v=19$m=256,t=2,p=1$c29tZXNhbHQ$nf65EOgLrQMR/uIPnA4rEsF5h7TKyQwu9U1bMCHGi/4");
         String token = ISSUER.sign(Map.of("iss", "https://id", "aud", "weir", "sub", "client", "exp", 4_000_000_000L));
         List<String> credentials = List.of(
                 "X-Key: acme",
@@ -114,8 +111,9 @@ class ConsumersEndToEndTest {
         assertThat(get(EDGE, "/seats", "X-Key: acme").status()).isEqualTo(403);
         change("PATCH", "acme", "{\"disabled\": true}");
         assertThat(credentials).allSatisfy(one -> assertThat(who(CORE, one)).isEqualTo("401"));
-        Await.until(() -> cluster.get(CORE, "/v1/audit"), () -> cluster.get(CORE, "/v1/audit")
-                .contains("consumer acme: changed disabled"));
+        Await.until(
+                () -> cluster.get(CORE, "/v1/audit"),
+                () -> cluster.get(CORE, "/v1/audit").contains("consumer acme: changed disabled"));
         assertThat(cluster.get(CORE, "/v1/config/parts")).contains("\"revision\":1");
     }
 
@@ -239,8 +237,9 @@ class ConsumersEndToEndTest {
         assertThat(response.statusCode()).as(response.body()).isIn(200, 201);
         // A node that was too slow to confirm it is named.
         if (response.headers().firstValue("Weir-Missing").isPresent()) {
-            Await.until(() -> "the edge node has it", () -> cluster.get(EDGE, "/v1/consumers/" + name)
-                    .equals(response.body()));
+            Await.until(
+                    () -> "the edge node has it",
+                    () -> cluster.get(EDGE, "/v1/consumers/" + name).equals(response.body()));
         }
     }
 

@@ -37,8 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class IdentityEndToEndTest {
     private static final String JSON = "application/json";
     private static final String FORMER = "acme \\(former [0-9a-f]{12}\\)";
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             webhooks: [{ name: listed, events: [quota.exhausted, consumer.*] }]
@@ -155,10 +154,12 @@ class IdentityEndToEndTest {
         assertThat(bill.path("next").asText()).isEmpty();
         assertThat(List.of(requests(former), requests("acme"))).containsExactly(6, 4);
         assertThat(consumers("/v1/usage?by=consumer&outcome=forwarded")).containsExactlyInAnyOrder("acme", former);
-        Await.until(() -> "all spending", () -> get("/v1/spend?by=consumer&" + since)
-                .path("rows")
-                .findValuesAsText("cost")
-                .equals(List.of("3.00", "2.00")));
+        Await.until(
+                () -> "all spending",
+                () -> get("/v1/spend?by=consumer&" + since)
+                        .path("rows")
+                        .findValuesAsText("cost")
+                        .equals(List.of("3.00", "2.00")));
         assertThat(consumers("/v1/spend?by=consumer&" + since)).containsExactly("", "acme", former);
         assertThat(get("/v1/apis/shop/versions").at("/versions/0/callers").findValuesAsText("name"))
                 .containsExactly(former);

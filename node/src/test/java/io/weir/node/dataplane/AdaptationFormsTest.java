@@ -50,8 +50,7 @@ final class AdaptationFormsTest {
                           from: v2
                           request:  [ { rename: { from: /customer, to: /customerId } } ]
                           response: [ { rename: { from: /customerId, to: /customer } } ]
-                """
-                .formatted(address, more, by, api);
+                """.formatted(address, more, by, api);
     }
 
     private static String json(String fields, String body) {
@@ -60,11 +59,7 @@ final class AdaptationFormsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             path        |                               | /orders/v1/7?a=b    | X-A: b                                       | /orders/v2/7?a=b        | X-A      | b     | a path
             path        |                               | /orders/v1          | X-A: b                                       | /orders/v2              | X-A      | b     | and nothing behind it
             path        | , rewrite: { strip-prefix: /orders/v2 } | /orders/v1/7 | X-A: b                                     | /7                      | X-A      | b     | as clients of v2 are rewritten
@@ -329,8 +324,7 @@ final class AdaptationFormsTest {
     /** First v1 has a deployment of its own, then only v2 is there: no client of v1 notices. */
     @Test
     void aVersionIsMigratedUnderLoadWithoutAFailedRequest() throws InterruptedException {
-        String direct =
-                """
+        String direct = """
                 weir: 1
                 listeners: [ { name: public, address: 127.0.0.1:0, protocols: [http/1.1, h2c] } ]
                 upstreams:

@@ -178,8 +178,7 @@ final class BalancingOnTheWireTest {
 
     @Test
     void aRouteSharesItsTrafficByWeights() {
-        String routes =
-                """
+        String routes = """
                   - { name: split, match: { path: /split }, to: [{ upstream: backend, weight: 1 }, { upstream: more, weight: 0 }] }
                 """;
         try (TestBackend one = TestBackend.saying("one");

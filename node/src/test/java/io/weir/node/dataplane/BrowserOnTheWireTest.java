@@ -32,8 +32,7 @@ final class BrowserOnTheWireTest {
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome");
 
     /** Tells {@code /done} what it saw. */
-    private static final String PAGE =
-            """
+    private static final String PAGE = """
             <!doctype html><meta charset="utf-8"><title>Weir</title><script>
             const socket = new Promise((done, failed) => {
               const all = [];
@@ -133,25 +132,19 @@ final class BrowserOnTheWireTest {
 
     private static String document(
             String scheme, TestBackend pages, TestBackend sockets, TestBackend events, GrpcBackend calls) {
-        Documents document = Documents.to(pages)
-                .more(
-                        """
+        Documents document = Documents.to(pages).more("""
                           - { name: socket, match: { path: /socket }, to: sockets }
                           - { name: events, match: { path: /events }, to: events }
                           - { name: calls, match: { path: /%s/** }, to: calls, policies: [web] }
                         policies:
                           - { name: web, grpc-web: {} }
-                        """
-                                .formatted(RawCalls.SERVICE));
+                        """.formatted(RawCalls.SERVICE));
         String text = (scheme.equals("https") ? document.tls("", "own") : document).toString();
-        return text.replace(
-                "routes:",
-                """
+        return text.replace("routes:", """
                   - { name: sockets, endpoints: ["%s"] }
                   - { name: events, endpoints: ["%s"] }
                   - { name: calls, protocol: h2, endpoints: ["%s"] }
-                routes:"""
-                        .formatted(sockets.address(), events.address(), calls.address()));
+                routes:""".formatted(sockets.address(), events.address(), calls.address()));
     }
 
     private Process open(String url) throws IOException {

@@ -26,9 +26,7 @@ class ChallengeResponsesTest {
         TestCertificates certificates = new TestCertificates()
                 .answer("open-1_X", "open-1_X.thumbprint")
                 .put("shop", CA.leaf("example.com").issue());
-        gateway = TestGateway.start(
-                certificates.ports(),
-                """
+        gateway = TestGateway.start(certificates.ports(), """
                 weir: 1
                 listeners:
                   - { name: public, address: "127.0.0.1:0" }
@@ -48,10 +46,7 @@ class ChallengeResponsesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         GET    | /.well-known/acme-challenge/open-1_X    | 200 | before redirects and policies
         GET    | /.well-known/acme-challenge/open-1_X?a  | 200 | what follows is no part of the token
         GET    | /.well-known/acme-challenge/./open-1_X  | 200 | paths are compared in their final form

@@ -24,8 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class ConversionPairingsTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
               - { name: xml, match: { path: /xml }, policies: [xml], to: backend }
               - { name: soap, match: { path: /soap }, policies: [soap], to: backend }
               - { name: served, match: { path: /served }, policies: [served], to: backend }

@@ -24,9 +24,7 @@ final class HttpsPoliciesTest {
             new TestCertificates().put("own", CA.leaf("example.com").issue());
 
     private static TestGateway gateway(TestBackend backend, String redirect, String hsts, String trusted) {
-        return TestGateway.start(
-                CERTIFICATES.ports(),
-                """
+        return TestGateway.start(CERTIFICATES.ports(), """
                 weir: 1
                 certificates: [{ name: own, chain: "file:own.pem", key: "file:own.key" }]
                 listeners:
@@ -41,8 +39,7 @@ final class HttpsPoliciesTest {
                   - { name: both, match: { path: "/both/**" }, policies: [hsts, signed-in, redirect], to: backend }
                   - { name: told, match: { path: "/told/**" }, policies: [hsts], to: backend }
                   - { name: in, match: { path: "/in/**" }, policies: [signed-in, hsts], to: backend }
-                """
-                        .formatted(trusted, backend.address(), redirect, hsts));
+                """.formatted(trusted, backend.address(), redirect, hsts));
     }
 
     private static WireClient secure(TestGateway gateway) {
@@ -50,10 +47,7 @@ final class HttpsPoliciesTest {
     }
 
     @ParameterizedTest(name = "{0} {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             {}                          | /both/x         | example.com      | 308 | https://example.com/both/x            | as it is
             {}                          | /both/x?a=b&c   | example.com:8080 | 308 | https://example.com/both/x?a=b&c      | the plain port is not that of HTTPS
             { status: 301, port: 8443 } | /both/          | Example.COM      | 301 | https://example.com:8443/both/        | status and port as said
@@ -152,10 +146,7 @@ final class HttpsPoliciesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             {}                                                             | max-age=31536000
             { max-age: 30d, include-subdomains: true }                     | max-age=2592000; includeSubDomains
             { max-age: 365d, include-subdomains: true, preload: true }     | max-age=31536000; includeSubDomains; preload

@@ -23,8 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class OwnFieldsTest {
     private static final String TRUSTING = ", trusted: [127.0.0.0/8]";
 
-    private static final String POLICIES =
-            """
+    private static final String POLICIES = """
             policies:
               - { name: headers, headers: { request: { set: { X-Forwarded-Proto: https, X-Tenant: route, X-Consumer-Name: nobody }, remove: [x-forwarded-for] } } }
               - { name: rewrite, rewrite: { request: { headers: { set: { X-Forwarded-Host: "shop-{request.host}", X-Tenant: "{request.host}" }, remove: [X-Forwarded-For] } } } }
@@ -33,8 +32,7 @@ final class OwnFieldsTest {
               - { name: keys, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } }
             consumers:
               - { name: acme, api-keys: [{ sha256: %s }] }
-            """
-                    .formatted(Hashes.sha256("key"));
+            """.formatted(Hashes.sha256("key"));
 
     private static Message echo(Message request) {
         StringBuilder seen = new StringBuilder();
@@ -110,14 +108,12 @@ final class OwnFieldsTest {
     @ParameterizedTest
     @EnumSource(AnyWire.class)
     void aClientGetsEachFieldOnce(AnyWire down) {
-        String document =
-                """
+        String document = """
                   - { name: set, match: { path: /set }, response-headers: { set: { Via: "1.1 shop", Content-Type: text/x-shop } }, to: backend }
                   - { name: removed, match: { path: /removed }, response-headers: { remove: [Via] }, to: backend }
                   - { name: fixed, match: { path: /fixed }, response-headers: { set: { Content-Type: text/x-shop } }, respond: { status: 200, body: hi } }
                   - { name: refused, match: { path: /refused }, policies: [keys], response-headers: { set: { Content-Type: text/x-shop } }, to: backend }
-                """
-                        + POLICIES;
+                """ + POLICIES;
         try (TestBackend backend = AnyWire.HTTP_1_1.backend(
                         request -> Message.of("200", "hi", "via", "1.1 inner", "content-type", "text/plain"));
                 TestGateway gateway = TestGateway.single(Documents.to(backend)
@@ -142,8 +138,7 @@ final class OwnFieldsTest {
 
     @Test
     void answersOfVersionsSayWhatTheyDependOn() {
-        String apis =
-                """
+        String apis = """
                 apis:
                   - { name: h, path: /h, versioning: { by: "header:X-Version" }, policies: [stored], versions: [{ name: v1, to: backend, default: true }, { name: v2, to: backend }] }
                   - { name: m, path: /m, versioning: { by: media-type }, policies: [stored], versions: [{ name: v1, to: backend, default: true }, { name: v2, to: backend }] }

@@ -23,8 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("wire")
 final class PathSpellingsTest {
-    private static final String ROUTES =
-            """
+    private static final String ROUTES = """
               - { name: admin, match: { path: "/app/admin/**" }, policies: [in, admins], to: backend }
               - { name: secret, match: { path: /app/secret }, policies: [in, admins], to: backend }
               - { name: item, match: { path: "/app/items/{id}" }, policies: [in, items], to: backend }
@@ -59,8 +58,7 @@ final class PathSpellingsTest {
             consumers:
               - { name: boss, groups: [admins], api-keys: [{ sha256: %s }] }
               - { name: user, plan: free, api-keys: [{ sha256: %s }] }
-            """
-                    .formatted(Hashes.sha256("boss"), Hashes.sha256("user"));
+            """.formatted(Hashes.sha256("boss"), Hashes.sha256("user"));
 
     private TestBackend backend;
     private TestGateway gateway;
@@ -72,15 +70,12 @@ final class PathSpellingsTest {
                 .listener(AnyWire.LISTENER)
                 .more(ROUTES)
                 .toString()
-                .replace(
-                        "routes:\n",
-                        """
+                .replace("routes:\n", """
                           - name: strict
                             endpoints: ["%s"]
                             paths: { case: sensitive, trailing-slash: significant, encoded-slash: kept, parameters: significant }
                         routes:
-                        """
-                                .formatted(backend.address())));
+                        """.formatted(backend.address())));
     }
 
     @AfterAll

@@ -31,8 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("wire")
 final class PathsAsSentTest {
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0", protocols: [http/1.1, h2c] }]
             upstreams:
@@ -97,10 +96,7 @@ final class PathsAsSentTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             /t/open/.             | same
             /t/secret/.           | 400
             /b/./x                | same

@@ -50,8 +50,7 @@ final class ProcessMemoryTest {
                 routes:
                   - { name: bodies, match: { path: /bodies }, policies: [ whole ], to: origin }
                   - { name: all, match: { path: /** }, policies: [ cache ], to: origin }
-                """
-                .formatted(backend.address());
+                """.formatted(backend.address());
     }
 
     private static String answer(String body) {

@@ -29,8 +29,7 @@ class RemovedRevisionsTest {
             consumers: [{ name: ann, api-keys: [{ sha256: "%3$s" }] }, { name: %1$s }]
             policies: [{ name: login, authenticate: { any-of: [{ api-key: { header: X-Key } }] } }, { name: small, compress: {} }]
             routes: [{ name: %1$s, policies: [login, small], to: %1$s }]
-            """
-                .formatted(name, backend.address(), Hashes.sha256("secret"));
+            """.formatted(name, backend.address(), Hashes.sha256("secret"));
     }
 
     @ParameterizedTest

@@ -19,8 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Conditions beyond host and path, redirects by parts, and items of a split that have their own action. */
 @Tag("wire")
 class RouteConditionsTest {
-    private static final String ROUTES =
-            """
+    private static final String ROUTES = """
     weir: 1
     listeners:
       - name: public
@@ -111,10 +110,7 @@ class RouteConditionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             GET /empty          | X: 1                      | 503
             GET /off            | X: 1                      | 503
             GET /m              | X: 1                      | get

@@ -19,8 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Regular expressions, cookies and priorities in matches, and the paths that backends and redirects get. */
 @Tag("wire")
 class RoutePatternsTest {
-    private static final String ROUTES =
-            """
+    private static final String ROUTES = """
     weir: 1
     listeners: [{ name: public, address: "127.0.0.1:0" }]
     upstreams: [{ name: b, endpoints: ["BACKEND"] }]
@@ -91,10 +90,7 @@ class RoutePatternsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
     /items/7 | /got/7
     /items/x | items
     /items/1 | one
@@ -106,10 +102,7 @@ class RoutePatternsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
     /tail | /got/
     /tail/a/b%20c | /got/a/b%20c
     /tail../x | 400
@@ -120,10 +113,7 @@ class RoutePatternsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
     /t/a&b | Host: Acme.test:80 | /t/a&b?id=a%26b&t=acme
     /t/a | Host: 1.test | /t/a
     /c | Cookie: a=2; beta=1; c=3 | beta
@@ -139,10 +129,7 @@ class RoutePatternsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
     /admin/a.css | 403
     /Admin/a.css | 403
     /ADMIN/x | 403
@@ -165,10 +152,7 @@ class RoutePatternsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
     /img/https://host/%61.jpg | /img/https://host/a.jpg
     //host/admin// | /host/admin//
     //strip//a///b | /a///b
@@ -180,9 +164,7 @@ class RoutePatternsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock = """
+    @CsvSource(delimiter = '|', textBlock = """
     /x | Host: base | /base/x
     / | Host: base | /base
     /strip | Host: a | /
@@ -192,10 +174,7 @@ class RoutePatternsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
     /r1/x | /x
     /r1//other.test?a=1 | /other.test?a=1
     /r2/x | https://n.test/x?a=1
@@ -227,11 +206,7 @@ class RoutePatternsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
     path: /users/:id | warning | did you mean /users/{id}?
     path: / | warning | write /**
     path: /a/(.+) | warning | { regex: '^/a/(.+)' }
@@ -258,11 +233,7 @@ class RoutePatternsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
                     { regex: '^/(.*)/$' }   | redirect: { location: /n } | /a/x/ | /a/x
                     { regex: '^/a/(.*)/$' } | redirect: { location: /n } | /a/x/ | /a/x
                     { regex: '[^/]$' }      | redirect: { location: /n } | /a/x  | /a/x/
@@ -284,8 +255,7 @@ class RoutePatternsTest {
 
     @Test
     void checkWarnsOfHabitsFromNginx() {
-        String document =
-                """
+        String document = """
                 weir: 1
                 upstreams:
                   - { name: u, endpoints: [a:1], sticky: { cookie: s } }
@@ -306,18 +276,14 @@ class RoutePatternsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             s                            | s                            | true
             s                            | { name: s, same-site: strict } | true
             { name: s, path: /shop }     | { name: s, path: /blog }     | false
             s                            | t                            | false
             """)
     void onlyTheUpstreamsOfOneSplitMayShareAStickyCookie(String shop, String blog, boolean warns) {
-        String document =
-                """
+        String document = """
                 weir: 1
                 upstreams:
                   - { name: shop, endpoints: [a:1], sticky: { cookie: %1$s } }

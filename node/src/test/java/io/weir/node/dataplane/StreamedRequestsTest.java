@@ -35,8 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("wire")
 final class StreamedRequestsTest {
     private static final String CHUNKED = "Transfer-Encoding: chunked\r\n\r\n";
-    private static final String POLICIES =
-            """
+    private static final String POLICIES = """
             policies:
               - { name: plain, decompress: { max-size: 400KiB, max-ratio: 100 } }
               - { name: lines, transform: { request: { accept: [application/x-ndjson], to: application/json }, max-body: 64KiB } }
@@ -158,11 +157,7 @@ final class StreamedRequestsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             lines | application/x-ndjson | {"a":"1"}NL{"a"  | :"2"}NL
             csv   | text/csv             | aNL1NL"2         | "NL
             """)

@@ -17,10 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("wire")
 final class VersionNamedOnceTest {
     @ParameterizedTest(name = "{0}: {1} with {2} is answered {3}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             header:X-Version | /a      |                                                    | 200
             header:X-Version | /a      | X-Version: v3                                      | 401
             header:X-Version | /a      | X_Version: v3                                      | 400
@@ -38,8 +35,7 @@ final class VersionNamedOnceTest {
             media-type       | /a      | Accept: application/vnd.x.v2+json;Content-Type: application/json | 200
             """)
     void onlyTheVersionThatWasChosenIsAskedFor(String by, String target, String fields, int status) {
-        String document =
-                """
+        String document = """
                 weir: 1
                 listeners: [ { name: public, address: 127.0.0.1:0 } ]
                 upstreams: [ { name: shop, endpoints: [ "%s" ] } ]

@@ -37,8 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("cluster")
 class ExplainEndToEndTest {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             upstreams:
@@ -173,9 +172,10 @@ class ExplainEndToEndTest {
         get(1, "/shop/b;s=hidden?key=of-acme");
         get(1, "/shop/c?key=of-beta");
         get(1, "/shop/d", "X-Canary: 1");
-        Await.result(log -> "all four are recorded: " + log, () -> cluster.get(0, "/v1/logs"), log -> Stream.of(
-                        "/shop/a", "/shop/b", "/shop/c", "/shop/d")
-                .allMatch(log::contains));
+        Await.result(
+                log -> "all four are recorded: " + log,
+                () -> cluster.get(0, "/v1/logs"),
+                log -> Stream.of("/shop/a", "/shop/b", "/shop/c", "/shop/d").allMatch(log::contains));
         assertThat(whatIf(document).changes()).isEmpty();
 
         WhatIfReport report = whatIf(document.replace("2/d", "9/h")
@@ -201,8 +201,9 @@ class ExplainEndToEndTest {
                         .changed())
                 .isEqualTo(3);
         assertThat(whatIf(document.replace("X-Canary", "X-New")).warnings())
-                .satisfiesExactly(secret -> assertThat(secret).contains("x-cdn-secret"), unknown -> assertThat(unknown)
-                        .contains("x-new"));
+                .satisfiesExactly(
+                        secret -> assertThat(secret).contains("x-cdn-secret"),
+                        unknown -> assertThat(unknown).contains("x-new"));
     }
 
     private WhatIfReport whatIf(String text) throws IOException {
@@ -247,8 +248,9 @@ class ExplainEndToEndTest {
                                 == 200);
                 assertThat(get(0, "/pool").body() + get(1, "/pool").body()).isEqualTo("addedadded");
                 assertThat(cluster.get(1, "/v1/registrations")).contains("\"zone\":\"\",\"region\":\"eu\"");
-                Await.until(() -> "it is listed", () -> cluster.get(1, "/v1/upstreams")
-                        .contains(added.address()));
+                Await.until(
+                        () -> "it is listed",
+                        () -> cluster.get(1, "/v1/upstreams").contains(added.address()));
                 end.run();
                 Await.until(
                         () -> "it is gone",

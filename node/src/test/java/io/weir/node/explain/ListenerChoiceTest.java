@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ListenerChoiceTest {
-    private static final GatewayConfig DOCUMENT = ConfigReader.read(
-                    """
+    private static final GatewayConfig DOCUMENT =
+            ConfigReader.read("""
                     weir: 1
                     listeners:
                       - { name: a, address: "127.0.10.1:80" }
@@ -26,9 +26,7 @@ class ListenerChoiceTest {
                       - { name: blogs, match: { listeners: [b], sites: [blogs] }, to: app }
                       - { name: shop, match: { listeners: [c, f], hosts: [shop.test, { regex: "^v[0-9]+[.]test$" }] }, to: app }
                       - { name: rest, match: { listeners: [e] }, to: app }
-                    """,
-                    "test.yaml")
-            .orThrow();
+                    """, "test.yaml").orThrow();
 
     @ParameterizedTest
     @CsvSource({

@@ -42,8 +42,7 @@ final class Backends implements AutoCloseable {
     /** Long enough that faults hit requests which a backend has. */
     private static final long ONCE_MILLIS = 500;
 
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             weir: 1
             listeners: [{ name: public, address: "0.0.0.0:@PORT@" }]
             upstreams:
@@ -221,9 +220,7 @@ final class Backends implements AutoCloseable {
 
     private static String withRegions(String plain) {
         return plain.replace("requests: 10000,", "requests: 10000, credit: 3%%,")
-                        .replace(
-                                "\npolicies:\n",
-                                """
+                        .replace("\npolicies:\n", """
 
               - name: local
                 endpoints: [@ALL@]

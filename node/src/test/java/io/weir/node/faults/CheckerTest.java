@@ -224,8 +224,7 @@ class CheckerTest {
                                 at -> Stream.of("a warning before " + at))
                         .text())
                 .startsWith("seed 7 FAILED: it broke changes\n")
-                .endsWith(
-                        """
+                .endsWith("""
                           The first of 2 violations: c2 rejects k
                              0.000 s  add on c1: k (10 ms): 201
                              1.000 s  kill [c1]

@@ -87,14 +87,13 @@ final class Clients {
         String hash = Hashes.sha256(secret(key));
         String path = (key.startsWith(STORED) ? "/v1/consumers/" : "/v1/config/consumers/") + key;
         long at = history.now();
-        Answer response =
-                switch (operation) {
-                    case ADD -> admin(host, "PUT", path, "{\"api-keys\": [{\"sha256\": \"" + hash + "\"}]}");
-                    case DELETE -> admin(host, "DELETE", path, "");
-                    case REVOKE ->
-                        admin(host, "POST", "/v1/revocations", "{\"kind\": \"api-key\", \"value\": \"" + hash + "\"}");
-                    case LIFT -> admin(host, "DELETE", "/v1/revocations/" + revocations.get(key), "");
-                };
+        Answer response = switch (operation) {
+            case ADD -> admin(host, "PUT", path, "{\"api-keys\": [{\"sha256\": \"" + hash + "\"}]}");
+            case DELETE -> admin(host, "DELETE", path, "");
+            case REVOKE ->
+                admin(host, "POST", "/v1/revocations", "{\"kind\": \"api-key\", \"value\": \"" + hash + "\"}");
+            case LIFT -> admin(host, "DELETE", "/v1/revocations/" + revocations.get(key), "");
+        };
         JsonNode body = body(response);
         if (operation == Operation.REVOKE && body.has("id")) {
             revocations.put(key, body.path("id").asText());

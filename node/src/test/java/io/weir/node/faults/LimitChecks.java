@@ -90,16 +90,18 @@ final class LimitChecks {
         history.all(Event.Count.class).forEach(count -> uncounted(count).ifPresent(found::add));
         groups(Route.SLOTS, this::slotsOf)
                 .forEach(group -> slots(group, SLOTS, this::slotShare).ifPresent(found::add));
-        isolated(Route.SLOTS).forEach(group -> slots(group, slotShare(Host.ALL.size()), admitted -> 0)
-                .ifPresent(found::add));
+        isolated(Route.SLOTS)
+                .forEach(group ->
+                        slots(group, slotShare(Host.ALL.size()), admitted -> 0).ifPresent(found::add));
         return found;
     }
 
     /** For each node, what it has admitted while it had only its share. */
     private Stream<List<Admitted>> isolated(Route route) {
-        return groups(route, admitted -> admitted.host().toString()).stream().map(group -> group.stream()
-                .filter(admitted -> admitted.during(shares::hasOnlyItsShare))
-                .toList());
+        return groups(route, admitted -> admitted.host().toString()).stream()
+                .map(group -> group.stream()
+                        .filter(admitted -> admitted.during(shares::hasOnlyItsShare))
+                        .toList());
     }
 
     /** The slots of a node that is paused or has ended stop counting for the others. */

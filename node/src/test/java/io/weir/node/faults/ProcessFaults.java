@@ -68,7 +68,10 @@ final class ProcessFaults {
         // The checker relies on such reports for the pauses that no run injects.
         long middle = (frozen + thawed) / 2;
         run.require(
-                Promise.STATUS, "c1 to report its pause", () -> run.history.all(Paused.class), pauses -> pauses.stream()
+                Promise.STATUS,
+                "c1 to report its pause",
+                () -> run.history.all(Paused.class),
+                pauses -> pauses.stream()
                         .anyMatch(pause -> pause.host() == C1 && pause.at() < middle && pause.end() > middle));
     }
 
@@ -76,13 +79,15 @@ final class ProcessFaults {
     static void checkEffects(Run run, boolean ext4) throws IOException {
         if (FakeTime.library().isPresent()) {
             run.machines.apply(Fault.stepClock(List.of(E2), 3_600));
-            Await.until(() -> "the clock of e2 is an hour ahead", () -> run.clients
-                    .admin(E2, "GET", "/health/live", "")
-                    .header("date")
-                    .map(date -> ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME)
-                            .toInstant())
-                    .filter(date -> date.isAfter(Instant.now().plus(Duration.ofMinutes(59))))
-                    .isPresent());
+            Await.until(
+                    () -> "the clock of e2 is an hour ahead",
+                    () -> run.clients
+                            .admin(E2, "GET", "/health/live", "")
+                            .header("date")
+                            .map(date -> ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME)
+                                    .toInstant())
+                            .filter(date -> date.isAfter(Instant.now().plus(Duration.ofMinutes(59))))
+                            .isPresent());
         }
         Path disk = run.machines.disk(E2).folder();
         run.machines.apply(KILL.of(E2));

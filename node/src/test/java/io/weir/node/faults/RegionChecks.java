@@ -49,12 +49,11 @@ final class RegionChecks {
 
     /** Also while the link breaks or returns. */
     private boolean needsOnlyItsRegion(Request request) {
-        boolean local =
-                switch (request.route()) {
-                    case KEY, LOCAL, REGIONAL, COOKIE -> true;
-                    case CREDIT -> hasCredit(request);
-                    default -> false;
-                };
+        boolean local = switch (request.route()) {
+            case KEY, LOCAL, REGIONAL, COOKIE -> true;
+            case CREDIT -> hasCredit(request);
+            default -> false;
+        };
         return local
                 && timeline.hasIntactRegion(request.host(), request.at(), request.end())
                 && !timeline.isStarting(request.host(), request.at());
@@ -70,8 +69,9 @@ final class RegionChecks {
                         .anyMatch(host -> host.isCore()
                                 && timeline.isStarting(host, request.at())
                                 && timeline.sometime(
-                                        timeline.started(host, request.at()), request.end(), state -> !state.cuts()
-                                                .isEmpty()))) {
+                                        timeline.started(host, request.at()),
+                                        request.end(),
+                                        state -> !state.cuts().isEmpty()))) {
             return false;
         }
         long started = request.host().neighbours().stream()

@@ -450,10 +450,11 @@ final class Run implements AutoCloseable {
                         .map(Request::key)
                         .distinct()
                         .toList(),
-                part -> part.forEach(
-                        key -> repeat(end, () -> clients.count(Host.C1, key), count -> count.filter(isFinal)
-                                        .isPresent())
-                                .ifPresent(history::add)));
+                part -> part.forEach(key -> repeat(
+                                end,
+                                () -> clients.count(Host.C1, key),
+                                count -> count.filter(isFinal).isPresent())
+                        .ifPresent(history::add)));
     }
 
     /** It gives up on a node that fails, because each request could take many seconds. */

@@ -270,9 +270,12 @@ final class Timeline {
                 long from = previous.getOrDefault(status.host(), 0L);
                 Host.ALL.stream()
                         .filter(host -> !status.has(host)
-                                && !sometime(since, status.end(), state -> state.brokenLink()
-                                        .filter(ends -> ends.contains(host))
-                                        .isPresent())
+                                && !sometime(
+                                        since,
+                                        status.end(),
+                                        state -> state.brokenLink()
+                                                .filter(ends -> ends.contains(host))
+                                                .isPresent())
                                 && connected(host, since, status.end())
                                 && connected(status.host(), since, status.end()))
                         .forEach(host -> found.add(new Paused(from, status.end() + 1, host)));

@@ -45,16 +45,12 @@ final class GeoOnTheWireTest {
     private String document(String policy, String databases) {
         return Documents.to(backend)
                 .listener("trusted: [127.0.0.1]")
-                .more(
-                        """
+                .more("""
     - { name: r, match: { path: /r }, policies: [p], to: backend }
     - { name: cached, match: { path: /cached }, policies: [p, store], to: backend }
   policies: [{ name: p, %s }, { name: store, cache: { memory: 1MiB } }]
-  """
-                                        .formatted(policy)
-                                + (databases.isEmpty()
-                                        ? ""
-                                        : "defaults: { geo: { databases: [" + databases + "] } }\n"))
+  """.formatted(policy)
+                        + (databases.isEmpty() ? "" : "defaults: { geo: { databases: [" + databases + "] } }\n"))
                 .toString();
     }
 
@@ -66,11 +62,7 @@ final class GeoOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
                     address: { deny: [country:gb, country:NO] }                             ; 403 [US] [US]
                     address: { allow: [asn:AS29518] }                                       ; 403 [US] 403
                     address: { allow: [country:SE, country:unknown], deny: [asn:29518] }    ; 403 403 [US]
@@ -121,10 +113,7 @@ final class GeoOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', textBlock = """
                     address: { deny: [country:UK] }                  ; did you mean "GB"
                     address: { deny: [country:Germany] }             ; did you mean "DE"
                     address: { deny: [NO] }                          ; such as country:DE

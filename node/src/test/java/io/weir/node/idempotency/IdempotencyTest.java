@@ -47,8 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 class IdempotencyTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0" }]
             upstreams: [{ name: u, endpoints: ["@BACKEND@"] }]
@@ -62,8 +61,7 @@ class IdempotencyTest {
               - { name: gzip, compress: {} }
               - { name: pages, errors: { pages: [{ status: 500, backend: true, body: sorry }] } }
             routes: [{ name: r, policies: [auth, once, gzip, pages], to: u }]
-            """
-                    .formatted(Hashes.sha256(secret("ann")), Hashes.sha256(secret("bob")));
+            """.formatted(Hashes.sha256(secret("ann")), Hashes.sha256(secret("bob")));
     private static final String ANN = "X-Key: " + secret("ann") + "\r\n";
     private static final String KEY = ANN + "Idempotency-Key: k\r\n";
     private static final String UNKNOWN = "idempotency-result-unknown";
@@ -566,14 +564,12 @@ class IdempotencyTest {
                 "scope: route, max-store: 4GiB } }, { name: more, idempotency: { | for all of them together"
             })
     void rejectsUnsafeConfigurations(String fields, String error) {
-        String text =
-                """
+        String text = """
                 weir: 1
                 upstreams: [{ name: u, endpoints: ["127.0.0.1:1"] }]
                 policies: [{ name: once, idempotency: { %s } }]
                 routes: [{ name: r, policies: [once], to: u }]
-                """
-                        .formatted(fields);
+                """.formatted(fields);
 
         assertThatThrownBy(() -> ConfigReader.read(text, "test.yaml").orThrow()).hasMessageContaining(error);
     }

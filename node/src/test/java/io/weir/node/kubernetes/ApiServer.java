@@ -176,8 +176,7 @@ final class ApiServer implements AutoCloseable {
     void installGatewayApi() throws IOException {
         String real = System.getenv().getOrDefault("GATEWAY_API_CRDS", "");
         if (real.isEmpty()) {
-            GATEWAY_KINDS.forEach(kind -> apply(
-                    """
+            GATEWAY_KINDS.forEach(kind -> apply("""
                     apiVersion: apiextensions.k8s.io/v1
                     kind: CustomResourceDefinition
                     metadata: { name: %1$s.%2$s, annotations: { api-approved.kubernetes.io: unapproved } }
@@ -191,12 +190,8 @@ final class ApiServer implements AutoCloseable {
                           storage: true
                           subresources: { status: {} }
                           schema: { openAPIV3Schema: { type: object, x-kubernetes-preserve-unknown-fields: true } }
-                    """
-                            .formatted(
-                                    plural(kind),
-                                    GATEWAY_API,
-                                    kind,
-                                    kind.equals("GatewayClass") ? "Cluster" : "Namespaced")));
+                    """.formatted(
+                            plural(kind), GATEWAY_API, kind, kind.equals("GatewayClass") ? "Cluster" : "Namespaced")));
         } else {
             for (String kind : GATEWAY_KINDS) {
                 apply(Files.readString(Path.of(real, GATEWAY_API + "_" + plural(kind) + ".yaml")));

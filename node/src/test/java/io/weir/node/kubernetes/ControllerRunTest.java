@@ -8,8 +8,7 @@ import io.weir.config.parse.ConfigReader;
 import org.junit.jupiter.api.Test;
 
 class ControllerRunTest {
-    private static final String PART =
-            """
+    private static final String PART = """
             {"weir":1,"policies":[
             {"name":"plain","authenticate":{"any-of":[{"api-key":{"header":"X-Key"}}]}},
             {"name":"listed","authenticate":{"all-of":[{"any-of":[{"api-key":{"header":"X-Key","keys":"secret:a/b/@keys@1"}}]}]}}

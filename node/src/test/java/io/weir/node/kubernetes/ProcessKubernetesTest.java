@@ -122,8 +122,7 @@ class ProcessKubernetesTest {
             api.serveOnly("ListenerSet", "v1alpha1");
             api.apply(
                     "{ apiVersion: gateway.networking.k8s.io/v1, kind: GatewayClass, metadata: { name: late }, spec: { controllerName: weir.io/gateway-controller } }");
-            api.apply(
-                    """
+            api.apply("""
     { apiVersion: v1, kind: Service, metadata: { name: far, namespace: weir }, spec: { ports: [{ port: 80 }] } }
     ---
     apiVersion: gateway.networking.k8s.io/v1beta1
@@ -144,21 +143,25 @@ class ProcessKubernetesTest {
             api.patch(role, rule.formatted("nothing"));
             try (ProcessCluster node =
                     ProcessCluster.startWithTestClock(folder.resolve("restricted"), 1, "", settings)) {
-                Await.until(() -> "the class is accepted", () -> api.get(
-                                "/apis/gateway.networking.k8s.io/v1/gatewayclasses/late")
-                        .path("status")
-                        .toString()
-                        .contains("\"True\""));
-                Await.until(() -> node.get(0, "/v1/status"), () -> node.get(0, "/v1/status")
-                        .contains("lacks the right to list and watch weirpolicies"));
+                Await.until(
+                        () -> "the class is accepted",
+                        () -> api.get("/apis/gateway.networking.k8s.io/v1/gatewayclasses/late")
+                                .path("status")
+                                .toString()
+                                .contains("\"True\""));
+                Await.until(
+                        () -> node.get(0, "/v1/status"),
+                        () -> node.get(0, "/v1/status").contains("lacks the right to list and watch weirpolicies"));
                 // An unknown policy may restrict any route.
                 Cases.await(0, "/far", answer -> answer.status() == 500);
 
                 api.patch(role, rule.formatted("weirpolicies"));
                 // The old ReferenceGrant allows the Service, which has no pods.
                 Cases.await(0, "/far", answer -> answer.status() == 503);
-                Await.until(() -> node.get(0, "/v1/status"), () -> node.get(0, "/v1/status")
-                        .contains("listenersets are installed in a version that Weir cannot read"));
+                Await.until(
+                        () -> node.get(0, "/v1/status"),
+                        () -> node.get(0, "/v1/status")
+                                .contains("listenersets are installed in a version that Weir cannot read"));
             }
         }
 
@@ -201,8 +204,7 @@ class ProcessKubernetesTest {
             api.patch(
                     "/api/v1/namespaces/weir/services/weir/status",
                     "[{ op: add, path: /status/loadBalancer, value: { ingress: [{ ip: 192.0.2.7 }] } }]");
-            api.apply(
-                    """
+            api.apply("""
                     { apiVersion: v1, kind: Namespace, metadata: { name: shop } }
                     ---
                     { apiVersion: v1, kind: Service, metadata: { name: cart, namespace: shop }, spec: { ports: [{ name: web, port: 80 }] } }
@@ -227,9 +229,7 @@ class ProcessKubernetesTest {
         private void statusIsWrittenOnceAndKeepsOtherControllers() {
             String cart = GATEWAY_API + "httproutes/cart";
             awaitStatus("httproutes/cart", "Accepted=True");
-            api.patch(
-                    cart + "/status",
-                    """
+            api.patch(cart + "/status", """
                     - op: add
                       path: /status/parents/-
                       value:
@@ -243,8 +243,10 @@ class ProcessKubernetesTest {
             api.patch(
                     cart,
                     "[{ op: add, path: /spec/rules/-, value: { matches: [{ path: { type: Exact, value: /more } }] } }]");
-            Await.until(() -> "the second generation", () -> api.get(cart).findValues("observedGeneration").stream()
-                    .anyMatch(seen -> seen.asInt() == 2));
+            Await.until(
+                    () -> "the second generation",
+                    () -> api.get(cart).findValues("observedGeneration").stream()
+                            .anyMatch(seen -> seen.asInt() == 2));
             JsonNode written = api.get(cart);
             assertThat(written.at("/status/parents").findValuesAsText("lastTransitionTime"))
                     .contains("2020-01-01T00:00:00Z", "2021-01-01T00:00:00Z");
@@ -317,7 +319,8 @@ class ProcessKubernetesTest {
                                     .size()
                             == 1);
             Await.until(
-                    () -> "an address", () -> api.get("/apis/networking.k8s.io/v1/namespaces/shop/ingresses/members")
+                    () -> "an address",
+                    () -> api.get("/apis/networking.k8s.io/v1/namespaces/shop/ingresses/members")
                             .at("/status/loadBalancer/ingress/0/ip")
                             .asText()
                             .equals("192.0.2.7"));
@@ -341,8 +344,9 @@ class ProcessKubernetesTest {
                         () -> api.get(POLICIES + name).path("status").toString().contains("\"True\""));
             }
 
-            assertThat(IntStream.range(0, 2 * NODES).map(i -> get(i % NODES, "/keyed", "X-Key: first-api-key\r\n")
-                            .status()))
+            assertThat(IntStream.range(0, 2 * NODES)
+                            .map(i -> get(i % NODES, "/keyed", "X-Key: first-api-key\r\n")
+                                    .status()))
                     .containsExactly(200, 200, 200, 200, 429, 429, 429, 429);
             String usage = "/v1/usage?by=consumer";
             Await.until(() -> cluster.get(0, usage), () -> cluster.get(0, usage).contains("shop/ann (in key list)"));
@@ -365,13 +369,16 @@ class ProcessKubernetesTest {
         private void aPolicyOfAServiceStartsProbes() {
             policy("probes", "Service", "cart", "health: { active: { path: /probed } }, balance: least-request");
 
-            Await.until(() -> "a probe", () -> Objects.requireNonNull(pods.get("first")).requests().stream()
-                    .anyMatch(request -> request.target().equals("/probed")));
+            Await.until(
+                    () -> "a probe",
+                    () -> Objects.requireNonNull(pods.get("first")).requests().stream()
+                            .anyMatch(request -> request.target().equals("/probed")));
 
             api.delete(POLICIES + "probes");
             IntStream.range(0, NODES)
                     .forEach(node -> Await.until(
-                            () -> "no probes on node " + node, () -> !cluster.get(node, "/v1/config/parts/kubernetes")
+                            () -> "no probes on node " + node,
+                            () -> !cluster.get(node, "/v1/config/parts/kubernetes")
                                     .contains("/probed")));
         }
 
@@ -388,10 +395,11 @@ class ProcessKubernetesTest {
             ingress("screened", snippet.formatted("deny"));
             awaitOnAll("/screened", answer -> answer.status() == 403);
             awaitOnAll("/broken", answer -> answer.status() == 503);
-            Await.until(() -> "an event with the cause", () -> api.get(
-                            "/api/v1/namespaces/shop/events?fieldSelector=involvedObject.name=broken")
-                    .toString()
-                    .contains("denny"));
+            Await.until(
+                    () -> "an event with the cause",
+                    () -> api.get("/api/v1/namespaces/shop/events?fieldSelector=involvedObject.name=broken")
+                            .toString()
+                            .contains("denny"));
             for (String name : List.of("broken", "screened")) {
                 ingress(name, "");
                 awaitOnAll("/" + name, answer -> answer.status() == 200);
@@ -413,15 +421,18 @@ class ProcessKubernetesTest {
                 pod(old, TERMINATING);
                 for (int node = 0; node < NODES; node++) {
                     int asked = node;
-                    Await.until(() -> "only " + next, () -> Stream.generate(() -> get(asked, "/cart", ""))
-                            .limit(8)
-                            .allMatch(answer -> answer.body().equals(next)));
+                    Await.until(
+                            () -> "only " + next,
+                            () -> Stream.generate(() -> get(asked, "/cart", ""))
+                                    .limit(8)
+                                    .allMatch(answer -> answer.body().equals(next)));
                 }
                 boolean hasClients = old.equals("first");
                 if (hasClients) {
-                    IntStream.range(0, NODES).forEach(node -> assertThat(
-                                    get(node, "/sticky", cookie).body())
-                            .isEqualTo("first"));
+                    IntStream.range(0, NODES)
+                            .forEach(node -> assertThat(
+                                            get(node, "/sticky", cookie).body())
+                                    .isEqualTo("first"));
                 }
                 api.delete(SLICES + old);
                 if (hasClients) {
@@ -543,32 +554,27 @@ class ProcessKubernetesTest {
         }
 
         private void gateway(String name, String listeners) {
-            api.apply(
-                    """
+            api.apply("""
                     apiVersion: gateway.networking.k8s.io/v1
                     kind: Gateway
                     metadata: { name: %s, namespace: shop }
                     spec: { gatewayClassName: weir, listeners: [%s] }
-                    """
-                            .formatted(name, listeners));
+                    """.formatted(name, listeners));
         }
 
         private void route(String name) {
-            api.apply(
-                    """
+            api.apply("""
                     apiVersion: gateway.networking.k8s.io/v1
                     kind: HTTPRoute
                     metadata: { name: %1$s, namespace: shop }
                     spec:
                       parentRefs: [{ name: public }]
                       rules: [{ matches: [{ path: { type: PathPrefix, value: /%1$s } }], backendRefs: [{ name: cart, port: 80 }] }]
-                    """
-                            .formatted(name));
+                    """.formatted(name));
         }
 
         private void ingress(String name, String annotations) {
-            api.apply(
-                    """
+            api.apply("""
                     apiVersion: networking.k8s.io/v1
                     kind: Ingress
                     metadata: { name: %1$s, namespace: shop, annotations: { %2$s } }
@@ -576,8 +582,7 @@ class ProcessKubernetesTest {
                       ingressClassName: weir
                       rules:
                         - http: { paths: [{ path: /%1$s, pathType: Prefix, backend: { service: { name: cart, port: { number: 80 } } } }] }
-                    """
-                            .formatted(name, annotations));
+                    """.formatted(name, annotations));
         }
 
         /** Starts a backend that responds with its name, and lists it in an EndpointSlice of its own. */
@@ -594,16 +599,14 @@ class ProcessKubernetesTest {
                                 }
                                 return TestBackend.ok(name);
                             })));
-            api.apply(
-                    """
+            api.apply("""
                     apiVersion: discovery.k8s.io/v1
                     kind: EndpointSlice
                     metadata: { name: %s, namespace: shop, labels: { kubernetes.io/service-name: cart } }
                     addressType: IPv4
                     ports: [{ name: web, port: %d }]
                     endpoints: [{ addresses: [%s], conditions: %s }]
-                    """
-                            .formatted(name, pod.port(), Namespaces.ROUTER, conditions));
+                    """.formatted(name, pod.port(), Namespaces.ROUTER, conditions));
         }
 
         /** @param condition {@code Type=Status}, and optionally a space and the reason */
@@ -619,9 +622,9 @@ class ProcessKubernetesTest {
 
         private void awaitServedWith(int port, TestCertificate certificate) {
             IntStream.range(0, NODES)
-                    .forEach(node ->
-                            Await.until(() -> "the certificate on port " + (port + node), () -> servedWith(port + node)
-                                    .equals(Optional.of(certificate.leaf()))));
+                    .forEach(node -> Await.until(
+                            () -> "the certificate on port " + (port + node),
+                            () -> servedWith(port + node).equals(Optional.of(certificate.leaf()))));
         }
 
         /** The certificate of a new connection on which a request is answered; through the public Gateway, by a pod. */

@@ -23,8 +23,7 @@ class EdgeQuotaEndToEndTest {
     private static final int EDGE = 1;
     private static final int QUOTA = 20_000;
     private static final int STEP = 128;
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             policies:

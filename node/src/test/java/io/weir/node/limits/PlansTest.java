@@ -34,8 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("cluster")
 @NeedsFeature(MODELS)
 class PlansTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0" }]
             upstreams: [{ name: u, endpoints: ["%s"] }]
@@ -57,8 +56,7 @@ class PlansTest {
     @ParameterizedTest
     @CsvSource({"allow, 'plan: free,', 403", "allow, 'plan: other,', 403", "allow, '', 200", "deny, '', 403"})
     void anExceptedRouteIsClosedToAllPlansAndOpensToNobody(String withoutRule, String plan, int status) {
-        String document =
-                """
+        String document = """
         weir: 1
         defaults: { authorize: %s }
         listeners: [{ name: public, address: "127.0.0.1:0" }]
@@ -68,8 +66,7 @@ class PlansTest {
           - { name: admin, match: { path: /admin }, policies: [keys], respond: { status: 200 } }
         plans: [{ name: free, routes: "*", except: adm* }, { name: other, routes: orders }]
         consumers: [{ name: acme, %s api-keys: [{ sha256: %s }] }]
-        """
-                        .formatted(withoutRule, plan, Sha256.hex("k"));
+        """.formatted(withoutRule, plan, Sha256.hex("k"));
         try (TestGateway gateway = TestGateway.start(document);
                 WireClient client = gateway.client()) {
             assertThat(statuses(client, "/admin", 1)).containsExactly(status);
@@ -139,10 +136,7 @@ class PlansTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             requests: 3  | requests: 4  | model orders
             lifetime: 5m | lifetime: 6m | token
             b:1          | b:2          | routed
@@ -152,9 +146,7 @@ class PlansTest {
                 .replace(
                         "] }]\npolicies:\n",
                         "] }, { name: b, endpoints: [\"b:1\"] }]\npolicies:\n  - { name: m, models: { routes: [{ model: m, to: b }] } }\n")
-                .replace(
-                        "plans:\n",
-                        """
+                .replace("plans:\n", """
                           - { name: routed, match: { path: /routed }, policies: [m], to: u }
                           - { name: token, match: { path: /token }, token-endpoint: { issuer: "https://example.com", lifetime: 5m } }
                         plans:
@@ -167,10 +159,7 @@ class PlansTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             routes: [orders],      | routes: [order],  | there is no "order" in routes
             routes: [orders],      | routes: [open],   | no policy of "open" identifies a consumer
             routes: [orders],      |                   | the routes or apis that the plan opens

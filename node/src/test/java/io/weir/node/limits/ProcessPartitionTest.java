@@ -85,8 +85,7 @@ class ProcessPartitionTest {
         private static final List<String> SHARED = List.of("/share/busy", "/share/2", "/share/3");
         private static final String LOST_KEY = "a-key-that-somebody-lost";
         private static final String KEY = "a-key-of-somebody-else";
-        private static final String DOCUMENT =
-                """
+        private static final String DOCUMENT = """
                 weir: 1
                 listeners: [{ name: public, address: "0.0.0.0:@PORT@" }]
                 upstreams: [{ name: counter, endpoints: ["@BACKEND@"] }]
@@ -340,9 +339,11 @@ class ProcessPartitionTest {
         }
 
         private void awaitMembers(int count) {
-            Await.until(() -> count + " reachable members", () -> report().path("members")
-                    .findValuesAsText("reachable")
-                    .equals(Collections.nCopies(count, "true")));
+            Await.until(
+                    () -> count + " reachable members",
+                    () -> report().path("members")
+                            .findValuesAsText("reachable")
+                            .equals(Collections.nCopies(count, "true")));
         }
 
         private JsonNode report() {

@@ -19,8 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Which responses use a quota, on a gateway whose quotas are in a real log. */
 @Tag("cluster")
 class QuotaRefundsTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0" }]
             upstreams: [{ name: u, endpoints: ["%s"] }, { name: down, endpoints: ["unix:%s/none"] }]

@@ -52,8 +52,7 @@ class RegionsBench {
 
     private static final byte[] USAGE =
             "{\"choices\":[],\"usage\":{\"prompt_tokens\":0,\"completion_tokens\":1000}}".getBytes(UTF_8);
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "0.0.0.0:@PORT@" }]
             upstreams: [{ name: model, endpoints: ["@BACKEND@"] }]
@@ -302,8 +301,9 @@ class RegionsBench {
             if (admitted) {
                 // The first 401 for an unknown key waits for the owner of the failure limit. Its probe would see
                 // nothing meanwhile.
-                Await.until(() -> "a response of each node", () -> probes.answers.stream()
-                        .noneMatch(Queue::isEmpty));
+                Await.until(
+                        () -> "a response of each node",
+                        () -> probes.answers.stream().noneMatch(Queue::isEmpty));
                 firstRejections.add(probes.answers.stream()
                         .map(Queue::element)
                         .mapToLong(first -> first.receivedNanos() - first.sentNanos())
@@ -376,8 +376,9 @@ class RegionsBench {
                 Await.sleep(3_000);
                 cut.run();
                 Await.sleep(10_000);
-                IntStream.range(0, NODES).filter(inside).forEach(node -> cluster.node(node)
-                        .close());
+                IntStream.range(0, NODES)
+                        .filter(inside)
+                        .forEach(node -> cluster.node(node).close());
                 Await.sleep(10_000);
             } else {
                 Await.sleep(20_000);

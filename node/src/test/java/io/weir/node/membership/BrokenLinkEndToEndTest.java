@@ -31,8 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BrokenLinkEndToEndTest {
     private static final String KEY = "a-key-that-is-revoked-and-restored";
     private static final int QUOTA = 6;
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [ { name: public, address: "127.0.0.1:@PORT@" } ]
             consumers: [ { name: app, api-keys: [ { sha256: "@HASH@" } ] } ]
@@ -93,8 +92,9 @@ class BrokenLinkEndToEndTest {
         int end = leader + far - out;
         Await.until(() -> "the removed end names the link", () -> status(out).contains("has no link to node-" + end));
         // The report pauses while the removed end starts its next member system.
-        Await.until(() -> "so does the other end", () -> status(end)
-                .contains("has no link to node-" + end + ", and stays out of the cluster"));
+        Await.until(
+                () -> "so does the other end",
+                () -> status(end).contains("has no link to node-" + end + ", and stays out of the cluster"));
         for (int node : List.of(middle, end)) {
             sessions.put("late-" + node, get(node, "/learned", "late-" + node).body());
             revocationAndLiftAreInForceWhereApplied(node);

@@ -24,8 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Gives a running cluster regions, adds one and removes it again, while clients use all nodes that run. */
 @Tag("cluster")
 class RegionsEndToEndTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             defaults: { scope: region }
             listeners:
@@ -96,10 +95,12 @@ class RegionsEndToEndTest {
             cluster.links.cut((from, to) -> (from < 2) != (to < 2));
             cluster.startAgain(2);
 
-            Await.until(() -> "the edge node has that node as a member", () -> json(cluster.get(3, "/v1/cluster"))
-                    .path("members")
-                    .findValuesAsText("name")
-                    .contains("node-2"));
+            Await.until(
+                    () -> "the edge node has that node as a member",
+                    () -> json(cluster.get(3, "/v1/cluster"))
+                            .path("members")
+                            .findValuesAsText("name")
+                            .contains("node-2"));
         }
     }
 
@@ -108,9 +109,11 @@ class RegionsEndToEndTest {
         cluster.set("2:weir.node.region=us");
         start(cluster, 2);
         awaitVoters(cluster, "node-0 eu, node-1 eu, node-2 us");
-        Await.until(() -> "a measured round trip", () -> cluster.get(0, "/metrics")
-                .lines()
-                .anyMatch(line -> line.matches("weir_region_round_trip.*\"us\".*")));
+        Await.until(
+                () -> "a measured round trip",
+                () -> cluster.get(0, "/metrics")
+                        .lines()
+                        .anyMatch(line -> line.matches("weir_region_round_trip.*\"us\".*")));
 
         start(cluster, 3);
         awaitVoters(cluster, "node-0 eu, node-2 us, node-3 ap");

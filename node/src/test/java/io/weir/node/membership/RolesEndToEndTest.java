@@ -26,8 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class RolesEndToEndTest {
     private static final int REQUESTS = 5;
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners:
               - { name: public, address: "127.0.0.1:@PORT@" }
@@ -73,8 +72,9 @@ class RolesEndToEndTest {
                 "1:weir.cluster.address=127.0.0.2",
                 "2:weir.cluster.address=127.0.0.3")) {
             cluster = started;
-            Await.until(() -> "two core nodes in " + roles(2), () -> roles(2).matches(
-                            "node-0 core, (node-1 core, node-2 edge|node-1 edge, node-2 core)"));
+            Await.until(
+                    () -> "two core nodes in " + roles(2),
+                    () -> roles(2).matches("node-0 core, (node-1 core, node-2 edge|node-1 edge, node-2 core)"));
         }
     }
 

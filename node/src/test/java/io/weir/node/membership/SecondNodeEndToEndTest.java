@@ -43,7 +43,8 @@ class SecondNodeEndToEndTest {
     }
 
     private static void awaitStatus(EmbeddedCluster cluster, int node, String text) {
-        Await.until(() -> cluster.get(node, "/v1/status"), () -> cluster.get(node, "/v1/status")
-                .contains(text));
+        Await.until(
+                () -> cluster.get(node, "/v1/status"),
+                () -> cluster.get(node, "/v1/status").contains(text));
     }
 }

@@ -26,8 +26,7 @@ class PeerConnectionsEndToEndTest {
     private static final String FRAMES = "weir_cluster_messages_sent_total{type=\"PeerTable.PeerFrame\"}";
     private static final String BATCHES = "weir_cluster_messages_sent_total{type=\"LimitBatch\"}";
     private static final String WARNING = "Open weir.cluster.peer-port";
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [ { name: public, address: "127.0.0.1:@PORT@" } ]
             policies:

@@ -33,16 +33,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** The example plugin, built by Maven outside of the checkout, and one that misbehaves. */
 @Tag("process")
 class ProcessPluginTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             policies: [{ name: customers, tenant: { domain: example.com, suspended: [late], daily: 20 } }]
             routes: [{ name: all, policies: [customers], respond: { body: hello } }]
             """;
     private static final String BAD_DOCUMENT = DOCUMENT.replaceFirst("tenant: .*20 }", "bad: {}");
-    private static final String BAD =
-            """
+    private static final String BAD = """
             import io.weir.config.parse.PolicyKind;
             import io.weir.policy.api.*;
             import java.nio.file.*;

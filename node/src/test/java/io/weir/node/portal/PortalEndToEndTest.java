@@ -38,8 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PortalEndToEndTest {
     private static final int CORE = 0;
     private static final int EDGE = 1;
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             defaults: { currency: EUR }
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
@@ -172,8 +171,9 @@ class PortalEndToEndTest {
             browser.click("//a[.='Overview']");
             browser.awaitText("Your plan: free");
         }
-        assertThat(backend.requests()).hasSize(2).allMatch(request -> request.field("Cookie")
-                .isEmpty());
+        assertThat(backend.requests())
+                .hasSize(2)
+                .allMatch(request -> request.field("Cookie").isEmpty());
         assertThat(browser.run(
                                 "return JSON.stringify([localStorage, sessionStorage, document.cookie, document.body.innerHTML])")
                         .asText())
@@ -278,9 +278,11 @@ class PortalEndToEndTest {
                 "{\"external-id\":\"cus_7\"}");
         YearMonth month = YearMonth.now(ZoneOffset.UTC);
         cluster.clock.setTo(month.plusMonths(1).atDay(1).atTime(0, 2).toInstant(ZoneOffset.UTC));
-        Await.until(() -> "the month is closed", () -> cluster.send(EDGE, "GET", "/v1/bills", "")
-                .body()
-                .matches(".*\"month\":\"" + month + "\".*\"open\":\\[\"" + month.plusMonths(1) + ".*"));
+        Await.until(
+                () -> "the month is closed",
+                () -> cluster.send(EDGE, "GET", "/v1/bills", "")
+                        .body()
+                        .matches(".*\"month\":\"" + month + "\".*\"open\":\\[\"" + month.plusMonths(1) + ".*"));
 
         // The real month may have ended during the test.
         List<JsonNode> lines = new ArrayList<>();

@@ -24,8 +24,7 @@ final class CorsPolicyTest {
 
     private static String document(TestBackend backend, String cors) {
         return Documents.to(backend)
-                .more(
-                        """
+                .more("""
                   - { name: open, match: { path: /open }, policies: [pages], to: backend }
                   - { name: new, match: { path: /items, methods: [POST] }, policies: [pages], to: backend }
                   - { name: key, match: { path: /key }, policies: [signed-in, pages], to: backend }
@@ -35,8 +34,7 @@ final class CorsPolicyTest {
                   - { name: signed-in, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } }
                   - { name: https, https-redirect: {} }
                 consumers: [{ name: a, api-keys: [{ sha256: %s }] }]
-                """
-                                .formatted(cors, Hashes.sha256("good")))
+                """.formatted(cors, Hashes.sha256("good")))
                 .toString();
     }
 
@@ -47,10 +45,7 @@ final class CorsPolicyTest {
     }
 
     @ParameterizedTest(name = "{0} for {1} {2}: {3}, {4}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             https://app.example.com          | GET    |                  | 204 | | it is listed
             https://a.shop.example.com       | POST   |                  | 204 | | one label is open
             https://b.a.shop.example.com     | POST   |                  | 403 | The origin is not allowed | two are not
@@ -90,10 +85,7 @@ final class CorsPolicyTest {
     }
 
     @ParameterizedTest(name = "{0} with {1}: {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             methods: [PUT], headers: [X-A, Content-Type] | PUT  | content-type,x-a     | 204 | PUT   | X-A, Content-Type    | in any case and order
             methods: [PUT], headers: [X-A]               | PUT  | ' x-a , , '          | 204 | PUT   | X-A                  | empty elements of a list mean nothing
             methods: [PUT], headers: [X-A]               | PUT  | x-a, x-b             | 403 |       |                      | all have to be there
@@ -170,10 +162,7 @@ final class CorsPolicyTest {
     }
 
     @ParameterizedTest(name = "{0} on {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             Origin: https://app.example.com  | /open | 200 | https://app.example.com | listed
             Origin: https://x.shop.example.com | /open | 200 | https://x.shop.example.com | by its pattern
             Origin: https://evil.org         | /open | 200 |                         | CORS is no access control: browsers refuse to show it
@@ -222,18 +211,14 @@ final class CorsPolicyTest {
     }
 
     @ParameterizedTest(name = "{0}, {1}: {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             header:X-Version | x-version | the first version speaks for all
             media-type       | accept    | the first version speaks for all
             """)
     void aPreflightFindsAnApiWhoseVersionsAreNamedInAField(String by, String field, String reason) {
         try (TestBackend backend = TestBackend.saying("v2");
                 TestGateway gateway = TestGateway.single(Documents.to(backend)
-                        .more(
-                                """
+                        .more("""
                         apis:
                           - name: orders
                             path: /orders
@@ -241,8 +226,7 @@ final class CorsPolicyTest {
                             versioning: { by: "%s" }
                             versions: [{ name: v1, to: backend }, { name: v2, to: backend }]
                         policies: [{ name: pages, cors: { origins: ["%s"], headers: [%s] } }]
-                        """
-                                        .formatted(by, APP, field))
+                        """.formatted(by, APP, field))
                         .toString());
                 WireClient client = gateway.client()) {
             String announced = "Access-Control-Request-Headers: " + field + "\r\n";

@@ -27,8 +27,7 @@ final class AddHeadersTest {
     void start() {
         backend = TestBackend.answering(
                 request -> "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: 0\r\n\r\n");
-        gateway = TestGateway.start(
-                """
+        gateway = TestGateway.start("""
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:0" }]
                 upstreams: [{ name: app, endpoints: ["%s"] }]
@@ -52,8 +51,7 @@ final class AddHeadersTest {
                     redirect:
                       maps: [{ name: host, from: "{query.lang}", values: { de: "https://de.test" }, default: "https://en.test" }]
                       location: "{map.host}{path}"
-                """
-                        .formatted(backend.address()));
+                """.formatted(backend.address()));
     }
 
     @AfterAll
@@ -103,10 +101,7 @@ final class AddHeadersTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     add-headers: {} | respond: {} | response
                     add-headers: { response: { X-A: "{consumer.name}" } } | respond: {} | before the caller is known
                     add-headers: { response: { X-A: "{match.1}" } } | respond: {} | no such group

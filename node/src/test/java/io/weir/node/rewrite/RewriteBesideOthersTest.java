@@ -42,8 +42,7 @@ final class RewriteBesideOthersTest {
                                 workers),
                         Documents.to(backend)
                                 .route("policies: [in, heads]")
-                                .more(
-                                        """
+                                .more("""
                                         policies:
                                           - { name: in, authenticate: { any-of: [{ jwt: { issuer: "%s", audience: orders } }] } }
                                           - name: heads
@@ -51,8 +50,7 @@ final class RewriteBesideOthersTest {
                                               request:
                                                 path: "/users/{jwt.sub}/x"
                                                 headers: { set: { X-Name: "{jwt.name|none}", X-Roles: "{jwt.roles|none}" } }
-                                        """
-                                                .formatted(issuer.issuer()))
+                                        """.formatted(issuer.issuer()))
                                 .toString());
                 WireClient client = gateway.client()) {
             Map<String, Object> claims = issuer.claims("a/../b?c", "orders");
@@ -77,8 +75,7 @@ final class RewriteBesideOthersTest {
         return client.get("/", "Authorization: Bearer " + token + "\r\n");
     }
 
-    private static final String HEADS =
-            """
+    private static final String HEADS = """
             policies:
               - name: heads
                 rewrite:

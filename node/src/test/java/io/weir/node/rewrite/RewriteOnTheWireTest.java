@@ -27,8 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class RewriteOnTheWireTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
               - { name: orders, match: { path: "/orders/{id}" }, policies: [in, orders], to: backend }
               - { name: query, match: { path: /query }, policies: [query], to: backend }
               - { name: fields, match: { path: "/fields/{id}" }, policies: [in, fields], to: backend }
@@ -72,8 +71,7 @@ final class RewriteOnTheWireTest {
                     - headers: { remove: [Server], rename: { X-From: X-To }, set: { X-Etag: "{response.header.etag|none}", X-None: "{response.header.nothing}" } }
             consumers:
               - { name: acme, groups: [silver, gold], api-keys: [{ sha256: %s }] }
-            """
-                    .formatted(Hashes.sha256("key"));
+            """.formatted(Hashes.sha256("key"));
 
     private static final String KEY = "X-Api-Key: key\r\n";
 

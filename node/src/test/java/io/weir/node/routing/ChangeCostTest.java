@@ -32,8 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A change costs what it changes. */
 class ChangeCostTest {
-    private static final String EXPENSIVE =
-            """
+    private static final String EXPENSIVE = """
             weir: 1
             upstreams: [{ name: u, endpoints: ["127.0.0.1:1"], protocol: h2 }]
             policies:
@@ -114,21 +113,19 @@ class ChangeCostTest {
     @CsvSource({"false, 600", "true, 3500"})
     void oneNewRouteAllocatesLittleForEachOtherRoute(boolean ownUpstreams, int maxBytes) {
         int routes = 2_000;
-        String text =
-                """
+        String text = """
                 weir: 1
                 upstreams:
                 %spolicies:
                   - { name: key, authenticate: { any-of: [{ api-key: { header: X-Key } }] } }
                   - { name: limit, rate-limit: { key: consumer, rate: 100/s } }
                 routes:
-                """
-                                .formatted(IntStream.range(0, ownUpstreams ? routes : 1)
-                                        .mapToObj("  - { name: u%d, endpoints: ['127.0.0.1:1'] }\n"::formatted)
-                                        .collect(Collectors.joining()))
-                        + IntStream.range(0, routes)
-                                .mapToObj(i -> ROUTE.formatted("r" + i, ownUpstreams ? i : 0))
-                                .collect(Collectors.joining());
+                """.formatted(IntStream.range(0, ownUpstreams ? routes : 1)
+                        .mapToObj("  - { name: u%d, endpoints: ['127.0.0.1:1'] }\n"::formatted)
+                        .collect(Collectors.joining()))
+                + IntStream.range(0, routes)
+                        .mapToObj(i -> ROUTE.formatted("r" + i, ownUpstreams ? i : 0))
+                        .collect(Collectors.joining());
         RevisionReader reader = new RevisionReader();
         Snapshot live = compiler.compile(
                 1, "", reader.read(text, "test.yaml", GatewayConfig.EMPTY).orThrow());

@@ -25,8 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 class ErrorPagesTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
     weir: 1
     listeners:
       - { name: public, address: "127.0.0.1:0", policies: [site], trusted: [127.0.0.1/32] }
@@ -71,11 +70,7 @@ class ErrorPagesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
     /none | text/html,*/*;q=0.8 | 404 | p{color:red} 404
     /none | */* | 404 | p{color:red} 404
     /none | application/json, */* | 404 | {"type":"urn:weir:problem:no-route"
@@ -132,10 +127,7 @@ class ErrorPagesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
     [site] | [cached] | belongs on routes and APIs
     status: 404 | status: 200 | from 400 to 599
     request.id | request.ip | unknown variable {request.ip}

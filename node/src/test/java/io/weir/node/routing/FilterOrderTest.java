@@ -25,8 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The order of filters is a matter of security: it does not depend on the order in the configuration. */
 class FilterOrderTest {
-    private static final String EVERY_POLICY =
-            """
+    private static final String EVERY_POLICY = """
             weir: 1
             upstreams: [{ name: u, endpoints: ["127.0.0.1:1"], sticky: { learned: "header:X-S" } }]
             policies:
@@ -73,8 +72,7 @@ class FilterOrderTest {
               - { name: other, match: { path: /other }, to: u }
             """;
 
-    private static final String VERSIONS =
-            """
+    private static final String VERSIONS = """
             weir: 1
             defaults: { authorize: deny }
             upstreams: [{ name: u, endpoints: ["127.0.0.1:1"] }]
@@ -152,10 +150,7 @@ class FilterOrderTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             api-key: { header: X-Key }    | consumer | route          | RateLimitFilter ConcurrencyFilter
             api-key: { header: X-Key }    | consumer | consumer       | ConcurrencyFilter RateLimitFilter
             api-key: { header: X-Key }    | consumer | address        | RateLimitFilter ConcurrencyFilter
@@ -164,8 +159,7 @@ class FilterOrderTest {
             api-key: { header: X-Key }    | address  | route, address | ConcurrencyFilter RateLimitFilter
             """)
     void limitsThatFewerCallersShareComeFirst(String credential, String rate, String slots, String order) {
-        String text =
-                """
+        String text = """
                 weir: 1
                 upstreams: [{ name: u, endpoints: ["127.0.0.1:1"] }]
                 consumers: [{ name: guest }]

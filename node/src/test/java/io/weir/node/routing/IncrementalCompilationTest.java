@@ -181,11 +181,8 @@ class IncrementalCompilationTest {
                     upstreams:
                     %spolicies:
                     %sroutes:
-                    %s"""
-                    .formatted(
-                            String.join("", items(withEndpoints)),
-                            String.join("", items(policies)),
-                            String.join("", lines));
+                    %s""".formatted(
+                    String.join("", items(withEndpoints)), String.join("", items(policies)), String.join("", lines));
         }
 
         private static List<String> items(Map<String, String> byName) {

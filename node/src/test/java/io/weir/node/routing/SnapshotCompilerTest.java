@@ -44,22 +44,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SnapshotCompilerTest {
     private final List<Policy.RateLimit> limits = new ArrayList<>();
     private final EndpointStatuses statuses = new EndpointStatuses();
-    private final SnapshotCompiler compiler = new SnapshotCompiler(
-            AuthFakes.asking(call -> new CompletableFuture<>(), ref -> new byte[] {1}, Revocations.NONE, Runnable::run)
-                    .apply(FakePorts.compiler(
-                            statuses,
-                            new Limiter.Limiters() {
-                                @Override
-                                public Limiter of(Policy.RateLimit policy) {
-                                    return limiter(policy);
-                                }
+    private final SnapshotCompiler compiler = new SnapshotCompiler(AuthFakes.asking(
+                    call -> new CompletableFuture<>(), ref -> new byte[] {1}, Revocations.NONE, Runnable::run)
+            .apply(FakePorts.compiler(
+                    statuses,
+                    new Limiter.Limiters() {
+                        @Override
+                        public Limiter of(Policy.RateLimit policy) {
+                            return limiter(policy);
+                        }
 
-                                @Override
-                                public Limiter quota(Policy.RateLimit policy) {
-                                    return limiter(policy);
-                                }
-                            },
-                            HostResolver.NONE)));
+                        @Override
+                        public Limiter quota(Policy.RateLimit policy) {
+                            return limiter(policy);
+                        }
+                    },
+                    HostResolver.NONE)));
     private final RouteMatch match = new RouteMatch();
 
     @ParameterizedTest(name = "{0} {1}: {2} with {3}")
@@ -94,11 +94,7 @@ final class SnapshotCompilerTest {
 
     @Test
     void routesShareWhatIsEqualBetweenThem() {
-        Snapshot snapshot = compiler.compile(
-                1,
-                "",
-                read(
-                        """
+        Snapshot snapshot = compiler.compile(1, "", read("""
                 weir: 1
                 upstreams: [{ name: u, endpoints: [127.0.0.1:80] }]
                 policies:
@@ -152,8 +148,7 @@ final class SnapshotCompilerTest {
 
     @Test
     void statusesSurviveRevisionsAndNamesThatAreUnknownAreLeftUnresolved() {
-        GatewayConfig document = read(
-                """
+        GatewayConfig document = read("""
                 weir: 1
                 upstreams:
                   - name: u
@@ -179,11 +174,7 @@ final class SnapshotCompilerTest {
         "/ab,            X-Version: v1, none,                another path",
     })
     void versionsInAField(String path, String field, String expected, String reason) {
-        Snapshot snapshot = compiler.compile(
-                1,
-                "",
-                read(
-                        """
+        Snapshot snapshot = compiler.compile(1, "", read("""
                 weir: 1
                 upstreams: [ { name: u, endpoints: ["127.0.0.1:1"] } ]
                 apis:
@@ -201,11 +192,7 @@ final class SnapshotCompilerTest {
 
     @Test
     void filtersHaveOneOrderWhateverTheDocumentsIs() {
-        Snapshot snapshot = compiler.compile(
-                1,
-                "",
-                read(
-                        """
+        Snapshot snapshot = compiler.compile(1, "", read("""
                 weir: 1
                 upstreams: [ { name: u, endpoints: ["127.0.0.1:1"], sticky: { learned: "header:X-S" } } ]
                 policies:
@@ -227,8 +214,7 @@ final class SnapshotCompilerTest {
 
     @Test
     void aLaterRevisionHasItsOwnPathsAndGuards() {
-        String open =
-                """
+        String open = """
         weir: 1
         upstreams: [{ name: u, endpoints: [127.0.0.1:80] }]
         policies: [{ name: key, authenticate: { any-of: [{ api-key: { header: X-Key } }] } }]

@@ -36,8 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SecretsEndToEndTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final TestKey SIGNER = TestKey.of("ES256", "k");
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             upstreams: [{ name: backend, endpoints: ["@BACKEND@"] }]

@@ -159,10 +159,7 @@ final class IssuedSessionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         compress: {}
         rewrite: { request: { path: /other } }
         rewrite: { response: { headers: { set: { A: b } } } }
@@ -236,8 +233,7 @@ final class IssuedSessionsTest {
     listeners: [{ name: public, address: "127.0.0.1:0" }]
     upstreams: [{ name: old, endpoints: ["%1$s"], sticky: %3$s }, { name: next, endpoints: ["%2$s"], sticky: %3$s }]
     routes: [{ name: all, to: [{ upstream: old, weight: 50 }, { upstream: next, weight: %5$d%4$s }] }]
-    """
-                .formatted(old.address(), next.address(), sticky, branch, weight);
+    """.formatted(old.address(), next.address(), sticky, branch, weight);
     }
 
     @ParameterizedTest
@@ -278,10 +274,11 @@ final class IssuedSessionsTest {
                                 assertThat(second.get("/", cookie).body()).isEqualTo("o"));
                 if (sticky.contains("key")) {
                     nodes.get(1).change(split(old, next, sticky, branch, 50));
-                    versions.keySet().forEach(cookie -> assertThat(
-                                    second.get("/", cookie).body())
-                            .as("nobody goes back")
-                            .isEqualTo("o"));
+                    versions.keySet()
+                            .forEach(
+                                    cookie -> assertThat(second.get("/", cookie).body())
+                                            .as("nobody goes back")
+                                            .isEqualTo("o"));
                 }
             } finally {
                 nodes.forEach(TestGateway::close);

@@ -83,17 +83,14 @@ final class Churn implements AutoCloseable {
                 .mapToObj(i -> "  - { name: early-%d, match: { path: /early-%d/** }, policies: [login], to: early }\n"
                         .formatted(i, i))
                 .collect(Collectors.joining());
-        cluster.configure(
-                """
+        cluster.configure("""
             weir: 1
             listeners: [{ name: plain, address: "127.0.0.1:@PORT@" }]
             upstreams: [{ name: early, endpoints: ["%s"] }]
             policies: [{ name: login, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } }]
             consumers: [{ name: early, api-keys: [{ sha256: "%s" }] }]
             routes:
-            """
-                                .formatted(backend.address(), Hashes.sha256(KEY))
-                        + routes);
+            """.formatted(backend.address(), Hashes.sha256(KEY)) + routes);
         String key = "X-Api-Key: " + KEY + "\r\n";
         for (int group = 0; group < ERROR_GROUPS; group++) {
             try (WireClient measured = new WireClient(address(cluster.dataPort(0)));
@@ -198,8 +195,7 @@ final class Churn implements AutoCloseable {
             apis:
               - { name: api-@N@, path: /@N@/api, versions: [{ name: v1, to: probed-@N@ }] }
             consumers:
-            """
-                        .replace("@CERTIFICATE@", Integer.toString(certificate))
+            """.replace("@CERTIFICATE@", Integer.toString(certificate))
                         .replace("@BACKEND@", backend.address())
                         .replace("@N@", Integer.toString(number))
                 + "  - { name: listener, api-keys: [{ sha256: \"%s\" }] }\n".formatted(Hashes.sha256(STREAM_KEY))

@@ -19,10 +19,7 @@ class BrokenRoutesTest {
 
     /** The 4xx among 100 requests of shop/v1 in each minute; revisions from 2 on, each with its minute and its object. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             1 1 50 99    | 2 apis shop changed                           | 2 may have broken requests that shop/v1 served before: 99 % get 4xx or 5xx now, and 1 % before. To undo: weir revert 2
             1 1 50 99    | 2 apis shop changed, 3 consumers ann added    | 2 may have broken
             1 1 50 99    | 2 policies keys changed                       | 2 may have broken

@@ -15,10 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EndpointFindingsTest {
     /** Each endpoint is written as its requests, errors, abandoned requests and median, and may have the regions of the node and of itself. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             20 0 0 20, 20 0 0 400            | app/1 slow: median 400 ms, others 20 ms
             20 0 0 2, 20 0 0 40              |
             20 0 0 20, 4 0 0 400             |

@@ -294,10 +294,7 @@ class StatusResourceTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     1 | 1 |
                     2 | 0 |
                     2 | 1 | is the only voter: only its disk .* Add a third node

@@ -34,8 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class DamageEndToEndTest {
     private static final int CONSUMERS = 2_000;
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             policies: [{ name: login, authenticate: { any-of: [{ api-key: { header: X-Key } }], failure-limit: off } }]
@@ -99,8 +98,9 @@ class DamageEndToEndTest {
             }
             assertThat(started.get(0, "/metrics"))
                     .contains("weir_storage_problems{kind=\"kept\"} 1.0", "weir_table_bytes{table=\"consumers\"}");
-            Await.until(() -> started.get(0, "/v1/alerts"), () -> started.get(0, "/v1/alerts")
-                    .contains("\"state\":\"firing\""));
+            Await.until(
+                    () -> started.get(0, "/v1/alerts"),
+                    () -> started.get(0, "/v1/alerts").contains("\"state\":\"firing\""));
             verifyWhileRunning();
             recoverWithoutAMajority();
         }
@@ -110,10 +110,12 @@ class DamageEndToEndTest {
         for (int node = 0; node < 3; node++) {
             Folders.delete(data(node).resolve("damaged"));
         }
-        Await.until(() -> cluster.get(0, "/v1/status"), () -> cluster.get(0, "/v1/status")
-                .contains("\"survivesFailures\":1"));
-        Await.until(() -> cluster.get(0, "/v1/status"), () -> !cluster.get(0, "/v1/status")
-                .contains("damage"));
+        Await.until(
+                () -> cluster.get(0, "/v1/status"),
+                () -> cluster.get(0, "/v1/status").contains("\"survivesFailures\":1"));
+        Await.until(
+                () -> cluster.get(0, "/v1/status"),
+                () -> !cluster.get(0, "/v1/status").contains("damage"));
         assertThat(weir(0, "doctor --verify"))
                 .containsPattern("node-2 +log +ok")
                 .containsPattern("node-0 +comparison +ok .*equals that of node-1, node-2");
@@ -183,8 +185,9 @@ class DamageEndToEndTest {
     /** Until a snapshot names the table's file, the log has all rows itself, and a node starts without that file. */
     private void writeUntilTableIsNeeded(int node) throws IOException {
         writeUntilSnapshot(node);
-        Await.until(() -> "the file of the table on node " + node, () -> cluster.get(node, "/metrics")
-                .contains("weir_table_bytes{table=\"consumers\"}"));
+        Await.until(
+                () -> "the file of the table on node " + node,
+                () -> cluster.get(node, "/metrics").contains("weir_table_bytes{table=\"consumers\"}"));
         // The first snapshot may have been taken before the file was complete.
         writeUntilSnapshot(node);
         writeUntilSnapshot(node);
@@ -197,8 +200,9 @@ class DamageEndToEndTest {
         cluster.startUnready(2);
         Await.until(
                 () -> cluster.readiness(2), () -> cluster.readiness(2).contains("to admit it again, because " + table));
-        Await.until(() -> cluster.get(0, "/v1/status"), () -> cluster.get(0, "/v1/status")
-                .contains("waiting for a majority to admit it"));
+        Await.until(
+                () -> cluster.get(0, "/v1/status"),
+                () -> cluster.get(0, "/v1/status").contains("waiting for a majority to admit it"));
 
         cluster.node(0).kill();
         cluster.node(2).kill();

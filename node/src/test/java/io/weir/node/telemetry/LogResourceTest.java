@@ -40,8 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LogResourceTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners:
               - { name: public, address: "127.0.0.1:0" }

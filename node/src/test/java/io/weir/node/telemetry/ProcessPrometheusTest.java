@@ -41,8 +41,7 @@ final class ProcessPrometheusTest {
     private static final Path DOCKER = Repository.path("docker");
     private static final String CERTIFICATES = "/etc/weir/(admin|certs)";
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
     weir: 1
     certificates: [{ name: shop, chain: "file:shop.pem", key: "file:shop.key" }]
     listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]

@@ -46,8 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TracingTest {
     private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
     private static final String PARENT = "traceparent: 00-" + TRACE + "-00f067aa0ba902b7-0";
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners:
               - { name: public, address: "127.0.0.1:0" }
@@ -404,8 +403,7 @@ class TracingTest {
                     authenticate: { any-of: [{ forward-auth: { url: "http://%s/check?key=secret", copy-request-headers: [TraceState], timeout: 1m } }] }
                 upstreams: [{ name: good, endpoints: ["%s"] }]
                 routes: [{ name: all, match: { path: /** }, policies: [id, in], to: good }]
-                """
-                        .formatted(decider.address(), good.address()));
+                """.formatted(decider.address(), good.address()));
         open.push(gateway);
         new Node(telemetry, gateway).get("public", "/", "tracestate: other=1\r\n");
 
@@ -442,8 +440,7 @@ class TracingTest {
                 policies: [{ name: b, budget: { key: all, balance: 100, prices: { m: { input: 1000, output: 2000 } } } }]
                 upstreams: [{ name: provider, endpoints: ["%s"] }]
                 routes: [{ name: all, policies: [b], to: provider }]
-                """
-                        .formatted(provider.address()));
+                """.formatted(provider.address()));
         open.push(gateway);
         try (WireClient client = gateway.client()) {
             client.send("POST /v1/chat/completions HTTP/1.1\r\nHost: a\r\nContent-Length: 13\r\n\r\n{\"model\":\"m\"}")

@@ -39,8 +39,10 @@ class HammerTest {
             Hammer hammer = Hammer.start(4, List.of(port, other.port()), client -> new Hammer.Target(port, "/x", ""));
             try (hammer) {
                 // The JDK's server leaves a connection open that it accepts while it stops.
-                Await.until(() -> "a response for each client", () -> IntStream.range(0, 4)
-                        .noneMatch(client -> hammer.answers(client).isEmpty()));
+                Await.until(
+                        () -> "a response for each client",
+                        () -> IntStream.range(0, 4)
+                                .noneMatch(client -> hammer.answers(client).isEmpty()));
                 first.close();
                 Await.until(() -> "failures", () -> hammer.failures().size() >= 4);
             }

@@ -226,8 +226,10 @@ public final class Namespaces implements AutoCloseable {
                         "UDP4:" + ROUTER + ":" + link.port() + ",rcvbuf=4194304"))
                 .start();
         closers.addAll(List.of(tunnel::destroy, link::close));
-        Await.until(() -> "the relay runs", () -> failure(List.of("sh", "-c", "ip link show slow | grep LOWER_UP"))
-                .isEmpty());
+        Await.until(
+                () -> "the relay runs",
+                () -> failure(List.of("sh", "-c", "ip link show slow | grep LOWER_UP"))
+                        .isEmpty());
     }
 
     private void add(BiPredicate<Integer, Integer> fromTo, String action) {

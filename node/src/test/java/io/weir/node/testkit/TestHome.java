@@ -87,8 +87,7 @@ final class TestHome {
                 [ $role != cli ] || main=io.weir.cli.Cli
                 export WEIR_NODE_WARM_UP=never CLASSPATH='%s'
                 exec '%s/bin/java' "@%s/jvm/$role.args" %s ${archive:+"$archive"} "-Djava.io.tmpdir=$TMPDIR" $main "$@"
-                """
-                .formatted(
+                """.formatted(
                         ARCHIVE_FLAG,
                         String.join(" --set ", ProcessCluster.CONFIRM_LATE, ProcessCluster.DECIDE_LATE),
                         CLASS_PATH,

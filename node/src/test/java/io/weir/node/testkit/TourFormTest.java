@@ -8,8 +8,7 @@ import org.junit.jupiter.api.Test;
 class TourFormTest {
     @Test
     void commandsAndAnswersAreFoundInConsoleBlocksOfTheTour() {
-        List<Tour.Step> steps = Tour.of(
-                """
+        List<Tour.Step> steps = Tour.of("""
                 ```console
                 $ not in the tour
                 ```

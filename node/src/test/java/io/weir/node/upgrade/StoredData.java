@@ -92,8 +92,9 @@ public final class StoredData implements AutoCloseable {
         unpack(release, folder, name -> true);
         Path first = folder.resolve("node-0");
         Map<Path, byte[]> before = DamageTrials.contents(first);
-        assertThat(DataFiles.verifyStopped(first)).isNotEmpty().allMatch(check -> check.status()
-                .equals(VerificationReport.OK));
+        assertThat(DataFiles.verifyStopped(first))
+                .isNotEmpty()
+                .allMatch(check -> check.status().equals(VerificationReport.OK));
         assertThat(DamageTrials.contents(first)).containsExactlyEntriesOf(before);
         return prepare(folder, release);
     }
@@ -175,8 +176,9 @@ public final class StoredData implements AutoCloseable {
     String registerBackend() {
         String path = "/v1/upstreams/app/registrations/" + backend.address();
         admin(0, "PUT", path + "?ttl=10m", "");
-        Await.until(() -> "the backend is in use", () -> cluster.get(0, "/v1/upstreams")
-                .contains(backend.address()));
+        Await.until(
+                () -> "the backend is in use",
+                () -> cluster.get(0, "/v1/upstreams").contains(backend.address()));
         return path;
     }
 

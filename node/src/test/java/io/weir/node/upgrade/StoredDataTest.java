@@ -46,8 +46,7 @@ class StoredDataTest {
     private static final String USAGE = "/v1/usage?from=2026-06-10&to=2026-06-11&by=consumer&route=";
 
     /** The entries of the audit log, with the releases whose data has them. A star stands for an id or a port. The line of bans stands for those of the admin, and one of a policy. */
-    private static final String AUDIT =
-            """
+    private static final String AUDIT = """
             0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 PUT /v1/config 200
             0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 PUT /v1/config 200
             0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 POST /v1/revocations 200
@@ -273,9 +272,10 @@ class StoredDataTest {
         List<String> expected =
                 IntStream.of(numbers).mapToObj(Integer::toString).toList();
         // A node copies the revisions that it has missed in the background.
-        Await.until(() -> "the revisions " + expected + ": " + data.get(node, "/v1/config/revisions"), () -> rows(
-                        data.get(node, "/v1/config/revisions").path("revisions"), "revision")
-                .equals(expected));
+        Await.until(
+                () -> "the revisions " + expected + ": " + data.get(node, "/v1/config/revisions"),
+                () -> rows(data.get(node, "/v1/config/revisions").path("revisions"), "revision")
+                        .equals(expected));
     }
 
     private static void assertRestore(StoredData data, int node) {
@@ -418,8 +418,9 @@ class StoredDataTest {
         data.registerBackend();
         assertThat(data.complete("/prepaid", data.generated("key.bob")).status())
                 .isEqualTo(200);
-        Await.until(() -> budget(data, "prepaid", "bob"), () -> budget(data, "prepaid", "bob")
-                .equals("0.75 24.25"));
+        Await.until(
+                () -> budget(data, "prepaid", "bob"),
+                () -> budget(data, "prepaid", "bob").equals("0.75 24.25"));
     }
 
     private static void assertIdempotency(StoredData data) {

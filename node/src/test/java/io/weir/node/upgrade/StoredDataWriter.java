@@ -56,8 +56,7 @@ class StoredDataWriter {
     private static final int LATE_ROUTES = 64;
 
     /** A line that names a release is left out for the earlier ones. */
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0" }]
             upstreams:

@@ -29,15 +29,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("wire")
 final class PrivateGatewayTest {
-    private static final String PLAIN =
-            """
+    private static final String PLAIN = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0" }]
             routes: [{ name: all, match: { path: /** }, respond: { body: real } }]
             """;
 
-    private static final String EVERYTHING =
-            """
+    private static final String EVERYTHING = """
             weir: 1
             certificates: [{ name: own, chain: "file:own.pem", key: "file:own.key" }]
             listeners:
@@ -55,10 +53,9 @@ final class PrivateGatewayTest {
               - { name: limit, rate-limit: { key: address, rate: 1/s } }
               - { name: slots, concurrency: { key: address, max: 1 } }
             """
-                    + WarmUpPlan.SAMPLES.keySet().stream()
-                            .map(kind ->
-                                    "  - { name: " + kind + ", " + kind + ": " + WarmUpPlan.SAMPLES.get(kind) + " }\n")
-                            .collect(Collectors.joining());
+            + WarmUpPlan.SAMPLES.keySet().stream()
+                    .map(kind -> "  - { name: " + kind + ", " + kind + ": " + WarmUpPlan.SAMPLES.get(kind) + " }\n")
+                    .collect(Collectors.joining());
 
     @TempDir
     Path folder;

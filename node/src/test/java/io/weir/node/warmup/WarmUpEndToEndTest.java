@@ -11,8 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
 final class WarmUpEndToEndTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
             routes: [{ name: all, match: { path: /** }, respond: { body: real } }]

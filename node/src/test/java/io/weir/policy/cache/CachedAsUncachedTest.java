@@ -113,49 +113,34 @@ final class CachedAsUncachedTest {
                     versions:
                       - { name: v2, to: shop, default: true }
                       - { name: v1, adapt: { from: v2, request: [ %s ], response: [ %s ] } }
-                """
-                .formatted(
-                        backend.address(),
-                        Hashes.sha256("ann-key"),
-                        Hashes.sha256("bob-key"),
-                        key,
-                        who,
-                        pick(
-                                random,
-                                "rename: { X-A: X-B }",
-                                "set: { X-C: \"{request.header.x-a|-}\" }",
-                                "remove: [X-A]"),
-                        pick(
-                                random,
-                                "rename: { p: page }",
-                                "set: { q: \"{query.p|0}{request.header." + header + "|}\" }"),
-                        pick(random, "x-a", "x-b"),
-                        pick(
-                                random,
-                                "rev: null",
-                                "told: \"{request.header." + header + "|}\"",
-                                "asked: \"{query.p|}\""),
-                        random.nextInt(3),
-                        policies,
-                        pick(
-                                random,
-                                "",
-                                ", rewrite: { prefix: /plain, replacement: /" + pick(random, "one", "two") + " }"),
-                        policies,
-                        some(
-                                random,
-                                ", ",
-                                "{ copy: { from: \"header:X-A\", to: \"query:page\" } }",
-                                "{ rename: { from: \"header:X-B\", to: \"header:X-C\" } }",
-                                "{ rename: { from: \"query:p\", to: \"query:page\" } }",
-                                "{ compute: { at: \"query:z\", value: \"z{header:X-C}\" } }",
-                                "{ path: { from: \"/{id}\", to: \"/things/{id}\" } }"),
-                        some(
-                                random,
-                                ", ",
-                                "{ rename: { from: /rev, to: /revision } }",
-                                "{ drop: /target }",
-                                "{ set: { at: /form, value: " + random.nextInt(3) + " } }"));
+                """.formatted(
+                backend.address(),
+                Hashes.sha256("ann-key"),
+                Hashes.sha256("bob-key"),
+                key,
+                who,
+                pick(random, "rename: { X-A: X-B }", "set: { X-C: \"{request.header.x-a|-}\" }", "remove: [X-A]"),
+                pick(random, "rename: { p: page }", "set: { q: \"{query.p|0}{request.header." + header + "|}\" }"),
+                pick(random, "x-a", "x-b"),
+                pick(random, "rev: null", "told: \"{request.header." + header + "|}\"", "asked: \"{query.p|}\""),
+                random.nextInt(3),
+                policies,
+                pick(random, "", ", rewrite: { prefix: /plain, replacement: /" + pick(random, "one", "two") + " }"),
+                policies,
+                some(
+                        random,
+                        ", ",
+                        "{ copy: { from: \"header:X-A\", to: \"query:page\" } }",
+                        "{ rename: { from: \"header:X-B\", to: \"header:X-C\" } }",
+                        "{ rename: { from: \"query:p\", to: \"query:page\" } }",
+                        "{ compute: { at: \"query:z\", value: \"z{header:X-C}\" } }",
+                        "{ path: { from: \"/{id}\", to: \"/things/{id}\" } }"),
+                some(
+                        random,
+                        ", ",
+                        "{ rename: { from: /rev, to: /revision } }",
+                        "{ drop: /target }",
+                        "{ set: { at: /form, value: " + random.nextInt(3) + " } }"));
     }
 
     private static String fields(Random random) {

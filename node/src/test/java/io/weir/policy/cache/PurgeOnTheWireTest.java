@@ -43,8 +43,7 @@ final class PurgeOnTheWireTest {
                   - { name: cache, cache: { memory: 16MiB, key: { query: [id] } } }
                 routes:
                   - { name: all, match: { path: /** }, policies: [ cache ], to: origin }
-                """
-                .formatted(backend.address());
+                """.formatted(backend.address());
     }
 
     private static TestGateway gateway(TestBackend backend, CacheStores caches) {

@@ -66,7 +66,9 @@ public record CertificatesReport(List<Certificate> certificates) {
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     @Schema(name = "CertificateOrder")
     public record Order(
-            @Schema(values = {"waiting", "ordering", "held", "failed"}) String state,
+            @Schema(values = {"waiting", "ordering", "held", "failed"})
+            String state,
+
             int failures,
             @Schema(format = "date-time") String last,
             @Schema(format = "date-time") String next,

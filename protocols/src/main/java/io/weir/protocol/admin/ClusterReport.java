@@ -44,7 +44,9 @@ public record ClusterReport(
             boolean present,
             boolean leader,
             String problem,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY) String region) {}
+
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+            String region) {}
 
     /** @param since RFC 3339 */
     @Schema(name = "LostNode")

@@ -24,7 +24,10 @@ public record EventsReport(List<Object> events, String next, boolean gap) {
             int pending,
             String problem,
             String since,
-            @Schema(values = {"active", "paused", "disabled"}) String state,
+
+            @Schema(values = {"active", "paused", "disabled"})
+            String state,
+
             String until) {}
 
     /** {@code GET /v1/webhooks/{name}/deliveries}: up to 100 events that wait, those that have failed first. */

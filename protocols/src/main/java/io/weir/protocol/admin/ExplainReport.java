@@ -69,6 +69,10 @@ public record ExplainReport(
             String kind,
             String outcome,
             String detail,
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable LimitView limit,
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String decided) {}
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            LimitView limit,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String decided) {}
 }

@@ -19,7 +19,10 @@ public record InvitationsReport(List<Invitation> invitations, List<InvitedNode> 
      */
     public record Invitation(
             String id,
-            @Schema(values = {"open", "used", "expired", "ended"}) String state,
+
+            @Schema(values = {"open", "used", "expired", "ended"})
+            String state,
+
             @Schema(values = {"auto", "core", "edge"}) String role,
             boolean reusable,
             int nodes,
@@ -67,7 +70,10 @@ public record InvitationsReport(List<Invitation> invitations, List<InvitedNode> 
     public record Authority(
             String subject,
             @Schema(format = "date-time") String expires,
-            @Schema(values = {"none", "trust", "issue", "drop"}) String step,
+
+            @Schema(values = {"none", "trust", "issue", "drop"})
+            String step,
+
             List<String> waitsFor,
             List<String> absent) {}
 }

@@ -47,7 +47,11 @@ public record LimitView(
      * @param reserved claimed by running nodes, which may have spent some of it since
      */
     public record Quota(
-            long requests, long used, @Schema(format = "date-time") String resetsAt, long spent, long reserved) {}
+            long requests,
+            long used,
+            @Schema(format = "date-time") String resetsAt,
+            long spent,
+            long reserved) {}
 
     /** {@code GET /v1/limits/consumers}. */
     @Schema(name = "ConsumerLimits")

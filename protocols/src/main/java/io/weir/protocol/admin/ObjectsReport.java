@@ -11,5 +11,9 @@ public record ObjectsReport(long revision, String section, List<Item> objects) {
      * @param value the object as it is written, in JSON
      */
     @Schema(name = "ConfigObject")
-    public record Item(String name, String part, String etag, @JsonRawValue String value) {}
+    public record Item(
+            String name,
+            String part,
+            String etag,
+            @JsonRawValue String value) {}
 }

@@ -85,5 +85,7 @@ public record ProblemReport(
             String message,
             String expected,
             String part,
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String file) {}
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String file) {}
 }

@@ -22,7 +22,10 @@ public record RevocationsReport(int count, List<Revocation> revocations) {
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Revocation(
             String id,
-            @Schema(values = {"api-key", "signature-key", "consumer", "token", "session"}) String kind,
+
+            @Schema(values = {"api-key", "signature-key", "consumer", "token", "session"})
+            String kind,
+
             String value,
             @Schema(format = "date-time") String at,
             @Schema(format = "date-time") String expires,
@@ -37,7 +40,10 @@ public record RevocationsReport(int count, List<Revocation> revocations) {
      * @param at the time of this status
      */
     public record Applied(
-            String id, List<String> applied, List<String> missing, @Schema(format = "date-time") String at) {}
+            String id,
+            List<String> applied,
+            List<String> missing,
+            @Schema(format = "date-time") String at) {}
 
     /**
      * {@link Applied} for a new revocation.

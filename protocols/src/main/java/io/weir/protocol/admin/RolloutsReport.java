@@ -21,7 +21,10 @@ public record RolloutsReport(List<Rollout> rollouts, List<String> missing) {
             String route,
             String from,
             String to,
-            @Schema(values = {"running", "completed", "rolled-back", "aborted", "cancelled"}) String state,
+
+            @Schema(values = {"running", "completed", "rolled-back", "aborted", "cancelled"})
+            String state,
+
             String share,
             List<String> steps,
             String each,

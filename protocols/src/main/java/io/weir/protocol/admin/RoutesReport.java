@@ -44,7 +44,11 @@ public record RoutesReport(long revision, List<Route> routes) {
         /** @param source {@code configuration} or {@code admin-api} */
         @Schema(name = "MaintenanceState")
         public record State(
-                String policy, boolean enabled, @Schema(values = {"configuration", "admin-api"}) String source) {}
+                String policy,
+                boolean enabled,
+
+                @Schema(values = {"configuration", "admin-api"})
+                String source) {}
 
         /** The result of a switch, with the nodes that have applied it and those that have not yet. */
         @Schema(name = "MaintenanceSwitched")

@@ -12,7 +12,10 @@ public record SecretsReport(List<Secret> secrets) {
     @Schema(name = "NamedSecret")
     public record Secret(
             String name,
-            @Schema(values = {"set", "missing", "unreadable"}) String state,
+
+            @Schema(values = {"set", "missing", "unreadable"})
+            String state,
+
             String at,
             String by,
             List<String> usedBy) {}

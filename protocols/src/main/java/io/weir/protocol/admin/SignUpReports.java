@@ -13,7 +13,10 @@ public final class SignUpReports {
      */
     public record SignUp(
             String consumer,
-            @Schema(values = {"pending", "active", "rejected", "left", "disabled"}) String state,
+
+            @Schema(values = {"pending", "active", "rejected", "left", "disabled"})
+            String state,
+
             String name,
             String email,
             boolean emailVerified,

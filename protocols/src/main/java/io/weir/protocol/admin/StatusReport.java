@@ -50,5 +50,8 @@ public record StatusReport(
      *
      * @param part the only part of the configuration that this admin can change
      */
-    public record Identity(String name, String role, @JsonInclude(JsonInclude.Include.NON_EMPTY) String part) {}
+    public record Identity(
+            String name,
+            String role,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String part) {}
 }

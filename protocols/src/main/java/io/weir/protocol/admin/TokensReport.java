@@ -17,7 +17,10 @@ public record TokensReport(List<Token> tokens) {
     public record Token(
             String id,
             String name,
-            @Schema(values = {"viewer", "operator", "admin", "consumers", "preview"}) String role,
+
+            @Schema(values = {"viewer", "operator", "admin", "consumers", "preview"})
+            String role,
+
             @Schema(format = "date-time") String created,
             @Schema(format = "date-time") String expires,
             String by,

@@ -17,7 +17,10 @@ public record UpstreamsReport(String healthView, List<Upstream> upstreams) {
     public record Upstream(
             String name,
             String balance,
-            @Schema(values = {"none", "verified", "unverified"}) String tls,
+
+            @Schema(values = {"none", "verified", "unverified"})
+            String tls,
+
             List<Endpoint> endpoints,
             List<Name> names) {
         public Upstream {

@@ -18,7 +18,8 @@ public record VersionsReport(
      * @param member false if it has left and this is its last report
      */
     @Schema(name = "CountingNode")
-    public record Node(String name, @Schema(format = "date-time") String since, boolean member) {}
+    public record Node(
+            String name, @Schema(format = "date-time") String since, boolean member) {}
 
     /**
      * @param adapts its base version; empty if not adapted
@@ -56,7 +57,9 @@ public record VersionsReport(
      */
     @Schema(name = "VersionCaller")
     public record Caller(
-            @Schema(values = {"consumer", "network", "other"}) String kind,
+            @Schema(values = {"consumer", "network", "other"})
+            String kind,
+
             String name,
             Requests requests,
             @Schema(format = "date-time") String lastSeen,

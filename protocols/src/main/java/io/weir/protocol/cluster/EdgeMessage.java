@@ -69,8 +69,9 @@ public sealed interface EdgeMessage extends ClusterMessage {
             long revision,
             long entries,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean cutOff,
+
             @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
-                    Map<String, Duration> roundTrips)
+            Map<String, Duration> roundTrips)
             implements EdgeMessage {}
 
     /** From the leader: the home of this registration is gone. */

@@ -44,7 +44,9 @@ public sealed interface HealthMessage extends ClusterMessage {
             Probed probed,
             String reason,
             boolean ejected,
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Outlier outlier) {
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Outlier outlier) {
         public static final Report NONE = new Report(Probed.UNKNOWN, "", false, null);
     }
 

@@ -73,14 +73,13 @@ public final class GrpcHealth {
         }
 
         boolean skip(int type) {
-            long count =
-                    switch (type) {
-                        case 0 -> number() == MALFORMED ? MALFORMED : 0;
-                        case 1 -> 8;
-                        case 2 -> number();
-                        case 5 -> 4;
-                        default -> MALFORMED;
-                    };
+            long count = switch (type) {
+                case 0 -> number() == MALFORMED ? MALFORMED : 0;
+                case 1 -> 8;
+                case 2 -> number();
+                case 5 -> 4;
+                default -> MALFORMED;
+            };
             if (count < 0 || count > bytes.length - at) {
                 return false;
             }

@@ -9,9 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What calls end with, in gRPC and in HTTP. */
 final class GrpcCodeTest {
     @ParameterizedTest(name = "{0} is {1}, in HTTP {2}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         0, OK, 200
         1, CANCELLED, 499
         2, UNKNOWN, 500
@@ -46,9 +44,7 @@ final class GrpcCodeTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}, of the gateway itself {2}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         400, INTERNAL,          INVALID_ARGUMENT
         401, UNAUTHENTICATED,   UNAUTHENTICATED
         403, PERMISSION_DENIED, PERMISSION_DENIED

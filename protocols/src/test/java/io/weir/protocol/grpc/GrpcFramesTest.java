@@ -54,9 +54,7 @@ final class GrpcFramesTest {
     }
 
     @ParameterizedTest(name = "{0}: {2}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         '0 0 0 0 9',       TOO_LARGE, longer than messages may be
         '0 255 0 0 0',     TOO_LARGE, no negative length
         '128 255 0 0 0',   TOO_LARGE, nor one of trailers

@@ -11,9 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Questions about the health of a server, and answers. */
 final class GrpcHealthTest {
     @ParameterizedTest(name = "{0}: {2}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         0801,                 true,  serving
         0800,                 false, unknown
         '',                   false, nothing said is unknown

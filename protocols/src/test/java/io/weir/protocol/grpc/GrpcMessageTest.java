@@ -10,9 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Texts of errors. */
 final class GrpcMessageTest {
     @ParameterizedTest(name = "{0}: {2}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         'no such shelf', 'no such shelf', visible ASCII stays
         '100%',          '100%25',        the sign itself
         'ä',             '%C3%A4',        bytes of UTF-8
@@ -23,9 +21,7 @@ final class GrpcMessageTest {
     }
 
     @ParameterizedTest(name = "{0}: {2}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         %,      %,     nothing behind the sign
         %4,     %4,    one digit
         %zz,    %zz,   no digits

@@ -11,9 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Deadlines of calls. */
 final class GrpcTimeoutTest {
     @ParameterizedTest(name = "{0}: {2}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         1H,         3600000000000,       hours
         2M,         120000000000,        minutes
         3S,         3000000000,          seconds
@@ -29,9 +27,7 @@ final class GrpcTimeoutTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         '',          nothing
         S,           no number
         1,           no unit
@@ -46,9 +42,7 @@ final class GrpcTimeoutTest {
     }
 
     @ParameterizedTest(name = "{0}: {2}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         0,                   0n,         nothing
         99999999,            99999999n,  as exact as it goes
         100000000,           100000u,    a unit more

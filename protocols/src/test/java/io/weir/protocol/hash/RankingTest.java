@@ -23,10 +23,7 @@ final class RankingTest {
     }
 
     @ParameterizedTest(name = "{0} is {1}''s: {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             pexample.com/a | 10.0.0.3:7400 | all versions of this program that meet have to agree
             pexample.com/b | 10.0.0.2:7400 | likewise
             pexample.com/c | 10.0.0.1:7400 | likewise

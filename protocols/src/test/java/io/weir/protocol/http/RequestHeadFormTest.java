@@ -9,9 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What good heads are read as, and where the limits lie. */
 final class RequestHeadFormTest {
     @ParameterizedTest(name = "{0} -> {1}: {2}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             /,              /,            as it is
             /a/b,           /a/b,         as it is
             /a/b/,          /a/b/,        a slash at the end says something
@@ -51,9 +49,7 @@ final class RequestHeadFormTest {
     }
 
     @ParameterizedTest(name = "{0} -> {1}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             Example.COM,      example.com
             example.com:8080, example.com
             example.com:,     example.com
@@ -118,9 +114,7 @@ final class RequestHeadFormTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             1.1, '',                       true
             1.1, close,                    false
             1.1, 'keep-alive, CLOSE',      false

@@ -182,16 +182,20 @@ public final class ClusterCalls implements NodeCalls {
 
     @Override
     public CompletionStage<List<String>> withCutOff(List<String> missing) {
-        return CutOffNodes.get(system).names().thenApply(names -> Stream.concat(missing.stream(), names.stream())
-                .distinct()
-                .sorted()
-                .toList());
+        return CutOffNodes.get(system)
+                .names()
+                .thenApply(names -> Stream.concat(missing.stream(), names.stream())
+                        .distinct()
+                        .sorted()
+                        .toList());
     }
 
     @Override
     public <Q, R> void serve(Topic<Q, R> topic, Function<Q, CompletionStage<R>> handler) {
-        handlers.put(topic.name(), body -> handler.apply(decode(body, topic.request()))
-                .thenApply(reply -> encode(reply, MAX_REPLY_BYTES)));
+        handlers.put(
+                topic.name(),
+                body -> handler.apply(decode(body, topic.request()))
+                        .thenApply(reply -> encode(reply, MAX_REPLY_BYTES)));
     }
 
     /** This node no longer serves the topic. */

@@ -518,8 +518,9 @@ public final class CoreLog implements Extension {
         @Override
         public Map<Long, String> members() {
             return view().cores().stream()
-                    .collect(Collectors.toMap(core -> core.uniqueAddress().longUid(), core -> core.address()
-                            .toString()));
+                    .collect(Collectors.toMap(
+                            core -> core.uniqueAddress().longUid(),
+                            core -> core.address().toString()));
         }
 
         @Override
@@ -550,8 +551,10 @@ public final class CoreLog implements Extension {
                 log.admitted();
             }
             log.setHearsLeader(next.votes() && next.hasLeader());
-            regions.ifPresent(known -> known.record(next, () -> Optional.ofNullable(voter)
-                    .ifPresent(own -> own.schedule(CoreLog.this::refresh, LOOK_UP_MILLIS))));
+            regions.ifPresent(known -> known.record(
+                    next,
+                    () -> Optional.ofNullable(voter)
+                            .ifPresent(own -> own.schedule(CoreLog.this::refresh, LOOK_UP_MILLIS))));
             present.listeners.forEach(listener -> listener.accept(next));
         }
     }

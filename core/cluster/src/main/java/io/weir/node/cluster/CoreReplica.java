@@ -49,12 +49,11 @@ record CoreReplica(ActorSystem<?> system) implements Replica {
         if (lacksMajority(quorum)) {
             return CompletableFuture.completedFuture(Outcome.FAILED);
         }
-        Replicator.WriteConsistency consistency =
-                switch (quorum) {
-                    case ONE -> Replicator.writeLocal();
-                    case MAJORITY -> new Replicator.WriteMajority(timeout);
-                    case ALL -> new Replicator.WriteAll(timeout);
-                };
+        Replicator.WriteConsistency consistency = switch (quorum) {
+            case ONE -> Replicator.writeLocal();
+            case MAJORITY -> new Replicator.WriteMajority(timeout);
+            case ALL -> new Replicator.WriteAll(timeout);
+        };
         CompletionStage<Replicator.UpdateResponse<D>> response = SystemActors.ask(
                 system,
                 replicator(),
@@ -78,12 +77,11 @@ record CoreReplica(ActorSystem<?> system) implements Replica {
         if (lacksMajority(quorum)) {
             return CompletableFuture.completedFuture(new Found<>(Outcome.TIMED_OUT, Optional.empty()));
         }
-        Replicator.ReadConsistency consistency =
-                switch (quorum) {
-                    case ONE -> Replicator.readLocal();
-                    case MAJORITY -> new Replicator.ReadMajority(timeout);
-                    case ALL -> new Replicator.ReadAll(timeout);
-                };
+        Replicator.ReadConsistency consistency = switch (quorum) {
+            case ONE -> Replicator.readLocal();
+            case MAJORITY -> new Replicator.ReadMajority(timeout);
+            case ALL -> new Replicator.ReadAll(timeout);
+        };
         CompletionStage<Replicator.GetResponse<D>> response = SystemActors.ask(
                 system, replicator(), replyTo -> new Replicator.Get<>(key, consistency, replyTo), ASK_TIMEOUT);
         return response.thenApply(it -> it instanceof Replicator.GetSuccess<D> found

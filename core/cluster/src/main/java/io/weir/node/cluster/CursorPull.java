@@ -69,9 +69,11 @@ public final class CursorPull<C> {
         changedTopic = new Topic<>(settings.name() + "-changed", String.class, Boolean.class);
         syncTopic = new Topic<>(settings.sync(), String.class, Boolean.class);
         calls.serve(changedTopic, node -> peer(node).pull().whenComplete((done, failure) -> pulled(node)));
-        calls.serve(syncTopic, node -> (calls.isCore() ? peer(node).pull() : done())
-                .thenCompose(pulled -> store.save())
-                .thenApply(saved -> true));
+        calls.serve(
+                syncTopic,
+                node -> (calls.isCore() ? peer(node).pull() : done())
+                        .thenCompose(pulled -> store.save())
+                        .thenApply(saved -> true));
     }
 
     /** Further calls do nothing. */

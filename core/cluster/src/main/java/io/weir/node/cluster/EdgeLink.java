@@ -194,9 +194,10 @@ public final class EdgeLink {
                     .map(Member::address)
                     .toList();
             known.forEach(EdgeLink.this::ask);
-            seeds.get().thenAccept(found -> found.stream()
-                    .filter(seed -> !known.contains(seed) && !seed.equals(self.address()))
-                    .forEach(EdgeLink.this::ask));
+            seeds.get()
+                    .thenAccept(found -> found.stream()
+                            .filter(seed -> !known.contains(seed) && !seed.equals(self.address()))
+                            .forEach(EdgeLink.this::ask));
         }
 
         @Override

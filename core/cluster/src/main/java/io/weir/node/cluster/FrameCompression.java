@@ -11,8 +11,7 @@ final class FrameCompression {
      * The CBOR of typical frames without their values. Names of fields are most of a frame without rows. Part of the protocol between
      * releases: it must stay as it is when frames change.
      */
-    private static final Zlib ZLIB = new Zlib(
-            """
+    private static final Zlib ZLIB = new Zlib("""
             \277e@typedDonegsessionhsequencehpositionhrejected\200eindexgrefused\200fcounts\
             \277e@typegRequestforigindhops\000dcall\277e@typegProposegsessionhsequencehcommands\
             \237\277jconditions\201\277csetg~creditbidgmarginsdtextikeepStart\000gkeepEnd\000\377gchanges\200\
@@ -23,8 +22,7 @@ final class FrameCompression {
             hpresence\277kincarnationfmember\365hmajority\365glistens\365icandidacy\277fstands\365hsucceeds`\377\377\
             ephasegRUNNINGdrolefLEADERfstoredicommitted\377cyou\277bidx$\377gmessage\277dkindfAPPENDfsender\277bidx$\
             \377dtermbat\277eindexdterm\377fnumbereround\277equerydflow\377\
-            dload\277gentries\200egroup\366echunk\366\377\377\377"""
-                    .getBytes(StandardCharsets.ISO_8859_1));
+            dload\277gentries\200egroup\366echunk\366\377\377\377""".getBytes(StandardCharsets.ISO_8859_1));
 
     private FrameCompression() {}
 

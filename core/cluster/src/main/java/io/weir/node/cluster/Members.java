@@ -537,7 +537,8 @@ public final class Members {
      *
      * @param joins this node is to become a core node
      */
-    private record Extra(@Nullable Members homeView, @Nullable Members roster, boolean joins) {}
+    private record Extra(
+            @Nullable Members homeView, @Nullable Members roster, boolean joins) {}
 
     /** Holds the current view and calls the listeners. */
     private static final class Watch implements Extension {

@@ -345,8 +345,9 @@ public final class RevisionGate {
     boolean mayDefer(Command command) {
         return command.changes().isEmpty()
                 || command.rows().stream().anyMatch(rows -> rows.table().equals(TABLE))
-                || command.changes().stream().anyMatch(change -> restrictions.stream()
-                        .anyMatch(one -> one.set.equals(change.set()) && one.ends(change.text())));
+                || command.changes().stream()
+                        .anyMatch(change -> restrictions.stream()
+                                .anyMatch(one -> one.set.equals(change.set()) && one.ends(change.text())));
     }
 
     /** On the loop. Runs the task there when requests see all that the listeners have got. It may be dropped if that takes long. */

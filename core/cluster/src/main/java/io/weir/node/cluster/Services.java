@@ -52,8 +52,10 @@ public final class Services {
         String name = key.id() + "-listings-" + SUBSCRIBERS.incrementAndGet();
         MemberSystem.forEach(system, member -> {
             directory.listed(Set.of());
-            CoreRole.onTake(member, () -> member.receptionist()
-                    .tell(Receptionist.subscribe(key, member.systemActorOf(listings, name, Props.empty()))));
+            CoreRole.onTake(
+                    member,
+                    () -> member.receptionist()
+                            .tell(Receptionist.subscribe(key, member.systemActorOf(listings, name, Props.empty()))));
         });
         Members.onChange(system, directory::publish);
     }

@@ -238,12 +238,11 @@ record ClusterCredential(
 
     /** Checks that a key matches a certificate by signing and verifying a sample. */
     private static void checkKeyMatches(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
-        String algorithm =
-                switch (key.getAlgorithm()) {
-                    case "EC", "ECDSA" -> "SHA256withECDSA";
-                    case "RSA" -> "SHA256withRSA";
-                    default -> key.getAlgorithm();
-                };
+        String algorithm = switch (key.getAlgorithm()) {
+            case "EC", "ECDSA" -> "SHA256withECDSA";
+            case "RSA" -> "SHA256withRSA";
+            default -> key.getAlgorithm();
+        };
         Signature signer = Signature.getInstance(algorithm);
         signer.initSign(key);
         signer.update(SAMPLE);

@@ -130,9 +130,10 @@ final class Contacts {
 
     /** Any thread. The configured seeds and the nodes behind the discovery service. */
     CompletionStage<List<Address>> seeds() {
-        return discovered().thenApply(found -> Stream.concat(
-                        settings.cluster().seeds().stream().map(Membership::addressOf), found.stream())
-                .toList());
+        return discovered()
+                .thenApply(found -> Stream.concat(
+                                settings.cluster().seeds().stream().map(Membership::addressOf), found.stream())
+                        .toList());
     }
 
     /** Any thread. The nodes behind the discovery service, lowest address first. */

@@ -370,8 +370,10 @@ public final class Membership {
 
     /** The number of seeds, or of the nodes behind the discovery service. */
     public CompletionStage<Integer> countSeeds() {
-        return current.joining.contacts.seeds().thenApply(seeds -> Set.copyOf(seeds)
-                .size());
+        return current.joining
+                .contacts
+                .seeds()
+                .thenApply(seeds -> Set.copyOf(seeds).size());
     }
 
     static Address addressOf(HostPort member) {
@@ -415,8 +417,10 @@ public final class Membership {
     /** Registers a task that runs when the last request has ended, while the node is still a member. It has 5 s. */
     public void afterDraining(String name, Supplier<CompletionStage<Done>> task) {
         CoordinatedShutdown.get(system.classicSystem())
-                .addTask(CoordinatedShutdown.PhaseServiceUnbind(), name, () -> NodeScope.of(system)
-                        .whileStopping(task.get()));
+                .addTask(
+                        CoordinatedShutdown.PhaseServiceUnbind(),
+                        name,
+                        () -> NodeScope.of(system).whileStopping(task.get()));
     }
 
     /** Runs the task when the actor systems have ended. It may block. */
@@ -437,8 +441,9 @@ public final class Membership {
     public CompletionStage<Done> leave() {
         announceStop();
         Duration bound = LEAVE_TIMEOUT.plus(settings.shutdownGrace()).plusSeconds(1);
-        return current.handOver().thenCompose(any -> NodeScope.clock(system)
-                .orTimeout(drain().thenCompose(done -> current.leave()), bound));
+        return current.handOver()
+                .thenCompose(
+                        any -> NodeScope.clock(system).orTimeout(drain().thenCompose(done -> current.leave()), bound));
     }
 
     /** Ends the actor systems without finishing requests. */

@@ -48,7 +48,12 @@ final class RoleWire {
      * @param founded whether that cluster has a log
      * @param verdict for an applicant, from the node that decides
      */
-    record Reply(String from, boolean member, boolean founded, List<String> cores, @Nullable Verdict verdict) {}
+    record Reply(
+            String from,
+            boolean member,
+            boolean founded,
+            List<String> cores,
+            @Nullable Verdict verdict) {}
 
     /** @param succeeds the voter that a core node replaces; may be empty */
     record Verdict(boolean core, String succeeds) {

@@ -204,8 +204,9 @@ public final class BoundedRecords {
 
         @Override
         public CompletionStage<Optional<Found>> get(String owner, String key) {
-            return read(id(owner, key)).thenApply(record -> record.filter(BoundedRecords.this::isLive)
-                    .map(BoundedRecords.this::found));
+            return read(id(owner, key))
+                    .thenApply(
+                            record -> record.filter(BoundedRecords.this::isLive).map(BoundedRecords.this::found));
         }
 
         @Override

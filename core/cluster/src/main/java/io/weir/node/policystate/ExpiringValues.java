@@ -65,9 +65,10 @@ public final class ExpiringValues {
     }
 
     CompletionStage<Optional<byte[]>> get(byte[] key) {
-        return read(key).thenApply(stored -> Optional.of(stored)
-                .filter(this::isLive)
-                .map(row -> Arrays.copyOfRange(row.value(), Long.BYTES, row.value().length)));
+        return read(key)
+                .thenApply(stored -> Optional.of(stored)
+                        .filter(this::isLive)
+                        .map(row -> Arrays.copyOfRange(row.value(), Long.BYTES, row.value().length)));
     }
 
     private CompletionStage<Row> read(byte[] key) {

@@ -81,8 +81,10 @@ final class CutOffNodesTest {
                     () -> "the edge node has joined", () -> ClusterLog.get(edge).caughtUp());
             CutOffNodes.get(edge);
             Address silent = cluster.silence(2);
-            Await.until(() -> "the edge node misses it", () -> Members.of(edge).all().stream()
-                    .anyMatch(member -> !Members.of(edge).isReachable(member)));
+            Await.until(
+                    () -> "the edge node misses it",
+                    () -> Members.of(edge).all().stream()
+                            .anyMatch(member -> !Members.of(edge).isReachable(member)));
             try (ServerSocket process =
                     new ServerSocket((Integer) silent.port().get(), 1000, InetAddress.getLoopbackAddress())) {
                 String name = silent.host().get() + ":" + process.getLocalPort();

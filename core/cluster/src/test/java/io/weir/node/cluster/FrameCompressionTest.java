@@ -12,9 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class FrameCompressionTest {
     /** A voter's reply to an append, compressed with the dictionary of release 0.6.0. */
-    private static final byte[] APPENDED = Base64.getMimeDecoder()
-            .decode(
-                    """
+    private static final byte[] APPENDED = Base64.getMimeDecoder().decode("""
                     eD9tby9ElZK7DcJADEATIlEgNmAGR+fzcR/oGIAZuE9cQssKjMkODEA4hEKiBJTGnSX7vTcN8brpYURRixpruUMpyeZbPCEF
                     5gDEWoJ2hmH7GogqOooYUHIGz+dLagBH+EeMbHzD4IQKoFE5EMl6iMIaoXXUrPi3o311OiyPt+o+LesxX9awx7LzVX4JEyyp
                     IRkgKmcAk7BA7d3tN1Fay8l4pm5zNfA7nvVcqu8iFl0SZW6i+ERR9Koochbrv108ARk7yB8=""");

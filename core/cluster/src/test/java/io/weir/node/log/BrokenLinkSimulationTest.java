@@ -203,8 +203,10 @@ class BrokenLinkSimulationTest {
                             2_000, () -> read.isDone() && out.run().position.includes(writer.run().position)),
                     out.name + " lacks a change");
             world.require(
-                    !world.runUntil(CHECK_MILLIS, () -> others.stream()
-                            .anyMatch(other -> ModelLife.of(other).isIsolated())),
+                    !world.runUntil(
+                            CHECK_MILLIS,
+                            () -> others.stream()
+                                    .anyMatch(other -> ModelLife.of(other).isIsolated())),
                     "a node is isolated");
             world.require(system(out).standing() == Standing.OUTSIDE, out.name + " has joined");
             world.require(out.status().votes() && out.status().hasLeader(), out.name + " does not vote");

@@ -234,10 +234,12 @@ class LifeSimulationTest {
 
     private static void awaitReplacement(World world, Machine old) {
         world.require(
-                world.runUntil(40_000, () -> world.running().stream()
-                        .anyMatch(core -> !core.equals(old)
-                                && core.leads()
-                                && !core.voters().contains(old.name))),
+                world.runUntil(
+                        40_000,
+                        () -> world.running().stream()
+                                .anyMatch(core -> !core.equals(old)
+                                        && core.leads()
+                                        && !core.voters().contains(old.name))),
                 "it is not replaced");
     }
 

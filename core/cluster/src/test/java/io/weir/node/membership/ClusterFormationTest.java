@@ -20,10 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterFormationTest {
     @ParameterizedTest(name = "{4}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             10.0.0.1 10.0.0.2 10.0.0.3 | 10.0.0.2 | 0  | 10.0.0.1 10.0.0.3          | a node asks all others
             10.0.0.1 10.0.0.2 10.0.0.3 | 10.0.0.2 | 99 | 10.0.0.1 10.0.0.3          | however long it waits
             10.0.0.1 10.0.0.2          | 10.0.0.1 | 9  | 10.0.0.2                   | the lowest asks first as well
@@ -45,10 +42,7 @@ class ClusterFormationTest {
 
     /** Seeds 1, 2, 3 ...: {@code s} silent, {@code l} slow, {@code w} waits, {@code m} is a member, {@code e} has ended, {@code o} of the old release, {@code x} this node. */
     @ParameterizedTest(name = "{3}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             x   | 4  | WAIT          | the only seed waits for a cluster that may look for it
             x   | 5  | FORM          | but not for long
             xww | 0  | ASK_FOR_VOTES | all are there: the first forms the cluster at once

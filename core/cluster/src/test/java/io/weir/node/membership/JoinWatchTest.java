@@ -35,8 +35,9 @@ class JoinWatchTest {
         })) {
             // An unreachable member keeps newcomers joining.
             cluster.silence(1);
-            Await.until(() -> "it is unreachable", () -> !Members.of(cluster.system(0))
-                    .seesMajority());
+            Await.until(
+                    () -> "it is unreachable",
+                    () -> !Members.of(cluster.system(0)).seesMajority());
             cluster.join("");
             Await.until(
                     () -> "it is admitted",
@@ -67,8 +68,9 @@ class JoinWatchTest {
                 InProcessCluster.of(2, directory, system -> nodes.add(ClusterCalls.start(system)))) {
             String silent = nodes.get(1).self();
             cluster.silence(1);
-            Await.until(() -> "it is unreachable", () -> !Members.of(cluster.system(0))
-                    .seesMajority());
+            Await.until(
+                    () -> "it is unreachable",
+                    () -> !Members.of(cluster.system(0)).seesMajority());
             Duration timeout = Duration.ofMillis(50);
 
             assertThat(nodes.get(0).call(silent, JoinWatch.IS_MEMBER, "id", timeout))

@@ -165,8 +165,9 @@ class MembershipTest {
         second.leave().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
 
         assertThat(memberWhileDraining).isCompletedWithValue(true);
-        Await.until(() -> "the first is alone: " + first.view().members(), () -> names(first)
-                .equals(List.of("first")));
+        Await.until(
+                () -> "the first is alone: " + first.view().members(),
+                () -> names(first).equals(List.of("first")));
     }
 
     @Test
@@ -193,8 +194,7 @@ class MembershipTest {
 
     @Test
     void aMemberWhosePortClosesIsRemovedWithoutTheFailureDetectorButOnlyByAMajority() throws Exception {
-        pekko =
-                """
+        pekko = """
                 pekko.coordinated-shutdown.run-by-actor-system-terminate = off
                 pekko.cluster.failure-detector.acceptable-heartbeat-pause = 1 h
                 pekko.cluster.split-brain-resolver.stable-after = 1 h
@@ -220,8 +220,7 @@ class MembershipTest {
 
     @Test
     void membersAndDataSpreadAfterAJoinWithoutPekkosOwnTimers() throws Exception {
-        pekko =
-                """
+        pekko = """
                 pekko.cluster {
                   gossip-interval = 1 h
                   leader-actions-interval = 1 h
@@ -271,8 +270,7 @@ class MembershipTest {
 
     @Test
     void subscribersAreNotifiedWithTheSettingsOfRelease030() throws Exception {
-        pekko =
-                """
+        pekko = """
                 pekko.actor.replicator-mailbox.mailbox-type = io.weir.node.cluster.ReplicatorMailbox
                 pekko.actor.deployment {
                   /ddataReplicator.mailbox = pekko.actor.replicator-mailbox
@@ -334,8 +332,9 @@ class MembershipTest {
     }
 
     static void awaitEverywhere(List<Membership> nodes, String... names) {
-        Await.until(() -> "every node sees " + List.of(names), () -> nodes.stream()
-                .allMatch(node -> names(node).equals(List.of(names))));
+        Await.until(
+                () -> "every node sees " + List.of(names),
+                () -> nodes.stream().allMatch(node -> names(node).equals(List.of(names))));
         nodes.forEach(node -> Await.until(() -> "it votes", ClusterLog.get(node.system())::caughtUp));
     }
 
@@ -360,9 +359,11 @@ class MembershipTest {
             assertThatThrownBy(() -> Membership.start(settings("late", Profile.LOCAL, taken.getLocalPort(), List.of())))
                     .hasStackTraceContaining("127.0.0.1:" + taken.getLocalPort());
         }
-        Await.until(() -> "the failed system's threads end", () -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(
-                        thread -> !before.contains(thread) && thread.getName().startsWith("weir-")));
+        Await.until(
+                () -> "the failed system's threads end",
+                () -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread ->
+                                !before.contains(thread) && thread.getName().startsWith("weir-")));
     }
 
     private Membership join(NodeSettings settings) throws Exception {
@@ -430,13 +431,11 @@ class MembershipTest {
                         Optional.empty()),
                 new NodeSettings.AccessLog(new NodeSettings.Target.Off(), 0, 0),
                 Duration.ofMillis(500),
-                ConfigFactory.parseString(
-                        """
+                ConfigFactory.parseString("""
                         pekko.loglevel = ERROR
                         pekko.stdout-loglevel = OFF
                         pekko.cluster.sharding.handoff-timeout = 10 m
                         pekko.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout = 10 m
-                        """
-                                + pekko));
+                        """ + pekko));
     }
 }

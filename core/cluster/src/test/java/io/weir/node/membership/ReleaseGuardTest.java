@@ -37,10 +37,12 @@ class ReleaseGuardTest {
         try (InProcessCluster cluster = InProcessCluster.of(0, directory)) {
             cluster.grow(OLD);
             ActorSystem<Void> updated = cluster.grow(roles(Release.ownRoles()).replace("name:old", "name:new"));
-            Await.until(() -> "it has the log", () -> CoreLog.get(updated)
-                    .status()
-                    .filter(LogStatus::hasLog)
-                    .isPresent());
+            Await.until(
+                    () -> "it has the log",
+                    () -> CoreLog.get(updated)
+                            .status()
+                            .filter(LogStatus::hasLog)
+                            .isPresent());
 
             assertThatIllegalStateException()
                     .isThrownBy(() -> ReleaseGuard.start(updated))
@@ -55,16 +57,19 @@ class ReleaseGuardTest {
         try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
             ActorSystem<Void> first = cluster.system(0);
             ReleaseGuard.start(cluster.system(1));
-            Await.until(() -> "the log records the update", () -> ReleaseGuard.wasUpdated(first)
-                    .exceptionally(failure -> false)
-                    .join());
+            Await.until(
+                    () -> "the log records the update",
+                    () -> ReleaseGuard.wasUpdated(first)
+                            .exceptionally(failure -> false)
+                            .join());
             cluster.stop(1);
             cluster.grow(OLD);
 
             ReleaseGuard.start(first);
 
-            Await.until(() -> "it is removed", () -> Members.of(first).expected().stream()
-                    .allMatch(Release.REQUIRED::isReachedBy));
+            Await.until(
+                    () -> "it is removed",
+                    () -> Members.of(first).expected().stream().allMatch(Release.REQUIRED::isReachedBy));
         }
     }
 
@@ -91,8 +96,9 @@ class ReleaseGuardTest {
                 Logged log = Logged.of(EdgeLink.class.getName())) {
             cluster.startEdge(() -> List.of(cluster.system(0).address()), ROLES_OF_0_5_0);
 
-            Await.until(() -> "the reason: " + log.lines(), () -> log.lines().stream()
-                    .anyMatch(line -> line.contains("it runs release 0.5.0")));
+            Await.until(
+                    () -> "the reason: " + log.lines(),
+                    () -> log.lines().stream().anyMatch(line -> line.contains("it runs release 0.5.0")));
             assertThat(Members.of(cluster.system(0)).edges()).isEmpty();
         }
     }

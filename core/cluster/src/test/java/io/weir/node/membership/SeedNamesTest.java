@@ -24,9 +24,10 @@ class SeedNamesTest {
 
     @Test
     void aSeedThatIsThisNodeByAnotherNameIsTold() {
-        assertThat(warning("127.0.0.1", "127.0.0.2", "localhost")).hasValueSatisfying(text -> assertThat(text)
-                .contains("calls this node localhost:7411")
-                .contains("weir.cluster.address is 127.0.0.1"));
+        assertThat(warning("127.0.0.1", "127.0.0.2", "localhost"))
+                .hasValueSatisfying(text -> assertThat(text)
+                        .contains("calls this node localhost:7411")
+                        .contains("weir.cluster.address is 127.0.0.1"));
     }
 
     @Test

@@ -36,9 +36,11 @@ final class ClusterVaultTest {
     }
 
     private static void awaitContent(Vault vault, RecordId id, byte[] content) {
-        Await.until(() -> id + " is " + new String(content, StandardCharsets.UTF_8), () -> vault.get(id)
-                .filter(found -> Arrays.equals(found, content))
-                .isPresent());
+        Await.until(
+                () -> id + " is " + new String(content, StandardCharsets.UTF_8),
+                () -> vault.get(id)
+                        .filter(found -> Arrays.equals(found, content))
+                        .isPresent());
     }
 
     @Test

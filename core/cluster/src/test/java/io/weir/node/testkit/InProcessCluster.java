@@ -45,8 +45,7 @@ import org.apache.pekko.cluster.typed.Join;
 /** Several control planes in this process, one cluster, on free ports. Each has one actor system, and never joins again. */
 public final class InProcessCluster implements AutoCloseable {
     /** Nobody is removed but by {@link #kill} and {@link #remove}. Members join and end more quickly than nodes do. */
-    private static final String SETTINGS =
-            """
+    private static final String SETTINGS = """
             pekko.loglevel = ERROR
             pekko.coordinated-shutdown.run-by-actor-system-terminate = off
             pekko.remote.artery.advanced.shutdown-flush-timeout = 50 ms
@@ -280,11 +279,13 @@ public final class InProcessCluster implements AutoCloseable {
     public void killForGood(int index) {
         String name = Objects.requireNonNull(names.get(systems.get(index).address()));
         kill(index);
-        Await.until(() -> name + " is no voter", () -> ClusterLog.get(systems.get(0))
-                .removeVoter(name)
-                .handle((removal, failure) -> removal == Removal.REMOVED || removal == Removal.UNKNOWN)
-                .toCompletableFuture()
-                .join());
+        Await.until(
+                () -> name + " is no voter",
+                () -> ClusterLog.get(systems.get(0))
+                        .removeVoter(name)
+                        .handle((removal, failure) -> removal == Removal.REMOVED || removal == Removal.UNKNOWN)
+                        .toCompletableFuture()
+                        .join());
     }
 
     private void awaitMembers(int size) {

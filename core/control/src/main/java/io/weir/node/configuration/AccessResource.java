@@ -185,9 +185,10 @@ public final class AccessResource implements AdminExtension {
     private Optional<Caller> caller(AdminRequest call, GatewayConfig document, List<String> unknown) {
         Optional<String> name = call.query("consumer").map(Unicode::normalize);
         if (name.isPresent()) {
-            Optional<Consumer> consumer = stored.find(name.get()).or(() -> document.consumers().stream()
-                    .filter(one -> one.name().equals(name.get()))
-                    .findFirst());
+            Optional<Consumer> consumer = stored.find(name.get())
+                    .or(() -> document.consumers().stream()
+                            .filter(one -> one.name().equals(name.get()))
+                            .findFirst());
             if (consumer.isEmpty()) {
                 unknown.add("There is no consumer \"" + name.get() + "\""
                         + Suggestion.didYouMean(

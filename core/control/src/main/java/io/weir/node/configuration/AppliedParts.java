@@ -57,10 +57,11 @@ final class AppliedParts {
             found.put(Parts.MAIN, present.get().getOrDefault(Parts.MAIN, ""));
         }
         try {
-            others.read().ifPresent(lines -> text(lines)
-                    .lines()
-                    .map(line -> line.split(" ", 2))
-                    .forEach(line -> found.put(line[0], line[1])));
+            others.read()
+                    .ifPresent(lines -> text(lines)
+                            .lines()
+                            .map(line -> line.split(" ", 2))
+                            .forEach(line -> found.put(line[0], line[1])));
         } catch (DamagedException e) {
             setAside(others, e);
             present.get().forEach((part, hash) -> {

@@ -90,18 +90,19 @@ final class BundleResource {
 
     private FilesReport report(Map<String, Manifest> manifests) {
         Map<String, FilesReport.File> files = new TreeMap<>();
-        manifests.forEach((part, manifest) -> manifest.files().forEach((path, content) -> files.computeIfAbsent(
-                        path,
-                        any -> new FilesReport.File(
+        manifests.forEach((part, manifest) -> manifest.files()
+                .forEach((path, content) -> files.computeIfAbsent(
                                 path,
-                                content.sha256(),
-                                content.size(),
-                                new ArrayList<>(),
-                                config.bundles()
-                                        .size(content.sha256(), Uploader.ADMIN)
-                                        .isPresent()))
-                .parts()
-                .add(part)));
+                                any -> new FilesReport.File(
+                                        path,
+                                        content.sha256(),
+                                        content.size(),
+                                        new ArrayList<>(),
+                                        config.bundles()
+                                                .size(content.sha256(), Uploader.ADMIN)
+                                                .isPresent()))
+                        .parts()
+                        .add(part)));
         return new FilesReport(List.copyOf(files.values()));
     }
 

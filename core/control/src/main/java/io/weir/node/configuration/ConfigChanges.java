@@ -154,10 +154,12 @@ public final class ConfigChanges {
     }
 
     private CompletionStage<List<String>> missing(Outcome.Accepted accepted) {
-        return ports.cluster().cutOff().thenApply(cutOff -> Stream.concat(cutOff.stream(), accepted.missing().stream())
-                .distinct()
-                .sorted()
-                .toList());
+        return ports.cluster()
+                .cutOff()
+                .thenApply(cutOff -> Stream.concat(cutOff.stream(), accepted.missing().stream())
+                        .distinct()
+                        .sorted()
+                        .toList());
     }
 
     private CompletionStage<Optional<UsageReport>> baseline(ChangeOptions options) {

@@ -187,10 +187,11 @@ public final class ConfigControl implements ConfigService {
         HistoryCopier copier = new HistoryCopier(staging.store(), calls, blocking);
         OnDemandTask copying = Periodic.onDemandBlocking(system, "history-copy", HistoryCopier.INTERVAL, copier::poll);
         liveState.onActivate(() -> copying.wakeAfter(Duration.ZERO));
-        staging.store().onDamage(() -> follower.storeAgain().whenComplete((done, failure) -> {
-            copier.rewind();
-            copying.wakeAfter(Duration.ZERO);
-        }));
+        staging.store()
+                .onDamage(() -> follower.storeAgain().whenComplete((done, failure) -> {
+                    copier.rewind();
+                    copying.wakeAfter(Duration.ZERO);
+                }));
     }
 
     /** Logs the warnings of the first revision that this node runs, and of those that it proposes. */

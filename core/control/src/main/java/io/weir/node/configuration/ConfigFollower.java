@@ -91,7 +91,10 @@ final class ConfigFollower {
             Position base,
             String proposer,
             @Nullable Change change,
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Change> changes,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            List<Change> changes,
+
             int length,
             long millis,
             boolean restores,

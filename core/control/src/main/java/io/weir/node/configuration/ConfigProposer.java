@@ -380,14 +380,15 @@ final class ConfigProposer {
         /** A node that returns during the wait is no longer listed as cut off, but may still compile. So it is asked too. */
         private CompletionStage<Outcome> confirm(ConfigMark mark, Position position, Set<String> away) {
             Set<String> asked = new HashSet<>(away);
-            return unconfirmed(mark, position, asked).thenCompose(first -> unconfirmed(mark, position, asked)
-                    .thenApply(late -> new Outcome.Accepted(
-                            mark.number(),
-                            hash,
-                            Stream.of(away, first, late)
-                                    .flatMap(Collection::stream)
-                                    .sorted()
-                                    .toList())));
+            return unconfirmed(mark, position, asked)
+                    .thenCompose(first -> unconfirmed(mark, position, asked)
+                            .thenApply(late -> new Outcome.Accepted(
+                                    mark.number(),
+                                    hash,
+                                    Stream.of(away, first, late)
+                                            .flatMap(Collection::stream)
+                                            .sorted()
+                                            .toList())));
         }
 
         /** Asks the members that are not among those asked, and adds them there. */
@@ -398,8 +399,10 @@ final class ConfigProposer {
             asked.addAll(nodes);
             Duration timeout = left().plus(REPLY_GRACE);
             ConfigFollower.Confirm request = new ConfigFollower.Confirm(mark.number(), position, timeout.toMillis());
-            return calls.gather(nodes, node -> calls.call(node, ConfigFollower.CONFIRM, request, timeout)
-                            .exceptionally(failure -> !StagingWait.isAway(calls, node, failure)))
+            return calls.gather(
+                            nodes,
+                            node -> calls.call(node, ConfigFollower.CONFIRM, request, timeout)
+                                    .exceptionally(failure -> !StagingWait.isAway(calls, node, failure)))
                     .thenApply(replies -> replies.byNode().entrySet().stream()
                             .filter(reply -> !reply.getValue())
                             .map(Map.Entry::getKey)

@@ -290,8 +290,11 @@ public final class ConfigResource implements AdminExtension {
                 .thenApply(body -> Mirror.of(body, call.caller()))
                 .thenCompose(mirror -> config.bundles()
                         .catchUp()
-                        .thenApply(done -> parts -> mirror.applyTo(parts, source, takesOver, sha256 -> config.bundles()
-                                .size(sha256, uploader))));
+                        .thenApply(done -> parts -> mirror.applyTo(
+                                parts,
+                                source,
+                                takesOver,
+                                sha256 -> config.bundles().size(sha256, uploader))));
     }
 
     private CompletionStage<HttpResponse> delete(AdminRequest call) {

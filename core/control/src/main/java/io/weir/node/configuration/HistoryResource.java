@@ -232,10 +232,12 @@ final class HistoryResource {
         return parts(id)
                 .thenCombine(config.history(), (earlier, history) -> {
                     boolean hasController = config.hasController() || isFollowedByController(id, history);
-                    return ConfigChange.restoring(options, number(id), live -> part.map(
-                                    name -> live.withPartOf(having(earlier, id, name), name))
-                            .orElseGet(() -> (hasController ? earlier.withControllersPartOf(live) : earlier)
-                                    .restoredOver(live)));
+                    return ConfigChange.restoring(
+                            options,
+                            number(id),
+                            live -> part.map(name -> live.withPartOf(having(earlier, id, name), name))
+                                    .orElseGet(() -> (hasController ? earlier.withControllersPartOf(live) : earlier)
+                                            .restoredOver(live)));
                 })
                 .thenCompose(change -> changes.submit(call, change));
     }

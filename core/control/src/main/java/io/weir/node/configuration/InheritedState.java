@@ -40,8 +40,9 @@ record InheritedState(List<ChangeChecks.Counts> kept, ClusterUsage usage, Stored
                 : Stream.of("only " + MAX_CONSUMERS + " of the " + all.size()
                         + " new consumers were checked for counts that they would inherit under their names");
         return clock.orTimeout(
-                        concat(checked.stream().map(consumer -> counts(consumer, after)
-                                        .thenCombine(used, (counts, keys) -> warning(consumer, counts, keys))))
+                        concat(checked.stream()
+                                        .map(consumer -> counts(consumer, after)
+                                                .thenCombine(used, (counts, keys) -> warning(consumer, counts, keys))))
                                 .thenApply(found ->
                                         Stream.concat(found.stream(), unchecked).toList()),
                         TIMEOUT)
@@ -54,11 +55,12 @@ record InheritedState(List<ChangeChecks.Counts> kept, ClusterUsage usage, Stored
     private List<Consumer> newcomers(GatewayConfig before, GatewayConfig after) {
         Map<String, Optional<String>> externalIds = new HashMap<>();
         before.consumers().forEach(consumer -> externalIds.put(consumer.name(), consumer.externalId()));
-        Stream<Consumer> replaced = after.consumers().stream().filter(consumer -> consumer.externalId()
-                .flatMap(next -> externalIds
-                        .getOrDefault(consumer.name(), Optional.empty())
-                        .filter(former -> !former.equals(next)))
-                .isPresent());
+        Stream<Consumer> replaced = after.consumers().stream()
+                .filter(consumer -> consumer.externalId()
+                        .flatMap(next -> externalIds
+                                .getOrDefault(consumer.name(), Optional.empty())
+                                .filter(former -> !former.equals(next)))
+                        .isPresent());
         Stream<Consumer> added = after.consumers().stream().filter(one -> !externalIds.containsKey(one.name()));
         return Stream.concat(replaced, added)
                 .filter(consumer -> !stored.has(consumer.name()))
@@ -84,8 +86,9 @@ record InheritedState(List<ChangeChecks.Counts> kept, ClusterUsage usage, Stored
     private static CompletableFuture<List<String>> concat(Stream<CompletionStage<List<String>>> parts) {
         CompletableFuture<List<String>> all = CompletableFuture.completedFuture(List.of());
         for (CompletionStage<List<String>> part : parts.toList()) {
-            all = all.thenCombine(part, (some, more) -> Stream.concat(some.stream(), more.stream())
-                    .toList());
+            all = all.thenCombine(
+                    part,
+                    (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
         }
         return all;
     }

@@ -215,8 +215,10 @@ final class PartScope {
                         .map(Policy::name)
                         .filter(name -> !own.contains(name) && !Policy.isImplied(name))
                         .filter(name -> repriced
-                                || former.stream().noneMatch(old -> old.allPolicies().stream()
-                                        .anyMatch(policy -> policy.name().equals(name))))
+                                || former.stream()
+                                        .noneMatch(old -> old.allPolicies().stream()
+                                                .anyMatch(
+                                                        policy -> policy.name().equals(name))))
                         .forEach(name -> require(scope.policies(), name, action + name, "policies"));
             }
         }

@@ -149,9 +149,10 @@ final class RevisionStaging {
 
     private GatewayConfig read(ConfigMark mark, String text) {
         try {
-            return liveState.proposed(mark.hash()).map(Configuration::document).orElseGet(() -> read(
-                            text, "revision " + mark.number())
-                    .orThrow());
+            return liveState
+                    .proposed(mark.hash())
+                    .map(Configuration::document)
+                    .orElseGet(() -> read(text, "revision " + mark.number()).orThrow());
         } catch (HeapFullException e) {
             throw new StagingException(e.reason());
         }

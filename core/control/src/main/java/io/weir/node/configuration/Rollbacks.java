@@ -43,8 +43,9 @@ public final class Rollbacks {
     public CompletionStage<List<String>> announce(Rollback rollback) {
         CompletionStage<List<String>> all = CompletableFuture.completedFuture(List.of());
         for (Function<Rollback, CompletionStage<List<String>>> listener : listeners) {
-            all = all.thenCombine(listener.apply(rollback), (some, more) -> Stream.concat(some.stream(), more.stream())
-                    .toList());
+            all = all.thenCombine(
+                    listener.apply(rollback),
+                    (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
         }
         return all;
     }

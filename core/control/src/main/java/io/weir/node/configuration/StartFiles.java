@@ -47,9 +47,10 @@ public final class StartFiles {
 
     /** The files that replace one of these parts when they are next applied, each with its node. Nodes that do not reply are left out. */
     CompletionStage<List<String>> having(Set<String> parts) {
-        return calls.callAll(TOPIC, new Query(parts), TIMEOUT).thenApply(replies -> replies.byNode().values().stream()
-                .map(Reply::file)
-                .filter(file -> !file.isEmpty())
-                .toList());
+        return calls.callAll(TOPIC, new Query(parts), TIMEOUT)
+                .thenApply(replies -> replies.byNode().values().stream()
+                        .map(Reply::file)
+                        .filter(file -> !file.isEmpty())
+                        .toList());
     }
 }

@@ -176,16 +176,17 @@ public final class ConsumerEdits {
         if (taker == null) {
             return;
         }
-        Consumer next =
-                switch (value.kind()) {
-                    case API_KEY ->
-                        taker.withApiKeys(plus(taker.apiKeys(), from.apiKeys(), one -> one.sha256()
-                                .equals(value.value())));
-                    case SIGNATURE_KEY ->
-                        taker.withSignatureKeys(plus(taker.signatureKeys(), from.signatureKeys(), one -> one.id()
-                                .equals(value.value())));
-                    case USER, SUBJECT, CERTIFICATE, EXTERNAL_ID -> taker;
-                };
+        Consumer next = switch (value.kind()) {
+            case API_KEY ->
+                taker.withApiKeys(plus(
+                        taker.apiKeys(), from.apiKeys(), one -> one.sha256().equals(value.value())));
+            case SIGNATURE_KEY ->
+                taker.withSignatureKeys(plus(
+                        taker.signatureKeys(),
+                        from.signatureKeys(),
+                        one -> one.id().equals(value.value())));
+            case USER, SUBJECT, CERTIFICATE, EXTERNAL_ID -> taker;
+        };
         if (!next.equals(taker)) {
             set(key, ConsumerJson.withId(ConsumerJson.write(next), taker.id()));
             set(value.key(), key);
@@ -201,11 +202,12 @@ public final class ConsumerEdits {
     }
 
     private void release(byte[] json, Set<UniqueValue> kept) {
-        StoredConsumers.read(json).ifPresent(before -> UniqueValue.of(before).stream()
-                .filter(value -> !kept.contains(value))
-                .map(UniqueValue::key)
-                .filter(key -> Arrays.equals(row(key), StoredConsumers.key(before.name())))
-                .forEach(key -> set(key, Row.NONE)));
+        StoredConsumers.read(json)
+                .ifPresent(before -> UniqueValue.of(before).stream()
+                        .filter(value -> !kept.contains(value))
+                        .map(UniqueValue::key)
+                        .filter(key -> Arrays.equals(row(key), StoredConsumers.key(before.name())))
+                        .forEach(key -> set(key, Row.NONE)));
     }
 
     /** It must exist. */

@@ -84,7 +84,8 @@ final class ConsumerImport {
 
     sealed interface Result {
         /** @param fresh the consumer if none of its name is stored; null if that is unlikely, or invalid */
-        record Parsed(Line line, ImportLine content, @Nullable Valid fresh) implements Result {}
+        record Parsed(
+                Line line, ImportLine content, @Nullable Valid fresh) implements Result {}
 
         record Stored(long number, Effect effect) implements Result {}
 

@@ -153,8 +153,10 @@ public final class ConsumerResource implements AdminExtension {
         String name = name(call);
         byte[] json = consumers.json(name);
         if (json.length == 0) {
-            throw unknown(name, config.live().document().consumers().stream().anyMatch(one -> one.name()
-                    .equals(name)));
+            throw unknown(
+                    name,
+                    config.live().document().consumers().stream()
+                            .anyMatch(one -> one.name().equals(name)));
         }
         return CompletableFuture.completedFuture(response(call, 200, json, List.of()));
     }
@@ -327,8 +329,8 @@ public final class ConsumerResource implements AdminExtension {
     private CompletionStage<HttpResponse> patch(AdminRequest call) {
         String name = name(call);
         return body(call, "application/merge-patch+json", JSON)
-                .thenCompose(
-                        patch -> save(call, name, true, before -> valid(name, SyntaxNodes.merge(tree(before), patch))))
+                .thenCompose(patch ->
+                        save(call, name, true, before -> valid(name, SyntaxNodes.merge(tree(before), patch))))
                 .thenApply(changed -> saved(call, changed));
     }
 

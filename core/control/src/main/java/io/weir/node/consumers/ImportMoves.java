@@ -183,8 +183,9 @@ final class ImportMoves {
     /** Lines that share a value are near each other. New consumers come first, so that they exist when a key is handed to them. */
     private List<List<Entry>> groups() {
         Map<Long, List<Entry>> byValue = new HashMap<>();
-        entries.values().forEach(entry -> entry.touched()
-                .forEach(value -> byValue.merge(value, List.of(entry), ImportMoves::append)));
+        entries.values()
+                .forEach(entry ->
+                        entry.touched().forEach(value -> byValue.merge(value, List.of(entry), ImportMoves::append)));
         Set<String> seen = new HashSet<>();
         List<List<Entry>> groups = new ArrayList<>();
         for (Entry first : entries.values()) {

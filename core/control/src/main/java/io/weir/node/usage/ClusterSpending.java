@@ -89,9 +89,13 @@ public final class ClusterSpending implements Spending, SpendReports {
         timer = new OnDemandTask(
                 "spending", INTERVAL, scope.mailbox("weir-spending").scheduler(), this::flush);
         calls.serve(FLUSH, any -> flushed());
-        scope.onStop("weir-spending", () -> scope.clock()
-                .completeOnTimeout(
-                        flushed().thenApply(done -> Done.getInstance()), Done.getInstance(), Duration.ofSeconds(3)));
+        scope.onStop(
+                "weir-spending",
+                () -> scope.clock()
+                        .completeOnTimeout(
+                                flushed().thenApply(done -> Done.getInstance()),
+                                Done.getInstance(),
+                                Duration.ofSeconds(3)));
     }
 
     @Override

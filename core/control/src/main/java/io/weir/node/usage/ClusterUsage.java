@@ -255,10 +255,13 @@ public final class ClusterUsage implements AutoCloseable {
         complete = calls.onCore(REPORT, this::reportHere);
         stored = calls.onCore(
                 STORED, query -> reports.call(() -> read(query, calls.isCore() ? List.of() : calls.cores())));
-        calls.serve(LIVE, wanted -> counting.call(() -> collector.openTap(wanted.own))
-                .thenApplyAsync(
-                        tap -> collector.closeTap(tap).encode(),
-                        CompletableFuture.delayedExecutor(wanted.millis, TimeUnit.MILLISECONDS, counting.executor())));
+        calls.serve(
+                LIVE,
+                wanted -> counting.call(() -> collector.openTap(wanted.own))
+                        .thenApplyAsync(
+                                tap -> collector.closeTap(tap).encode(),
+                                CompletableFuture.delayedExecutor(
+                                        wanted.millis, TimeUnit.MILLISECONDS, counting.executor())));
     }
 
     public void start() {
@@ -338,8 +341,9 @@ public final class ClusterUsage implements AutoCloseable {
     /** The use of a consumer's API keys in that period. */
     public CompletionStage<KeyUses> keys(String consumer, Duration period) {
         LocalDate from = LocalDate.ofInstant(clock.instant().minus(period), ZoneOffset.UTC);
-        return daily.map(days -> flushAll().thenCompose(missing -> days.keys(consumerKeys.of(consumer), from)
-                        .thenApply(uses -> new KeyUses(uses, missing))))
+        return daily.map(days -> flushAll()
+                        .thenCompose(missing -> days.keys(consumerKeys.of(consumer), from)
+                                .thenApply(uses -> new KeyUses(uses, missing))))
                 .orElseGet(() -> CompletableFuture.completedFuture(new KeyUses(Map.of(), List.of())));
     }
 
@@ -369,9 +373,10 @@ public final class ClusterUsage implements AutoCloseable {
         if (!after.isEmpty()) {
             return daily.get().page(from, to, prefix, after, limit, consumerKeys::label);
         }
-        return flushAll().thenCompose(missing -> daily.get()
-                .page(from, to, prefix, after, limit, consumerKeys::label)
-                .thenCombine(crashes(from, to), (page, inPeriod) -> page.with(missing, inPeriod)));
+        return flushAll()
+                .thenCompose(missing -> daily.get()
+                        .page(from, to, prefix, after, limit, consumerKeys::label)
+                        .thenCombine(crashes(from, to), (page, inPeriod) -> page.with(missing, inPeriod)));
     }
 
     /** The crashes that may have lowered the counts of the UTC days from {@code from} up to {@code to}. */

@@ -280,11 +280,12 @@ public final class DailyUsage {
 
     private CompletionStage<List<Long>> days(LocalDate from, LocalDate to) {
         long first = Math.max(from.toEpochDay(), keptSince().toEpochDay());
-        return log.tableNames().thenApply(names -> names.stream()
-                .filter(DailyUsage::isTable)
-                .map(name -> Table.expiry(name) / DAY_SECONDS - 1 - KEPT_DAYS)
-                .filter(day -> day >= first && day < to.toEpochDay())
-                .toList());
+        return log.tableNames()
+                .thenApply(names -> names.stream()
+                        .filter(DailyUsage::isTable)
+                        .map(name -> Table.expiry(name) / DAY_SECONDS - 1 - KEPT_DAYS)
+                        .filter(day -> day >= first && day < to.toEpochDay())
+                        .toList());
     }
 
     /** Passes on rows until the reader returns false. */

@@ -116,13 +116,14 @@ final class UsageReplicator implements CursorPull.Store<Cursor> {
 
     @Override
     public CompletionStage<Page<Cursor>> pull(String node, Cursor cursor, int page) {
-        return calls.call(node, LIST, cursor, CALL_TIMEOUT).thenCompose(listing -> fetch(node, listing.segments())
-                .thenApplyAsync(
-                        done -> {
-                            store.noteLost(listing.lost());
-                            return new Page<>(listing.next(), listing.more());
-                        },
-                        disk.executor()));
+        return calls.call(node, LIST, cursor, CALL_TIMEOUT)
+                .thenCompose(listing -> fetch(node, listing.segments())
+                        .thenApplyAsync(
+                                done -> {
+                                    store.noteLost(listing.lost());
+                                    return new Page<>(listing.next(), listing.more());
+                                },
+                                disk.executor()));
     }
 
     private CompletionStage<Boolean> fetch(String node, List<Segment> offered) {

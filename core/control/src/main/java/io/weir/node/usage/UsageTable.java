@@ -322,8 +322,8 @@ final class UsageTable {
         List<String> seen = new ArrayList<>();
         Decoded summary = readRows(in, seen);
         Optional<Decoded> located = readLocated(in, seen);
-        located.ifPresent(found -> found.rows.replaceAll(
-                row -> Map.entry(row.getKey().at(row.getKey().country, row.getKey().asn), row.getValue())));
+        located.ifPresent(found -> found.rows.replaceAll(row ->
+                Map.entry(row.getKey().at(row.getKey().country, row.getKey().asn), row.getValue())));
         return located.orElse(summary);
     }
 

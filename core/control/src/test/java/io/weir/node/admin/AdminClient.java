@@ -66,8 +66,7 @@ public final class AdminClient implements AutoCloseable {
                 Behaviors.empty(),
                 "admin-tests",
                 ActorSystemSetup.create(
-                        BootstrapSetup.create(ConfigFactory.parseString(
-                                        """
+                        BootstrapSetup.create(ConfigFactory.parseString("""
                         pekko.loglevel = ERROR
                         pekko.daemonic = on
                         pekko.scheduler.implementation = io.weir.node.membership.TicklessScheduler
@@ -78,8 +77,7 @@ public final class AdminClient implements AutoCloseable {
                           cluster-membership = ""
                           sharding = ""
                         }
-                        """)
-                                .withFallback(ConfigFactory.load())),
+                        """).withFallback(ConfigFactory.load())),
                         new NodeScope(new NodeEnvironment(new TestClock(), Map.of(), status -> {}))));
     }
 

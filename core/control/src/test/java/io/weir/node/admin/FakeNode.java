@@ -50,8 +50,7 @@ public final class FakeNode implements ClusterView, ConfigService {
     private static final boolean HAS_LIMITS =
             PolicyKind.all().stream().anyMatch(kind -> kind.word().equals("rate-limit"));
 
-    public static final String DOCUMENT =
-            """
+    public static final String DOCUMENT = """
             weir: 1
             listeners:
               - { name: public, address: "127.0.0.1:8080" }
@@ -72,12 +71,11 @@ public final class FakeNode implements ClusterView, ConfigService {
                 match: { path: /orders/**, methods: [GET] }
                 policies: [%s]
                 to: orders
-            """
-                    .formatted(
-                            HAS_LIMITS
-                                    ? "policies:\n  - name: per-client\n    rate-limit: { key: address, rate: 100/s, burst: 200 }"
-                                    : "",
-                            HAS_LIMITS ? "per-client" : "");
+            """.formatted(
+                    HAS_LIMITS
+                            ? "policies:\n  - name: per-client\n    rate-limit: { key: address, rate: 100/s, burst: 200 }"
+                            : "",
+                    HAS_LIMITS ? "per-client" : "");
 
     public volatile ClusterUsage usage = TestUsage.idle();
     public volatile PolicyStates states = FakeServices.localStates();
@@ -157,9 +155,11 @@ public final class FakeNode implements ClusterView, ConfigService {
                 .with(PolicyStates.class, states)
                 .with(SpendReports.class, spending)
                 .with(ClusterUsage.class, usage)
-                .with(ConsumerKeys.class, new ConsumerKeys(consumers.consumers(), () -> config.live()
-                        .document()
-                        .consumers()))
+                .with(
+                        ConsumerKeys.class,
+                        new ConsumerKeys(
+                                consumers.consumers(),
+                                () -> config.live().document().consumers()))
                 .with(StoredConsumers.class, consumers.consumers());
         return new AdminServices(
                 facts,

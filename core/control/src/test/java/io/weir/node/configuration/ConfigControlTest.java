@@ -46,8 +46,9 @@ class ConfigControlTest {
             nodes.assertLive(1, "a");
             assertThat(nodes.put(0, document("b"), OptionalLong.of(1)))
                     .as("a refused number is free again")
-                    .isInstanceOfSatisfying(Outcome.Accepted.class, it -> assertThat(it.revision())
-                            .isEqualTo(2));
+                    .isInstanceOfSatisfying(
+                            Outcome.Accepted.class,
+                            it -> assertThat(it.revision()).isEqualTo(2));
             nodes.assertLive(2, "b");
             assertThat(revisions(nodes))
                     .isEqualTo(Map.of(cluster.name(0), 2L, cluster.name(1), 2L, cluster.name(2), 2L));
@@ -68,8 +69,9 @@ class ConfigControlTest {
                     .isEqualTo(new Outcome.Accepted(1, hash("a"), List.of(cluster.name(1))));
             nodes.assertLive(1, "a");
             Files.delete(obstacle);
-            Await.until(() -> "it is stored later", () -> nodes.put(0, document("a"), OptionalLong.empty())
-                    .equals(new Outcome.Accepted(1, hash("a"))));
+            Await.until(
+                    () -> "it is stored later",
+                    () -> nodes.put(0, document("a"), OptionalLong.empty()).equals(new Outcome.Accepted(1, hash("a"))));
             assertThat(nodes.onDisk("node-2").hash()).isEqualTo(hash("a"));
         }
     }
@@ -92,8 +94,10 @@ class ConfigControlTest {
                     third, ClusterCalls.start(third), directory.resolve("node-3"), busy, Optional.empty());
             assertThat(nodes.put(0, document("kept"), OptionalLong.empty())).isInstanceOf(Outcome.Accepted.class);
             assertThat(joiner.ready()).as("it cannot stage what is live").isFalse();
-            Await.until(() -> "it names the reason: " + joiner.failure(), () -> joiner.failure()
-                    .equals("revision 2 cannot be used on " + cluster.name(2) + ": port 8080 is in use"));
+            Await.until(
+                    () -> "it names the reason: " + joiner.failure(),
+                    () -> joiner.failure()
+                            .equals("revision 2 cannot be used on " + cluster.name(2) + ": port 8080 is in use"));
             busy.refusal = "";
             Await.until(() -> "the joiner catches up", joiner::ready);
             assertThat(joiner.failure()).isEmpty();

@@ -16,10 +16,7 @@ class RevertTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             {name: a, host: x}           | {name: a, host: y}              | {name: a, host: y}, {name: b}      | {name: a, host: x}, {name: b}
             {name: a, host: x}           | {name: a, host: y}              | {name: a, host: y, protocol: h2}   | {name: a, host: x, protocol: h2}
             {name: a}                    | {name: a, host: y}              | {name: a, host: y, protocol: h2}   | {name: a, protocol: h2}

@@ -55,8 +55,10 @@ class SlowChangesTest {
 
             nodes.stagers.forEach(stager -> stager.slowUpstream = "slower");
             change = nodes.proposed(0, document("slower"), OptionalLong.empty());
-            Await.until(() -> "both work", () -> nodes.controls.stream()
-                    .allMatch(node -> node.compiling().orElse("").endsWith("3: file:api.json")));
+            Await.until(
+                    () -> "both work",
+                    () -> nodes.controls.stream()
+                            .allMatch(node -> node.compiling().orElse("").endsWith("3: file:api.json")));
             cluster.clock.advance(Duration.ofMillis(1_500));
             assertThat(put(nodes.controls.get(1), "first", Origin.ofRollback("test", "", false)))
                     .isEqualTo(new Outcome.Accepted(3, hash("first")));
@@ -160,8 +162,9 @@ class SlowChangesTest {
     }
 
     private static void awaitWork(ConfigControl node) {
-        Await.until(() -> "it names its work: " + node.compiling(), () -> node.compiling()
-                .equals(Optional.of(WORK)));
+        Await.until(
+                () -> "it names its work: " + node.compiling(),
+                () -> node.compiling().equals(Optional.of(WORK)));
     }
 
     private static Outcome put(ConfigControl node, String name, Origin origin) {

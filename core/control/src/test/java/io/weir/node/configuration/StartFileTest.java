@@ -44,15 +44,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StartFileTest {
     private static final String APPLIED = Sha256.hex("applied");
-    private static final String MAIN =
-            """
+    private static final String MAIN = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:8080" }]
             routes:
               - { name: all, respond: { body: first } }
             """;
-    private static final String ADMIN =
-            """
+    private static final String ADMIN = """
             weir: 1
             routes:
               - name: admin
@@ -349,8 +347,9 @@ class StartFileTest {
             Files.move(Files.writeString(conf(".tmp"), ADMIN), conf("renamed.yaml"));
             Files.writeString(conf("created.yaml"), ADMIN);
             watch.poll();
-            Await.until(() -> "the kernel's events", () -> watch.unfinished(Set.of("created"))
-                    .isPresent());
+            Await.until(
+                    () -> "the kernel's events",
+                    () -> watch.unfinished(Set.of("created")).isPresent());
             assertThat(watch.unfinished(Set.of("renamed"))).isEmpty();
         } finally {
             watch.close();

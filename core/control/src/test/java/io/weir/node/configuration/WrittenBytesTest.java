@@ -55,8 +55,9 @@ class WrittenBytesTest {
         Configuration next = new Configuration(text, proposer.read(text, "main").orThrow());
         assertThat(ConfigNodes.outcome(proposer.put(next, OptionalLong.empty(), false, Origin.ofController("a route"))
                         .toCompletableFuture()))
-                .isInstanceOfSatisfying(Outcome.Accepted.class, accepted -> assertThat(accepted.missing())
-                        .isEmpty());
+                .isInstanceOfSatisfying(
+                        Outcome.Accepted.class,
+                        accepted -> assertThat(accepted.missing()).isEmpty());
         nodes.controls.forEach(
                 node -> assertThat(node.live().configuration().text()).isEqualTo(text));
     }

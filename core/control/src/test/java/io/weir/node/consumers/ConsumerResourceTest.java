@@ -40,13 +40,11 @@ class ConsumerResourceTest {
 
     @Test
     void aConsumerWithAllFieldsReturnsAsItWasWritten() throws Exception {
-        String json =
-                """
+        String json = """
                 {"name":"zoë@example.com","external-id":"cus_1","disabled":true,"plan":"gold","groups":["a","b"],\
                 "api-keys":[{"sha256":"%s","name":"ci","not-before":"2027-01-01T00:00:00Z","expires":"2028-01-01T00:00:00Z","scopes":["read"]}],\
                 "basic":{"username":"zoe","password":"%s"},"jwt":[{"issuer":"https://id","subject":"z"}],"certificates":["CN=z"],\
-                "metadata":{"seats":5,"tier":"x","trial":false,"tags":["a"],"address":{"city":"Zürich"}}}"""
-                        .formatted(Sha256.hex("key"), PASSWORD);
+                "metadata":{"seats":5,"tier":"x","trial":false,"tags":["a"],"address":{"city":"Zürich"}}}""".formatted(Sha256.hex("key"), PASSWORD);
         HttpResponse<String> created = send("PUT", "/zo%C3%AB@example.com", JSON, json);
 
         assertThat(created.statusCode()).as(created.body()).isEqualTo(201);
@@ -194,8 +192,7 @@ class ConsumerResourceTest {
     void aConsumerIsFoundByOneMemberOfItsTeam() throws Exception {
         send("PUT", "/portal-1", JSON, "{}");
         send("PUT", "/portal-2", JSON, "{}");
-        String team =
-                """
+        String team = """
                 {"members":[{"name":"Ann Lee","email":"ann@a.test"},{"name":"Bo","email":"bo@a.test"}],"invitations":[{"email":"cy@a.test"}]}""";
         node.get(ConsumerStore.class)
                 .change(1, edits -> {

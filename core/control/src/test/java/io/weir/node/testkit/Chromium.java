@@ -95,8 +95,9 @@ public final class Chromium implements AutoCloseable {
 
     /** Runs the steps within the page's frame. */
     public void inFrame(Runnable steps) {
-        Await.until(() -> "a frame in\n" + text(), () -> !post("/frame", Map.of("id", 0))
-                .has("error"));
+        Await.until(
+                () -> "a frame in\n" + text(),
+                () -> !post("/frame", Map.of("id", 0)).has("error"));
         steps.run();
         command("/frame/parent", Map.of());
     }
@@ -116,8 +117,9 @@ public final class Chromium implements AutoCloseable {
     }
 
     public void awaitText(String... parts) {
-        Await.until(() -> List.of(parts) + " in\n" + text() + "\n" + consoleErrors(), () -> Stream.of(parts)
-                .allMatch(text()::contains));
+        Await.until(
+                () -> List.of(parts) + " in\n" + text() + "\n" + consoleErrors(),
+                () -> Stream.of(parts).allMatch(text()::contains));
     }
 
     public void click(String xpath) {
@@ -176,8 +178,7 @@ public final class Chromium implements AutoCloseable {
                         Map.of("expression", new String(axe.readAllBytes(), StandardCharsets.UTF_8)));
             }
         }
-        return run(
-                """
+        return run("""
     return axe.run({ preload: false, resultTypes: ['violations'] }).then(result =>
       result.violations.flatMap(rule => rule.nodes.map(node => `${rule.id}: ${node.html}`)))
     """);

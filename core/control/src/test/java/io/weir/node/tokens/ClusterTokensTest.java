@@ -61,8 +61,9 @@ class ClusterTokensTest {
             assertThat(other.find(issued.secret(), now)).map(Token::name).hasValue("ci");
             assertThat(other.find(issued.secret(), now)).map(Token::role).hasValue(AdminRole.OPERATOR);
             assertThat(other.list()).extracting(Token::lastUsed).doesNotContain(Optional.empty());
-            Await.until(() -> "the use on the one is known to the other", () -> one.list().stream()
-                    .allMatch(token -> token.lastUsed().isPresent()));
+            Await.until(
+                    () -> "the use on the one is known to the other",
+                    () -> one.list().stream().allMatch(token -> token.lastUsed().isPresent()));
 
             assertThat(done(other.revoke(issued.token().id())).everywhere()).isTrue();
             assertThat(one.find(issued.secret(), now)).isEmpty();
@@ -115,13 +116,15 @@ class ClusterTokensTest {
                 InProcessCluster.of(3, directory, system -> nodes.add(ClusterTokens.start(system)))) {
             ClusterTokens other = nodes.get(0);
             nodes.get(2).announce(cluster.name(2), digest("of the third"));
-            Await.until(() -> "it is valid", () -> other.find("of the third", Instant.now())
-                    .isPresent());
+            Await.until(
+                    () -> "it is valid",
+                    () -> other.find("of the third", Instant.now()).isPresent());
 
             cluster.kill(2);
 
-            Await.until(() -> "it has ended", () -> other.find("of the third", Instant.now())
-                    .isEmpty());
+            Await.until(
+                    () -> "it has ended",
+                    () -> other.find("of the third", Instant.now()).isEmpty());
             assertThat(other.expired("of the third", Instant.now())).isPresent();
         }
     }
@@ -135,13 +138,15 @@ class ClusterTokensTest {
             ClusterTokens core = nodes.get(0);
             Await.until(() -> "it has caught up", nodes.get(1)::caughtUp);
             nodes.get(1).announce("edge-0", digest("of the edge"));
-            Await.until(() -> "it is valid", () -> core.find("of the edge", Instant.now())
-                    .isPresent());
+            Await.until(
+                    () -> "it is valid",
+                    () -> core.find("of the edge", Instant.now()).isPresent());
 
             edge.terminate();
 
-            Await.until(() -> "it has ended", () -> core.find("of the edge", Instant.now())
-                    .isEmpty());
+            Await.until(
+                    () -> "it has ended",
+                    () -> core.find("of the edge", Instant.now()).isEmpty());
             assertThat(core.list()).isEmpty();
         }
     }
@@ -188,9 +193,10 @@ class ClusterTokensTest {
                     secret.substring(0, 22) + "A".repeat(43),
                     secret + "A".repeat(100_000),
                     "weir_../../etc/passwd_" + "A".repeat(43));
-            assertThat(wrong).allSatisfy(text -> assertThat(tokens.find(text, now))
-                    .as(text.substring(0, Math.min(30, text.length())))
-                    .isEmpty());
+            assertThat(wrong)
+                    .allSatisfy(text -> assertThat(tokens.find(text, now))
+                            .as(text.substring(0, Math.min(30, text.length())))
+                            .isEmpty());
             assertThat(tokens.find(secret, now)).isPresent();
         }
     }

@@ -239,8 +239,13 @@ class UsageReplicatorTest {
             DamageTrials.run(folder, file, true, check -> ClusterUsage.verify(origin.files, check), () -> {
                 List<Long> read = new ArrayList<>();
                 long lost = new UsageStore(origin.files, 1L << 30, () -> now)
-                        .read(0, Long.MAX_VALUE, Step.MINUTE, false, content -> UsageTable.read(content.bytes(), false)
-                                .forEach((key, counts) -> read.add(counts.requests)));
+                        .read(
+                                0,
+                                Long.MAX_VALUE,
+                                Step.MINUTE,
+                                false,
+                                content -> UsageTable.read(content.bytes(), false)
+                                        .forEach((key, counts) -> read.add(counts.requests)));
                 assertThat(read.stream().mapToLong(requests -> requests).sum() + lost)
                         .isEqualTo(130);
                 return lost == 0;

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
  * @param copy the entries of the client, which lack the update
  * @param former the tables before the update; null if the rows come from this node's voter, which has reported them
  */
-record ClientChange(Frame.Update update, Entries copy, @Nullable Tables former) implements Upcoming {
+record ClientChange(
+        Frame.Update update, Entries copy, @Nullable Tables former) implements Upcoming {
     @Override
     public Position position() {
         return update.to();

@@ -13,7 +13,9 @@ import java.util.stream.Stream;
  * @param rows its conditions and changes in tables
  */
 public record Command(
-        List<Change> conditions, List<Change> changes, @JsonSetter(nulls = Nulls.AS_EMPTY) List<Rows> rows) {
+        List<Change> conditions,
+        List<Change> changes,
+        @JsonSetter(nulls = Nulls.AS_EMPTY) List<Rows> rows) {
     public Command(List<Change> conditions, List<Change> changes) {
         this(conditions, changes, List.of());
     }

@@ -43,7 +43,8 @@ final class Entries {
 
     /** The changes that make these entries from none. */
     Stream<Change> all() {
-        return sets.entrySet().stream().flatMap(set -> set.getValue().entrySet().stream()
-                .map(entry -> Change.put(set.getKey(), entry.getKey(), entry.getValue())));
+        return sets.entrySet().stream()
+                .flatMap(set -> set.getValue().entrySet().stream()
+                        .map(entry -> Change.put(set.getKey(), entry.getKey(), entry.getValue())));
     }
 }

@@ -63,7 +63,9 @@ public sealed interface Frame {
             int term,
             Digests.@Nullable Digest digest,
             @Nullable Reach reach,
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String summary)
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String summary)
             implements ToServer {}
 
     /**
@@ -82,8 +84,13 @@ public sealed interface Frame {
      * @param via set if the origin may have no link to the leader: the last node that has passed the request on, which then passes on
      *     the reply
      */
-    record Request(String origin, int hops, Call call, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String via)
-            implements ToServer {
+    record Request(
+            String origin,
+            int hops,
+            Call call,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String via) implements ToServer {
         public Request(String origin, int hops, Call call) {
             this(origin, hops, call, null);
         }
@@ -144,8 +151,12 @@ public sealed interface Frame {
      * @param from the index that the changes follow, or {@link #WHOLE}
      * @param whole the followed tables, if this is a {@link #WHOLE} for another node
      */
-    record Update(long from, Position to, List<Change> changes, List<Rows> rows, @Nullable Whole whole)
-            implements ToClient {
+    record Update(
+            long from,
+            Position to,
+            List<Change> changes,
+            List<Rows> rows,
+            @Nullable Whole whole) implements ToClient {
         static final long WHOLE = -1;
     }
 
@@ -157,8 +168,12 @@ public sealed interface Frame {
      *
      * @param known of a base that the origin has already
      */
-    record Fetch(String origin, boolean forServer, String table, long offset, @Nullable Position known)
-            implements ToServer {}
+    record Fetch(
+            String origin,
+            boolean forServer,
+            String table,
+            long offset,
+            @Nullable Position known) implements ToServer {}
 
     record ServerBlock(String source, TableDisk.Block block) implements ToServer {}
 

@@ -287,10 +287,11 @@ public final class LogClient {
 
     /** As {@link #read}, for the names of all tables, or else of the unfollowed sets. */
     public CompletableFuture<List<String>> names(boolean ofTables, Duration timeout) {
-        return read(Change.UNFOLLOWED, timeout).thenApply(names -> names.keySet().stream()
-                .filter(name -> LogState.TABLE.equals(names.get(name)) == ofTables)
-                .sorted()
-                .toList());
+        return read(Change.UNFOLLOWED, timeout)
+                .thenApply(names -> names.keySet().stream()
+                        .filter(name -> LogState.TABLE.equals(names.get(name)) == ofTables)
+                        .sorted()
+                        .toList());
     }
 
     /** Completes when the listeners have all that was acknowledged before this call. */

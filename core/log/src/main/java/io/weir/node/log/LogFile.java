@@ -209,8 +209,9 @@ final class LogFile implements RaftStore {
     }
 
     void requireTables() throws DamagedException {
-        Optional<String> lacking = snapshot.stream().findFirst().flatMap(chunk -> lacking(chunk).stream()
-                .findFirst());
+        Optional<String> lacking = snapshot.stream()
+                .findFirst()
+                .flatMap(chunk -> lacking(chunk).stream().findFirst());
         if (lacking.isPresent()) {
             throw new DamagedException(tables().damage()
                     .orElse("the table " + lacking.get() + " in " + tables() + " is missing or from another time"));

@@ -719,8 +719,10 @@ public final class LogServer {
         repairIfPossible();
         keepHouse();
         announce();
-        store.voter().filter(voter -> voter.leads() && !stepping).ifPresent(voter -> voter.finalGroup()
-                .ifPresent(group -> plan(group).next().ifPresent(step -> take(voter, step, group, () -> {}))));
+        store.voter()
+                .filter(voter -> voter.leads() && !stepping)
+                .ifPresent(voter -> voter.finalGroup()
+                        .ifPresent(group -> plan(group).next().ifPresent(step -> take(voter, step, group, () -> {}))));
         moveLeadIfLinkFails();
         if (phase == Peer.Phase.LEAVING && plan(group()).mayStop(leads())) {
             release();

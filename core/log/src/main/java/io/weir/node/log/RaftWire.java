@@ -47,7 +47,11 @@ final class RaftWire {
     }
 
     /** Has either a part or a change of the group. */
-    record Entry(long index, int term, LogState.@Nullable Part part, @Nullable Group group) {
+    record Entry(
+            long index,
+            int term,
+            LogState.@Nullable Part part,
+            @Nullable Group group) {
         static Entry of(LogEntry entry) {
             long index = entry.getIndex();
             return entry.getOperation() instanceof UpdateRaftGroupMembersOp op
@@ -117,7 +121,10 @@ final class RaftWire {
         }
     }
 
-    record Load(List<Entry> entries, @Nullable Group group, @Nullable Chunk chunk) {
+    record Load(
+            List<Entry> entries,
+            @Nullable Group group,
+            @Nullable Chunk chunk) {
         static final Load NONE = new Load(List.of(), null, null);
     }
 

@@ -122,8 +122,9 @@ public final class Tables {
                 Position merged = table.base.position();
                 table.dropUntil(merged, history);
                 bases.put(name, merged);
-                table.layers().forEach(layer -> layer.pages()
-                        .forEach(page -> slices.add(new Slice(name, layer.end(), page))));
+                table.layers()
+                        .forEach(layer ->
+                                layer.pages().forEach(page -> slices.add(new Slice(name, layer.end(), page))));
             }
         });
         return new Saved(bases, slices);

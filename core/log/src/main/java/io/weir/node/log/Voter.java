@@ -343,16 +343,13 @@ final class Voter {
 
     /** Completes with whether it has succeeded. */
     CompletableFuture<Boolean> take(VoterPlan.Step step, Group from) {
-        CompletableFuture<?> done =
-                switch (step.action()) {
-                    case ADMIT -> node.changeMembership(step.node(), MembershipChangeMode.ADD_LEARNER, from.index());
-                    case PROMOTE ->
-                        node.changeMembership(
-                                step.node(), MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER, from.index());
-                    case REMOVE, RETIRE ->
-                        node.changeMembership(step.node(), MembershipChangeMode.REMOVE_MEMBER, from.index());
-                    case HAND_OVER -> handOver(step.node());
-                };
+        CompletableFuture<?> done = switch (step.action()) {
+            case ADMIT -> node.changeMembership(step.node(), MembershipChangeMode.ADD_LEARNER, from.index());
+            case PROMOTE ->
+                node.changeMembership(step.node(), MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER, from.index());
+            case REMOVE, RETIRE -> node.changeMembership(step.node(), MembershipChangeMode.REMOVE_MEMBER, from.index());
+            case HAND_OVER -> handOver(step.node());
+        };
         return done.handle((result, failure) -> failure == null);
     }
 

@@ -103,10 +103,12 @@ class DamagedFilesTest {
             Map<String, String> all = new HashMap<>();
             try (FixedState state = LogFile.open(disk).orElseThrow().replayAll().fix()) {
                 state.entries().forEach(entry -> all.put(entry.id() + " of " + entry.set(), entry.text()));
-                state.tableNames().forEach(table -> state.table(table)
-                        .scan(Row.NONE, 1_000)
-                        .forEach(row -> all.put(
-                                new String(row.key(), UTF_8) + " of " + table, new String(row.value(), UTF_8))));
+                state.tableNames()
+                        .forEach(table -> state.table(table)
+                                .scan(Row.NONE, 1_000)
+                                .forEach(row -> all.put(
+                                        new String(row.key(), UTF_8) + " of " + table,
+                                        new String(row.value(), UTF_8))));
             }
             return all;
         } finally {

@@ -86,8 +86,9 @@ class LmdbConverterTest {
         open().close();
         write("tables/rows.1", rows(10));
 
-        assertThat(open().bases()).isNotEmpty().allSatisfy(base -> assertThat(all(base))
-                .isEqualTo(Row.pack(rows(10))));
+        assertThat(open().bases())
+                .isNotEmpty()
+                .allSatisfy(base -> assertThat(all(base)).isEqualTo(Row.pack(rows(10))));
         assertThat(Folders.list(folder.resolve("tables"))).allMatch(Files::isDirectory);
     }
 

@@ -183,8 +183,8 @@ class LogFileTest {
         append(file, 3, "dropped");
         append(file, 4, "dropped too");
         file.truncateLogEntriesFrom(3);
-        file.persistLogEntries(
-                List.of(new RaftWire.Entry(3, 2, null, new Group(3, List.of(SELF, OTHER), List.of(SELF))).model()));
+        file.persistLogEntries(List.of(
+                new RaftWire.Entry(3, 2, null, new Group(3, List.of(SELF, OTHER), List.of(SELF))).model()));
         file.persistAndFlushTerm(RaftWire.MODELS
                 .createRaftTermPersistentStateBuilder()
                 .setTerm(5)
@@ -211,8 +211,9 @@ class LogFileTest {
     }
 
     private static void append(LogFile file, long index, String id) throws IOException {
-        file.persistLogEntries(List.of(
-                new RaftWire.Entry(index, 1, parts(index, put("s", id, "x")).get(0), null).model()));
+        file.persistLogEntries(List.of(new RaftWire.Entry(
+                        index, 1, parts(index, put("s", id, "x")).get(0), null)
+                .model()));
         file.flush();
     }
 

@@ -172,9 +172,10 @@ class LogStoriesTest {
                                 .isTrue();
                     }
                     // With a bare majority, a lost message can cause another election.
-                    world.machines.stream().filter(Machine::runs).forEach(machine -> assertThat(
-                                    world.checks.writes(machine, 2 * WRITE_MILLIS))
-                            .isTrue());
+                    world.machines.stream()
+                            .filter(Machine::runs)
+                            .forEach(machine -> assertThat(world.checks.writes(machine, 2 * WRITE_MILLIS))
+                                    .isTrue());
                 },
                 45);
     }

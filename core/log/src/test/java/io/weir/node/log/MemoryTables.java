@@ -69,8 +69,8 @@ final class MemoryTables implements TableDisk {
                 return;
             }
             disk.writeAtomically(() -> {
-                sorted.forEach(
-                        row -> rows.compute(row.key(), (key, old) -> row.value().length == 0 ? null : row.value()));
+                sorted.forEach(row ->
+                        rows.compute(row.key(), (key, old) -> row.value().length == 0 ? null : row.value()));
                 if (position.equals(Position.NONE)) {
                     bases.add(this);
                 }

@@ -46,8 +46,10 @@ class SummariesTest {
         world.leader().crash();
         world.run(10_000);
 
-        assertThat(greetings).isNotEmpty().allSatisfy(hello -> assertThat(new String(Frame.encode(hello), ISO_8859_1))
-                .doesNotContain("summary"));
+        assertThat(greetings)
+                .isNotEmpty()
+                .allSatisfy(hello ->
+                        assertThat(new String(Frame.encode(hello), ISO_8859_1)).doesNotContain("summary"));
         assertThat(world.leader().status().summaries()).isEmpty();
     }
 }

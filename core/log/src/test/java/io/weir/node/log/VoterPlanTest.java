@@ -15,10 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A node is its id and its traits, such as {@code b:learner:away}. The first letter of the id is its name; this node is {@code a}. */
 class VoterPlanTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             a b c                            | none
             a b c:away                       | none
             a b:new c:new                    | ADMIT b
@@ -75,10 +72,7 @@ class VoterPlanTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             a:leaving                        | true  | true
             a:leaving b c                    | false | true
             a:leaving b c                    | true  | false

@@ -18,16 +18,18 @@ final class DeprecationHeaders {
     /** Encoded header lines; empty if the version has neither deprecation nor sunset. */
     static byte[] lines(Api api, Api.Version version) {
         StringBuilder lines = new StringBuilder();
-        version.deprecated().ifPresent(date -> lines.append("Deprecation: @")
-                .append(date.atStartOfDay(ZoneOffset.UTC).toEpochSecond())
-                .append("\r\n"));
+        version.deprecated()
+                .ifPresent(date -> lines.append("Deprecation: @")
+                        .append(date.atStartOfDay(ZoneOffset.UTC).toEpochSecond())
+                        .append("\r\n"));
         version.sunset()
                 .ifPresent(
                         date -> lines.append("Sunset: ").append(httpDate(date)).append("\r\n"));
         if (!lines.isEmpty()) {
-            successor(api, version).ifPresent(next -> lines.append("Link: <")
-                    .append(versionUrl(api, next))
-                    .append(">; rel=\"successor-version\"\r\n"));
+            successor(api, version)
+                    .ifPresent(next -> lines.append("Link: <")
+                            .append(versionUrl(api, next))
+                            .append(">; rel=\"successor-version\"\r\n"));
         }
         return lines.toString().getBytes(StandardCharsets.US_ASCII);
     }

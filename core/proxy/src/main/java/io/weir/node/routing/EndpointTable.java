@@ -40,7 +40,10 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
     private List<List<Endpoint>> pods = List.of();
 
     private record Entry(
-            Endpoint endpoint, Optional<String> dnsName, @Nullable BackendTls tls, @Nullable BackendTls probeTls) {}
+            Endpoint endpoint,
+            Optional<String> dnsName,
+            @Nullable BackendTls tls,
+            @Nullable BackendTls probeTls) {}
 
     EndpointTable(Upstream upstream, CompilerPorts ports) {
         this.upstream = upstream;
@@ -127,13 +130,15 @@ final class EndpointTable implements Supplier<EndpointPlan[]> {
 
     private void register(Endpoint endpoint, Map<String, EndpointPlan> byId) {
         try {
-            byId.computeIfAbsent(endpoint.id(), id -> Arrays.stream(endpoints)
-                    .filter(plan -> plan.id().equals(id)
-                            && plan.weight() == endpoint.weight()
-                            && plan.origin().zone().equals(endpoint.zone())
-                            && plan.origin().region().equals(endpoint.region()))
-                    .findFirst()
-                    .orElseGet(() -> asWritten(entry(endpoint, Optional.empty()))));
+            byId.computeIfAbsent(
+                    endpoint.id(),
+                    id -> Arrays.stream(endpoints)
+                            .filter(plan -> plan.id().equals(id)
+                                    && plan.weight() == endpoint.weight()
+                                    && plan.origin().zone().equals(endpoint.zone())
+                                    && plan.origin().region().equals(endpoint.region()))
+                            .findFirst()
+                            .orElseGet(() -> asWritten(entry(endpoint, Optional.empty()))));
         } catch (StagingException e) {
             LOG.warn("the registered endpoint {} is not used: {}", endpoint.id(), e.getMessage());
         }

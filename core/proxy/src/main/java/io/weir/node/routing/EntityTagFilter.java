@@ -213,12 +213,11 @@ public final class EntityTagFilter implements Filter {
                 return false;
             }
             for (String name : vary.toLowerCase(Locale.ROOT).split(",", -1)) {
-                boolean keepsContent =
-                        switch (name.strip()) {
-                            case "", "accept-encoding", "origin" -> true;
-                            case "accept" -> digests.choosesFormat();
-                            default -> false;
-                        };
+                boolean keepsContent = switch (name.strip()) {
+                    case "", "accept-encoding", "origin" -> true;
+                    case "accept" -> digests.choosesFormat();
+                    default -> false;
+                };
                 if (!keepsContent) {
                     return true;
                 }

@@ -371,12 +371,14 @@ final class FilterChain implements CoreModule.CoreGateway {
             set = new PolicySet();
             sets.put(List.copyOf(names), set);
         }
-        return (List<T>) set.byKind.computeIfAbsent(kind, any -> names.stream()
-                .distinct()
-                .map(policies::get)
-                .filter(kind::isInstance)
-                .map(kind::cast)
-                .toList());
+        return (List<T>) set.byKind.computeIfAbsent(
+                kind,
+                any -> names.stream()
+                        .distinct()
+                        .map(policies::get)
+                        .filter(kind::isInstance)
+                        .map(kind::cast)
+                        .toList());
     }
 
     private PolicySet set(List<String> names) {

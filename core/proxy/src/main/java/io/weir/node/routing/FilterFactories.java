@@ -207,8 +207,9 @@ final class FilterFactories implements CoreModule.CoreFilters {
 
     List<Filter> filters(RouteFilters route) {
         List<Filter> filters = new ArrayList<>();
-        List<Step> steps =
-                applicable.computeIfAbsent(List.of(route.policies(), route.behind), any -> stages.values().stream()
+        List<Step> steps = applicable.computeIfAbsent(
+                List.of(route.policies(), route.behind),
+                any -> stages.values().stream()
                         .flatMap(List::stream)
                         .filter(factory -> factory.applies.test(route))
                         .map(Step::new)

@@ -104,7 +104,10 @@ final class RouteCompiler {
      *
      * @param asSent see {@link #asSent}; null if they do not forward paths as sent
      */
-    private record Compiled(Handling handling, GuardedRoute guarded, @Nullable Boolean asSent) {}
+    private record Compiled(
+            Handling handling,
+            GuardedRoute guarded,
+            @Nullable Boolean asSent) {}
 
     /** A cache key: most routes share one of a few combinations. */
     private record Guarding(List<String> policies, Action action, List<String> chosen) {}

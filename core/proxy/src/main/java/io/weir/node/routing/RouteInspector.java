@@ -76,8 +76,9 @@ public final class RouteInspector {
                 addHeaders(route.match(), names);
             }
         }
-        document.apis().forEach(api -> DeprecationHeaders.varies(api)
-                .ifPresent(name -> names.add(name.toLowerCase(Locale.ROOT))));
+        document.apis()
+                .forEach(api ->
+                        DeprecationHeaders.varies(api).ifPresent(name -> names.add(name.toLowerCase(Locale.ROOT))));
         return names;
     }
 

@@ -52,18 +52,16 @@ final class VersionNameFilter implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         RequestHead head = exchange.head();
-        boolean twice =
-                switch (by) {
-                    case HEADER -> {
-                        int first = head.indexOf(alike, 0);
-                        // Backends may read X_Version as X-Version.
-                        yield first >= 0 && (head.indexOf(field, 0) != first || head.indexOf(alike, first + 1) >= 0);
-                    }
-                    case QUERY -> QueryBytes.isRepeated(head.buffer(), head.queryStart(), head.queryEnd(), parameter);
-                    case MEDIA_TYPE ->
-                        namesAnother(onlyChosen(exchange)) || namesAnother(head.joined(CONTENT_TYPE, ","));
-                    case PATH -> false;
-                };
+        boolean twice = switch (by) {
+            case HEADER -> {
+                int first = head.indexOf(alike, 0);
+                // Backends may read X_Version as X-Version.
+                yield first >= 0 && (head.indexOf(field, 0) != first || head.indexOf(alike, first + 1) >= 0);
+            }
+            case QUERY -> QueryBytes.isRepeated(head.buffer(), head.queryStart(), head.queryEnd(), parameter);
+            case MEDIA_TYPE -> namesAnother(onlyChosen(exchange)) || namesAnother(head.joined(CONTENT_TYPE, ","));
+            case PATH -> false;
+        };
         if (twice) {
             return exchange.deny(TWICE);
         }

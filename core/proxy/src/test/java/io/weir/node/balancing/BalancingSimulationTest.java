@@ -86,8 +86,7 @@ final class BalancingSimulationTest {
     void strategiesThatLookAtLoadCopeWithUnequalServers() throws IOException {
         List<Server> weaker = servers(4, new Server(20, 0), new Server(25, 0), new Server(35, 0));
         List<Server> distant = servers(5, new Server(20, 0), new Server(20, 100));
-        StringBuilder svg = new StringBuilder(
-                """
+        StringBuilder svg = new StringBuilder("""
                 <svg xmlns="http://www.w3.org/2000/svg" width="760" height="310" font-family="sans-serif" font-size="12">
                 <title>95th percentile of the latency by load, for each strategy</title>
                 <rect width="760" height="310" fill="white"/>

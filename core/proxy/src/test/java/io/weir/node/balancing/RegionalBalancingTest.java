@@ -36,18 +36,14 @@ final class RegionalBalancingTest {
     };
 
     private static TestGateway gateway(String... endpoints) {
-        return TestGateway.resolving(
-                new Snapshots(),
-                IN_EU,
-                """
+        return TestGateway.resolving(new Snapshots(), IN_EU, """
                 weir: 1
                 listeners: [{ name: public, address: 127.0.0.1:0 }]
                 upstreams: [{ name: backend, endpoints: [%s] }]
                 routes: [{ name: all, match: { path: /** }, to: backend }]
-                """
-                        .formatted(Arrays.stream(endpoints)
-                                .map(fields -> "{ address: " + fields + " }")
-                                .collect(Collectors.joining(", "))));
+                """.formatted(Arrays.stream(endpoints)
+                .map(fields -> "{ address: " + fields + " }")
+                .collect(Collectors.joining(", "))));
     }
 
     @ParameterizedTest(name = "{4}")

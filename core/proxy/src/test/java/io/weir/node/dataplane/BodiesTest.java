@@ -173,9 +173,12 @@ final class BodiesTest {
     @Test
     void anHttp10ClientGetsNoInterimAnswers() {
         String response = "HTTP/1.1 103 Early Hints\r\nLink: x\r\n\r\n" + TestBackend.ok("done");
-        withResponse(Transport.AUTO, response, client -> assertThat(
-                        client.send("GET / HTTP/1.0\r\n\r\n").answer().status())
-                .isEqualTo(200));
+        withResponse(
+                Transport.AUTO,
+                response,
+                client -> assertThat(
+                                client.send("GET / HTTP/1.0\r\n\r\n").answer().status())
+                        .isEqualTo(200));
     }
 
     @EveryTransport
@@ -245,9 +248,7 @@ final class BodiesTest {
     }
 
     @ParameterizedTest(name = "{1}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             '5\r\nhelloX0\r\n\r\n',                    data longer than its chunk
             '5\nhello\r\n0\r\n\r\n',                   a bare line feed behind the size
             '5\r\nhello\n0\r\n\r\n',                   a bare line feed behind the data

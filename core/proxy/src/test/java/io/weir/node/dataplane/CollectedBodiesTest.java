@@ -128,13 +128,12 @@ final class CollectedBodiesTest {
     @ParameterizedTest
     @ValueSource(strings = {"by its length", "in one chunk", "in chunks", "by the chunks' framing"})
     void aBodyThatIsTooLargeIsRefusedBeforeTheBackendHearsOfIt(String how) {
-        String request =
-                switch (how) {
-                    case "by its length" -> post("Content-Length: 1001\r\n", "x".repeat(1001));
-                    case "in one chunk" -> post(CHUNKED, "3e9\r\n" + "x".repeat(1001));
-                    case "in chunks" -> post(CHUNKED, ("64\r\n" + "x".repeat(100) + "\r\n").repeat(11));
-                    default -> post(CHUNKED, ("1;" + "e".repeat(250) + "\r\nx\r\n").repeat(200));
-                };
+        String request = switch (how) {
+            case "by its length" -> post("Content-Length: 1001\r\n", "x".repeat(1001));
+            case "in one chunk" -> post(CHUNKED, "3e9\r\n" + "x".repeat(1001));
+            case "in chunks" -> post(CHUNKED, ("64\r\n" + "x".repeat(100) + "\r\n").repeat(11));
+            default -> post(CHUNKED, ("1;" + "e".repeat(250) + "\r\nx\r\n").repeat(200));
+        };
         try (TestBackend backend = TestBackend.saying("ok");
                 TestGateway gateway = gateway(Documents.to(backend));
                 WireClient client = gateway.client()) {

@@ -330,15 +330,13 @@ final class ConnectionAdmissionTest {
 
     @Test
     void aListenerKeepsItsRoutesWhileItIsRenamed() {
-        String document =
-                """
+        String document = """
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:%d" }]
                 routes:
                   - { name: own, match: { path: /, listeners: [public] }, respond: { body: own } }
                   - { name: others, match: { path: / }, respond: { body: others } }
-                """
-                        .formatted(gateway.address("public").getPort());
+                """.formatted(gateway.address("public").getPort());
         change(document);
         try (WireClient kept = gateway.client()) {
             gateway.stage(

@@ -365,8 +365,9 @@ final class EndpointsOnTheWireTest {
                                 .replace("site:80", "site:" + recreated.port()));
                 WireClient client = gateway.client()) {
             client.send(POST);
-            Await.until(() -> "a refused connection", () -> gateway.observations().stream()
-                    .anyMatch(seen -> seen.failures() > 0));
+            Await.until(
+                    () -> "a refused connection",
+                    () -> gateway.observations().stream().anyMatch(seen -> seen.failures() > 0));
             container.set("127.0.0.3");
             snapshots.refreshEndpoints();
             assertThat(client.answer().body()).isEqualTo("127.0.0.3");

@@ -106,9 +106,7 @@ final class FieldsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             abc-123,       true
             a,             true
             'a b',         false
@@ -195,9 +193,7 @@ final class FieldsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             "rewrite: { strip-prefix: /a }",                   /a/b?c=d,  /b?c=d
             "rewrite: { strip-prefix: /a }",                   /a,        /
             "rewrite: { strip-prefix: /a }",                   /a?c,      /?c
@@ -205,8 +201,7 @@ final class FieldsTest {
             "rewrite: { prefix: /a, replacement: /x/ }",       /a/b,      /x/b
             "rewrite: { prefix: /a, replacement: / }",         /a/b,      /b
             "rewrite: { prefix: /a, replacement: /x }",        /a,        /x
-            """,
-            quoteCharacter = '"')
+            """, quoteCharacter = '"')
     void pathsAreRewritten(String rewrite, String sent, String forwarded) {
         String route = "  - { name: a, match: { path: /a/** }, to: backend, " + rewrite + " }\n";
         try (TestGateway gateway =
@@ -247,8 +242,7 @@ final class FieldsTest {
 
     @Test
     void redirectsAndFixedAnswersNeedNoBackend() {
-        String routes =
-                """
+        String routes = """
                   - { name: old, match: { path: /old/** }, redirect: { status: 308, location: "https://n{path}?{query}" } }
                   - { name: ping, match: { path: /ping }, respond: { status: 201, body: "pöng", content-type: a/b } }
                   - { name: none, match: { path: /none }, respond: { status: 204 } }

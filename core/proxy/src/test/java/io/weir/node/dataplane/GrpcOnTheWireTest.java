@@ -229,8 +229,9 @@ final class GrpcOnTheWireTest {
                         CallOptions.DEFAULT.withDeadlineAfter(300, TimeUnit.MILLISECONDS),
                         GrpcBackend.SILENCE);
                 assertThat(status.getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-                assertThat(backend.remainingNanos()).singleElement().satisfies(left -> assertThat(left)
-                        .isBetween(0L, TimeUnit.MILLISECONDS.toNanos(300)));
+                assertThat(backend.remainingNanos())
+                        .singleElement()
+                        .satisfies(left -> assertThat(left).isBetween(0L, TimeUnit.MILLISECONDS.toNanos(300)));
                 Await.until(() -> "cancelled at the backend", () -> backend.cancelled() == 1);
             } finally {
                 channel.shutdownNow();

@@ -111,8 +111,7 @@ final class Http2BackendFuzzTest {
         try (TestBackend bad = TestBackend.playing(
                         connection -> play(connection, new Random(seed * 1_000 + connections.incrementAndGet())));
                 TestBackend good = TestBackend.playing(FrameBackend.saying("ok")::play);
-                TestGateway gateway = TestGateway.single(
-                        """
+                TestGateway gateway = TestGateway.single("""
                         weir: 1
                         listeners: [{ name: public, address: "127.0.0.1:0" }]
                         upstreams:
@@ -125,8 +124,7 @@ final class Http2BackendFuzzTest {
                         routes:
                           - { name: good, match: { path: /good }, to: good }
                           - { name: bad, match: { path: /** }, to: bad }
-                        """
-                                .formatted(bad.address(), good.address()));
+                        """.formatted(bad.address(), good.address()));
                 WireClient canary = gateway.client()) {
             for (int i = 0; i < 40; i++) {
                 String seen = "";

@@ -69,10 +69,7 @@ final class Http2BackendTlsTest {
     }
 
     @ParameterizedTest(name = "{0} with an endpoint that knows {1}: {2}")
-    @CsvSource(
-            nullValues = "-",
-            textBlock =
-                    """
+    @CsvSource(nullValues = "-", textBlock = """
         h2,       h2 http/1.1, HTTP/2
         h2,       h2,          HTTP/2
         auto,     http/1.1 h2, HTTP/1.1
@@ -205,9 +202,7 @@ final class Http2BackendTlsTest {
     }
 
     @ParameterizedTest(name = "{0}: {2}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         answers,  connect-failed,  it uses HTTP/1.1
         closes,   connect-failed,  it closes at once
         silent,   connect-timeout, it says nothing

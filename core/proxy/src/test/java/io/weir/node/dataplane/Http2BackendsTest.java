@@ -84,10 +84,7 @@ final class Http2BackendsTest {
     }
 
     @ParameterizedTest(name = "{0} {1}: {3}")
-    @CsvSource(
-            nullValues = "-",
-            textBlock =
-                    """
+    @CsvSource(nullValues = "-", textBlock = """
         GET,    none,     -,      no body
         POST,   none,     -,      no body where there could be one
         POST,   empty,    -,      an empty body
@@ -96,14 +93,13 @@ final class Http2BackendsTest {
         PUT,    trailers, x-sum=1, and with trailers
         """)
     void everyFormOfARequestArrives(String method, String form, String trailer, String reason) {
-        String rest =
-                switch (form) {
-                    case "empty" -> "Content-Length: 0\r\n\r\n";
-                    case "length" -> "Content-Length: 5\r\n\r\nabcde";
-                    case "chunks" -> chunked("");
-                    case "trailers" -> chunked("X-Sum: 1\r\n");
-                    default -> "\r\n";
-                };
+        String rest = switch (form) {
+            case "empty" -> "Content-Length: 0\r\n\r\n";
+            case "length" -> "Content-Length: 5\r\n\r\nabcde";
+            case "chunks" -> chunked("");
+            case "trailers" -> chunked("X-Sum: 1\r\n");
+            default -> "\r\n";
+        };
         boolean body = rest.length() > 22;
         try (Pair pair = Pair.of(FrameBackend.saying("ok"));
                 WireClient client = pair.gateway.client()) {
@@ -181,10 +177,7 @@ final class Http2BackendsTest {
     }
 
     @ParameterizedTest(name = "{0} {1}: {6}")
-    @CsvSource(
-            nullValues = "-",
-            textBlock =
-                    """
+    @CsvSource(nullValues = "-", textBlock = """
         GET,  /plain,       200, hello, chunked, -,                       a body without a length
         GET,  /parts,       200, hello, chunked, -,                       in parts
         GET,  /length,      200, hello, 5,       -,                       with a length
@@ -257,9 +250,7 @@ final class Http2BackendsTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         head,          nothing of an answer came
         interim,       an interim head came
         """)

@@ -114,8 +114,9 @@ final class Http2FlowTest {
                 WireClient slow = new WireClient(gateway.address("public"), 16 * 1024);
                 WireClient client = gateway.client()) {
             slow.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
-            Await.until(() -> "FLOW_CONTROL_ERROR: " + frames.resets(), () -> frames.resets()
-                    .contains("1:3"));
+            Await.until(
+                    () -> "FLOW_CONTROL_ERROR: " + frames.resets(),
+                    () -> frames.resets().contains("1:3"));
             assertThat(client.get("/fine").status()).isEqualTo(200);
             Await.until(() -> "nothing is under way", () -> gateway.inFlight() == 0);
         }

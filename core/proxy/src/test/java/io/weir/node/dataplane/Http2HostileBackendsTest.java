@@ -29,8 +29,7 @@ final class Http2HostileBackendsTest {
     private static final String BIG = "x".repeat(40_000);
 
     private static TestGateway gateway(TestBackend bad, TestBackend good) {
-        return TestGateway.single(
-                """
+        return TestGateway.single("""
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:0" }]
                 upstreams:
@@ -39,8 +38,7 @@ final class Http2HostileBackendsTest {
                 routes:
                   - { name: good, match: { path: /good }, to: good }
                   - { name: bad, match: { path: /** }, to: bad }
-                """
-                        .formatted(bad.address(), good.address()));
+                """.formatted(bad.address(), good.address()));
     }
 
     private static void malformed(FrameBackend.Request request) throws IOException {
@@ -95,9 +93,7 @@ final class Http2HostileBackendsTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         no-status,          §8.3.2: there has to be one
         two-statuses,       and not two
         bad-status,         of digits
@@ -152,16 +148,15 @@ final class Http2HostileBackendsTest {
             assertThat(client.get("/fine").status()).isEqualTo(200);
             assertThat(client.get("/good").status()).isEqualTo(200);
             assertThat(one.accepted()).as("the connection goes on").isEqualTo(1);
-            Await.until(() -> "it is reset: " + bad.resets(), () -> bad.resets().stream()
-                    .anyMatch(reset -> reset.startsWith("3:")));
+            Await.until(
+                    () -> "it is reset: " + bad.resets(),
+                    () -> bad.resets().stream().anyMatch(reset -> reset.startsWith("3:")));
             assertThat(gateway.inFlight()).isZero();
         }
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         more,     §8.1.1: more than was told
         less,     less than was told
         pseudo,   §8.1: no pseudo-fields among trailers
@@ -243,9 +238,7 @@ final class Http2HostileBackendsTest {
     }
 
     @ParameterizedTest(name = "{0}: {2}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         settings,        11, each has to be acknowledged
         settings-acks,   11, nothing was asked
         pings,           11, each has to be answered
@@ -311,9 +304,7 @@ final class Http2HostileBackendsTest {
     }
 
     @ParameterizedTest(name = "{0}: {2}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         push,              1, §8.4: it was not allowed
         push-on-zero,      1, §6.6: of no exchange
         frame-too-large,   6, §4.2: longer than was allowed
@@ -467,9 +458,7 @@ final class Http2HostileBackendsTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         ping-first,       §3.4: settings come first
         head-first,       §3.4: before any answer
         ack-first,        §3.4: its own settings
@@ -510,9 +499,7 @@ final class Http2HostileBackendsTest {
     }
 
     @ParameterizedTest(name = "{0}: {2}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         data-of-head, HEAD, §8.1.1: an answer to HEAD has none
         data-of-204,  GET,  §8.1.1: nor has one without content
         data-of-304,  GET,  §8.1.1: nor one that has not changed
@@ -537,9 +524,7 @@ final class Http2HostileBackendsTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         reserved-bit,     §4.1: before a stream's number
         flags,            §4.1: that mean nothing
         parts,            §4.3: a head in many
@@ -601,9 +586,7 @@ final class Http2HostileBackendsTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         data-behind-end,     §5.1: what is over is over
         head-behind-end,     §5.1: nor is there another head
         """)

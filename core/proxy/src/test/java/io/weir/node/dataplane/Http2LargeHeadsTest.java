@@ -24,8 +24,7 @@ final class Http2LargeHeadsTest {
     void aHeadThatIsTooLargeIsTheClientsFaultAndNotTheEndpoints() {
         FrameBackend frames = FrameBackend.answering(request -> request.say("ok"), MAX_HEADER_LIST_SIZE, 4096);
         try (TestBackend backend = TestBackend.playing(frames::play);
-                TestGateway gateway = TestGateway.single(
-                        """
+                TestGateway gateway = TestGateway.single("""
                         weir: 1
                         listeners: [{ name: public, address: "127.0.0.1:0" }]
                         upstreams:
@@ -35,8 +34,7 @@ final class Http2LargeHeadsTest {
                             retry: { attempts: 2 }
                             health: { passive: { consecutive-failures: 2, ejection: 60s } }
                         routes: [{ name: all, match: { path: /** }, to: backend }]
-                        """
-                                .formatted(backend.address()));
+                        """.formatted(backend.address()));
                 WireClient client = gateway.client()) {
             for (int i = 0; i < 5; i++) {
                 WireMessage refused = client.get("/large", "X-A: " + "x".repeat(5000) + "\r\n");

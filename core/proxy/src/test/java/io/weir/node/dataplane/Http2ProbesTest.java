@@ -72,10 +72,7 @@ final class Http2ProbesTest {
     }
 
     @ParameterizedTest(name = "{0} {1} {2}: {4}")
-    @CsvSource(
-            nullValues = "-",
-            textBlock =
-                    """
+    @CsvSource(nullValues = "-", textBlock = """
         200, 00000000020801, 0,  true,  '',                              serving
         200, 00000000020802, 0,  false, it is not serving,               not serving
         200, 0000000000,     0,  false, it is not serving,               an unknown state
@@ -161,10 +158,7 @@ final class Http2ProbesTest {
     }
 
     @ParameterizedTest(name = "{0} with an endpoint that knows {1}: {2}")
-    @CsvSource(
-            nullValues = "-",
-            textBlock =
-                    """
+    @CsvSource(nullValues = "-", textBlock = """
         auto, h2,       HTTP/2,   ''
         auto, http/1.1, HTTP/1.1, ''
         h2,   h2,       HTTP/2,   ''

@@ -43,14 +43,12 @@ final class Http2WindowUpdatesTest {
     @Test
     void whoeverSaysItForEveryFourKibibytesGetsALargeRequestWhole() {
         try (TestBackend backend = TestBackend.playing(Http2WindowUpdatesTest::read);
-                TestGateway gateway = TestGateway.single(
-                        """
+                TestGateway gateway = TestGateway.single("""
                         weir: 1
                         listeners: [{ name: public, address: "127.0.0.1:0" }]
                         upstreams: [{ name: backend, protocol: h2, endpoints: ["%s"], retry: { attempts: 0 } }]
                         routes: [{ name: all, match: { path: /** }, to: backend }]
-                        """
-                                .formatted(backend.address()));
+                        """.formatted(backend.address()));
                 WireClient client = gateway.client()) {
             long length = (long) PARTS * PART.length();
             client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: " + length + "\r\n\r\n");

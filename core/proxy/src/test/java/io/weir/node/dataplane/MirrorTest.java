@@ -31,8 +31,7 @@ final class MirrorTest {
                 upstreams: [{ name: main, %s }, { name: shadow, %s }]
                 routes:
                   - { name: r, to: main, request-headers: { set: { X-Edit: a } }, mirror: [{ to: shadow, %s }] }
-                """
-                .formatted(main, shadow, mirror);
+                """.formatted(main, shadow, mirror);
     }
 
     private static String at(String address) {

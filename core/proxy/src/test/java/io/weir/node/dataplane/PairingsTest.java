@@ -166,33 +166,30 @@ final class PairingsTest {
     private static void answer(TestBackend.Connection connection) throws IOException {
         while (true) {
             WireMessage request = connection.request();
-            String wire =
-                    switch (request.target()) {
-                        case "/length" ->
-                            request.method().equals("HEAD")
-                                    ? "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n"
-                                    : TestBackend.ok("hello");
-                        case "/open" ->
-                            "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nhel\r\n2\r\nlo\r\n0\r\n\r\n";
-                        case "/trailers" ->
-                            "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n0\r\nx-sum: 7\r\n\r\n";
-                        case "/none" -> TestBackend.ok("");
-                        case "/204" -> "HTTP/1.1 204 No Content\r\n\r\n";
-                        case "/304" -> "HTTP/1.1 304 Not Modified\r\n\r\n";
-                        case "/early" -> "HTTP/1.1 103 Early Hints\r\nlink: </a>\r\n\r\n" + TestBackend.ok("hello");
-                        case "/404" -> "HTTP/1.1 404 Not Found\r\nContent-Length: 2\r\n\r\nno";
-                        case "/before" -> "";
-                        case "/within" -> "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhel";
-                        default -> {
-                            String sum = request.trailers().stream()
-                                    .map(line -> "+"
-                                            + line.substring(line.indexOf(':') + 1)
-                                                    .strip())
-                                    .findFirst()
-                                    .orElse("");
-                            yield TestBackend.ok(request.method() + ":" + request.body() + sum);
-                        }
-                    };
+            String wire = switch (request.target()) {
+                case "/length" ->
+                    request.method().equals("HEAD")
+                            ? "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n"
+                            : TestBackend.ok("hello");
+                case "/open" -> "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nhel\r\n2\r\nlo\r\n0\r\n\r\n";
+                case "/trailers" ->
+                    "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n0\r\nx-sum: 7\r\n\r\n";
+                case "/none" -> TestBackend.ok("");
+                case "/204" -> "HTTP/1.1 204 No Content\r\n\r\n";
+                case "/304" -> "HTTP/1.1 304 Not Modified\r\n\r\n";
+                case "/early" -> "HTTP/1.1 103 Early Hints\r\nlink: </a>\r\n\r\n" + TestBackend.ok("hello");
+                case "/404" -> "HTTP/1.1 404 Not Found\r\nContent-Length: 2\r\n\r\nno";
+                case "/before" -> "";
+                case "/within" -> "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhel";
+                default -> {
+                    String sum = request.trailers().stream()
+                            .map(line ->
+                                    "+" + line.substring(line.indexOf(':') + 1).strip())
+                            .findFirst()
+                            .orElse("");
+                    yield TestBackend.ok(request.method() + ":" + request.body() + sum);
+                }
+            };
             connection.write(wire);
             if (request.target().equals("/before") || request.target().equals("/within")) {
                 return;
@@ -336,8 +333,9 @@ final class PairingsTest {
             if (up == Up.HTTP_1_1) {
                 Await.until(() -> "its connection is closed", () -> backend.open() == 0);
             } else {
-                Await.until(() -> "CANCEL: " + frames.resets(), () -> frames.resets()
-                        .equals(List.of("1:8")));
+                Await.until(
+                        () -> "CANCEL: " + frames.resets(),
+                        () -> frames.resets().equals(List.of("1:8")));
                 assertThat(backend.open()).isEqualTo(1);
             }
             Await.until(() -> "nothing is under way", () -> gateway.inFlight() == 0);

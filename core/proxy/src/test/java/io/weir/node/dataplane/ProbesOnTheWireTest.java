@@ -106,10 +106,7 @@ final class ProbesOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         200 OK~Content-Length: 8~~is ready                               | ''
         200 OK~~is ready                                                 | ''
         200 OK~Transfer-Encoding: chunked~~3~rea~2~dy~0~~                | ''
@@ -163,10 +160,7 @@ final class ProbesOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         ''                       | { verify: false }                     | true
         ''                       | { trust: CA, server-name: db.test }   | true
         ''                       | { trust: CA, server-name: other.test } | false
@@ -187,10 +181,7 @@ final class ProbesOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         path: /, port: 0                     | active.port
         path: /, tls: maybe                  | active.tls
         path: /, method: get                 | active.method

@@ -55,8 +55,7 @@ final class ProxyProtocolTest {
                   - { name: public, address: "127.0.0.1:0", tcp: { to: backend }%s }
                 upstreams:
                   - { name: backend, endpoints: ["%s"]%s }
-                """
-                .formatted(listener, backend, upstream);
+                """.formatted(listener, backend, upstream);
     }
 
     private static boolean isRefused(TestGateway gateway, String start) {

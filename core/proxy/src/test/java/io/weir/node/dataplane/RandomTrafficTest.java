@@ -31,13 +31,12 @@ final class RandomTrafficTest {
     private record Wanted(String request, boolean head, String body) {}
 
     private static String body(Random random, String mark) {
-        int length =
-                switch (random.nextInt(4)) {
-                    case 0 -> 0;
-                    case 1 -> random.nextInt(100);
-                    case 2 -> random.nextInt(5_000);
-                    default -> random.nextInt(MAX_BODY_LENGTH);
-                };
+        int length = switch (random.nextInt(4)) {
+            case 0 -> 0;
+            case 1 -> random.nextInt(100);
+            case 2 -> random.nextInt(5_000);
+            default -> random.nextInt(MAX_BODY_LENGTH);
+        };
         return (mark + "\r\n0\r\n\r\n").repeat(length / (mark.length() + 7) + 1).substring(0, length);
     }
 

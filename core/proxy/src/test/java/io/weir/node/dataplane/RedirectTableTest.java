@@ -25,15 +25,13 @@ final class RedirectTableTest {
         "https://b.example/a, ?ref=mail, https://b.example/a?ref=mail"
     })
     void theQueryJoinsThatOfTheTarget(String target, String query, String location) {
-        String route =
-                """
+        String route = """
           - name: moved
             match: { path: /old }
             redirect:
               location: "{map.new}?{query}"
               maps: [ { name: new, from: "{request.path}", values: { /old: "%s" }, default: / } ]
-        """
-                        .formatted(target);
+        """.formatted(target);
         try (TestGateway gateway = TestGateway.single(
                         Documents.toAddresses("127.0.0.1:1").more(route).toString());
                 WireClient client = gateway.client()) {

@@ -28,8 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class ReleasedMemoryTest {
     private static final byte[] HEAD =
             "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [ { name: public, address: 127.0.0.1:0 } ]
             routes: [ { name: all, match: { path: /** }, respond: { status: 200 } } ]

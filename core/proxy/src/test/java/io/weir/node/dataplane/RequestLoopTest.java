@@ -92,14 +92,12 @@ final class RequestLoopTest {
     @Test
     void aMirrorThatLeadsBackEndsToo() {
         try (TestGateway node = node("ours")) {
-            node.change(
-                    """
+            node.change("""
                     weir: 1
                     listeners: [{ name: public, address: "127.0.0.1:0", %s }]
                     upstreams: [{ name: main, endpoints: ["%s"] }, { name: self, endpoints: ["%s"] }]
                     routes: [{ name: all, to: main, mirror: [{ to: self }] }]
-                    """
-                            .formatted(BOTH_PROTOCOLS, backend.address(), addressOf(node)));
+                    """.formatted(BOTH_PROTOCOLS, backend.address(), addressOf(node)));
 
             assertThat(get(node, "").body()).isEqualTo("end");
 

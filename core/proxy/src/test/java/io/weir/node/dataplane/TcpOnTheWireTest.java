@@ -46,8 +46,7 @@ final class TcpOnTheWireTest {
                   - { name: public, address: "127.0.0.1:0", tcp: { to: backend }%s }
                 upstreams:
                   - { name: backend, endpoints: ["%s"]%s }
-                """
-                .formatted(listener, String.join("\", \"", addresses), upstream);
+                """.formatted(listener, String.join("\", \"", addresses), upstream);
     }
 
     private static String to(TestBackend... backends) {

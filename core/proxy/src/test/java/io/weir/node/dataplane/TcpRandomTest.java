@@ -149,8 +149,7 @@ final class TcpRandomTest {
         // connections have a long one, because TCP itself can pause for seconds after a full window.
         try (TestBackend backend = TestBackend.playing(TcpRandomTest::backend);
                 TestGateway gateway = TestGateway.start(
-                        transport,
-                        """
+                        transport, """
                         weir: 1
                         listeners:
                           - { name: public, address: "127.0.0.1:0", tcp: { to: whole } }
@@ -158,8 +157,7 @@ final class TcpRandomTest {
                         upstreams:
                           - { name: whole, endpoints: ["%1$s"] }
                           - { name: broken, endpoints: ["%1$s"], timeouts: { idle: %2$s } }
-                        """
-                                .formatted(backend.address(), transport == Transport.IO_URING ? "2s" : "1h"))) {
+                        """.formatted(backend.address(), transport == Transport.IO_URING ? "2s" : "1h"))) {
             long whole = 0;
             for (int round = 0; round < ROUNDS; round++) {
                 List<CompletableFuture<Void>> running = new ArrayList<>();

@@ -73,8 +73,7 @@ final class TcpTlsTest {
                 upstreams:
                   - { name: a, endpoints: ["%s"] }
                   - { name: b, endpoints: ["%s"] }
-                """
-                .formatted(more, a.address(), b.address());
+                """.formatted(more, a.address(), b.address());
     }
 
     private static WireClient secure(TestGateway gateway, String host) {
@@ -223,8 +222,7 @@ final class TcpTlsTest {
                   - { name: public, address: "127.0.0.1:0", tls: { certificates: [own] }, tcp: { %s } }
                 upstreams:
                   - { name: a, endpoints: ["%s"] }
-                """
-                .formatted(tcp, backend.address());
+                """.formatted(tcp, backend.address());
     }
 
     @EveryTransport
@@ -433,8 +431,7 @@ final class TcpTlsTest {
                   - { name: public, address: "127.0.0.1:0", tcp: { to: a } }
                 upstreams:
                   - { name: a, endpoints: ["%s"], tls: { trust: "file:%s" } }
-                """
-                .formatted(backend.address(), folder.resolve("ca.pem"));
+                """.formatted(backend.address(), folder.resolve("ca.pem"));
     }
 
     @EveryTransport

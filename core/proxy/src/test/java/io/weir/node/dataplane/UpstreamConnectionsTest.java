@@ -215,8 +215,9 @@ public final class UpstreamConnectionsTest {
                         .toString());
                 WireClient client = gateway.client()) {
             client.send(POST);
-            Await.until(() -> "a refused connection", () -> gateway.observations().stream()
-                    .anyMatch(seen -> seen.failures() > 0));
+            Await.until(
+                    () -> "a refused connection",
+                    () -> gateway.observations().stream().anyMatch(seen -> seen.failures() > 0));
             try (TestBackend backend = TestBackend.at("127.0.0.1", port)) {
                 assertThat(client.answer().status()).isEqualTo(200);
                 assertThat(backend.requests())

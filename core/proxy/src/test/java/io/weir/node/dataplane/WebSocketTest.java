@@ -136,8 +136,7 @@ final class WebSocketTest {
         CountDownLatch open = new CountDownLatch(1);
         String switched = "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
                 + "Sec-WebSocket-Accept: " + ACCEPT + "\r\n\r\n";
-        String document =
-                """
+        String document = """
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:0" }]
                 upstreams: [{ name: a, tls: { verify: false }, endpoints: ["%s"] }]

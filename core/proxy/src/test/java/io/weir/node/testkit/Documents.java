@@ -77,7 +77,6 @@ public final class Documents {
                 routes:
                   - { name: all, match: { path: "/**" }, to: backend%s }
                 %s
-                """
-                .formatted(certificates, listener + tls, endpoints, upstream, route, more);
+                """.formatted(certificates, listener + tls, endpoints, upstream, route, more);
     }
 }

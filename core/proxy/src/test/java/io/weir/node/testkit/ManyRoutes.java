@@ -33,12 +33,11 @@ public final class ManyRoutes {
         String path = "/v1/service-" + i / HOSTS;
         List<Match.FieldMatch> beta =
                 i % KINDS == 3 ? List.of(new Match.FieldMatch("X-Beta", Optional.of("yes"))) : List.of();
-        String pattern =
-                switch (i % KINDS) {
-                    case 0 -> path + "/items";
-                    case 1 -> path + "/items/{id}/lines/{line}";
-                    default -> path + "/**";
-                };
+        String pattern = switch (i % KINDS) {
+            case 0 -> path + "/items";
+            case 1 -> path + "/items/{id}/lines/{line}";
+            default -> path + "/**";
+        };
         return new Match(List.of(host), pattern, List.of("GET", "POST"), beta, List.of(), List.of());
     }
 
@@ -55,12 +54,11 @@ public final class ManyRoutes {
     private static TestHead head(int i) {
         String host = i % 10 == 9 ? "eu.team-" + i % HOSTS + ".example.com" : "api-" + i % HOSTS + ".example.com";
         String path = "/v1/service-" + i / HOSTS;
-        String rest =
-                switch (i % KINDS) {
-                    case 0 -> "/items";
-                    case 1 -> "/items/4711/lines/12";
-                    default -> "/any/rest/of/it?with=query";
-                };
+        String rest = switch (i % KINDS) {
+            case 0 -> "/items";
+            case 1 -> "/items/4711/lines/12";
+            default -> "/any/rest/of/it?with=query";
+        };
         return TestHead.of("GET " + path + rest + " HTTP/1.1\r\nHost: " + host
                 + "\r\nUser-Agent: curl/8.5.0\r\nAccept: */*\r\nX-Beta: yes\r\nX-Request-Id: 4f2b\r\n");
     }

@@ -146,14 +146,13 @@ final class GzipDecompressor implements Decompressor {
     }
 
     private void head(int b) throws ContentCodingException {
-        boolean good =
-                switch (count) {
-                    case 0 -> b == 0x1f;
-                    case 1 -> b == 0x8b;
-                    case 2 -> b == 8;
-                    case 3 -> (b & RESERVED) == 0;
-                    default -> true;
-                };
+        boolean good = switch (count) {
+            case 0 -> b == 0x1f;
+            case 1 -> b == 0x8b;
+            case 2 -> b == 8;
+            case 3 -> (b & RESERVED) == 0;
+            default -> true;
+        };
         if (!good) {
             throw new ContentCodingException(any ? "has trailing data" : "is not valid gzip");
         }

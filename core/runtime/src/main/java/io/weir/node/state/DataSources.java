@@ -67,8 +67,9 @@ public final class DataSources {
     }
 
     private synchronized Optional<DataSource> named(String id) {
-        return Optional.ofNullable(live.get(id)).map(Used::source).or(() -> Optional.ofNullable(known.get(id))
-                .map(WeakReference::get));
+        return Optional.ofNullable(live.get(id))
+                .map(Used::source)
+                .or(() -> Optional.ofNullable(known.get(id)).map(WeakReference::get));
     }
 
     /** Marks the configuration that is compiled next as one that the cluster has already. */

@@ -78,9 +78,12 @@ public final class InUse {
         UpstreamPlan plan = live.upstreams().get(upstream);
         return plan != null
                 && endpoints
-                        .computeIfAbsent(upstream, any -> Stream.of(plan.endpoints())
-                                .flatMap(one -> Stream.of(one.id(), one.origin().name()))
-                                .collect(Collectors.toSet()))
+                        .computeIfAbsent(
+                                upstream,
+                                any -> Stream.of(plan.endpoints())
+                                        .flatMap(one ->
+                                                Stream.of(one.id(), one.origin().name()))
+                                        .collect(Collectors.toSet()))
                         .contains(endpoint);
     }
 

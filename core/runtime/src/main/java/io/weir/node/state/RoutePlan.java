@@ -168,7 +168,11 @@ public record RoutePlan(int id, String name, String path, List<String> parameter
      * @param key that of {@code split-by}
      * @param names a hash of each upstream's name
      */
-    public record WeightedTargets(UpstreamPlan[] upstreams, int[] cumulative, @Nullable KeyReader key, long[] names) {
+    public record WeightedTargets(
+            UpstreamPlan[] upstreams,
+            int[] cumulative,
+            @Nullable KeyReader key,
+            long[] names) {
         public static final WeightedTargets NONE =
                 new WeightedTargets(new UpstreamPlan[0], new int[0], null, new long[0]);
 

@@ -65,7 +65,9 @@ public record Snapshot(
      * @param byName upstreams by SNI name
      * @param otherwise the default; null to reject
      */
-    public record TcpPlan(ServerNameTable<WeightedTargets> byName, @Nullable WeightedTargets otherwise) {
+    public record TcpPlan(
+            ServerNameTable<WeightedTargets> byName,
+            @Nullable WeightedTargets otherwise) {
         /** Whether routing inspects the ClientHello. */
         public boolean readsNames() {
             return !byName.isEmpty();

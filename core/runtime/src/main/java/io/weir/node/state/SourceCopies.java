@@ -73,9 +73,10 @@ public final class SourceCopies {
         Link own = new Link(calls, blocking);
         link = Optional.of(own);
         calls.serve(CLAIM, claim -> CompletableFuture.completedFuture(turnOf(own, claim)));
-        calls.serve(OFFER, id -> CompletableFuture.supplyAsync(
-                        () -> sources.apply(id).orElseThrow(), blocking)
-                .thenCompose(DataSource::offer));
+        calls.serve(
+                OFFER,
+                id -> CompletableFuture.supplyAsync(() -> sources.apply(id).orElseThrow(), blocking)
+                        .thenCompose(DataSource::offer));
         calls.serve(
                 READ,
                 range -> CompletableFuture.supplyAsync(

@@ -42,9 +42,11 @@ class MailboxTest {
     void clearsAnInterruptBeforeItSleeps() {
         mailbox.execute(() -> Thread.currentThread().interrupt());
 
-        Await.until(() -> "a task without the interrupt", () -> !CompletableFuture.supplyAsync(
-                        () -> Thread.currentThread().isInterrupted(), mailbox)
-                .join());
+        Await.until(
+                () -> "a task without the interrupt",
+                () -> !CompletableFuture.supplyAsync(
+                                () -> Thread.currentThread().isInterrupted(), mailbox)
+                        .join());
     }
 
     @Test

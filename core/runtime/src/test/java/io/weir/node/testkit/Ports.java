@@ -52,9 +52,11 @@ public final class Ports {
 
     /** A base port whose whole demo is free: five ports each from the offsets 0, 100, 200, 363 and 1021. */
     public static int freeDemoBase() {
-        return next(LOWEST, base -> IntStream.of(0, 100, 200, 363, 1021)
-                .flatMap(offset -> IntStream.range(base + offset, base + offset + 5))
-                .allMatch(LocalPorts::isFree));
+        return next(
+                LOWEST,
+                base -> IntStream.of(0, 100, 200, 363, 1021)
+                        .flatMap(offset -> IntStream.range(base + offset, base + offset + 5))
+                        .allMatch(LocalPorts::isFree));
     }
 
     private static synchronized int next(int first, IntPredicate suitable) {

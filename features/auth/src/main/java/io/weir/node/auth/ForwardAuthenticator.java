@@ -86,10 +86,11 @@ final class ForwardAuthenticator implements Authenticator {
             return undecided("too many requests wait for it");
         }
         CoreContext.of(exchange).extendWait(policy.timeout().toNanos());
-        ask(exchange, cookies).whenComplete((reply, failure) -> exchange.loop().execute(() -> {
-            activeCalls.decrementAndGet();
-            later.onResult(reply == null ? failed(exchange, failure) : decided(exchange, reply));
-        }));
+        ask(exchange, cookies)
+                .whenComplete((reply, failure) -> exchange.loop().execute(() -> {
+                    activeCalls.decrementAndGet();
+                    later.onResult(reply == null ? failed(exchange, failure) : decided(exchange, reply));
+                }));
         return Result.PENDING;
     }
 

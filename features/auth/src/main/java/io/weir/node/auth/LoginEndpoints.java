@@ -367,8 +367,7 @@ final class LoginEndpoints {
      * @param target a URL on this host
      */
     private record LoginErrorPage(String title, String text, String action, String target) {
-        private static final String PAGE =
-                """
+        private static final String PAGE = """
             <!DOCTYPE html>
             <html lang="en">
             <head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">

@@ -89,8 +89,12 @@ final class SignatureKeys {
     }
 
     private Key key(SignatureKey key, VerificationKey verified, Consumer consumer) {
-        Identity owner = consumers.identity(consumer, method, holder -> holder.signatureKeys().stream()
-                .anyMatch(own -> own.id().equals(key.id()) && own.material().equals(key.material())));
+        Identity owner = consumers.identity(
+                consumer,
+                method,
+                holder -> holder.signatureKeys().stream()
+                        .anyMatch(own ->
+                                own.id().equals(key.id()) && own.material().equals(key.material())));
         return new Key(
                 key.id(),
                 verified,

@@ -68,9 +68,10 @@ public final class TokenAuthenticator implements Authenticator, CoreContext.Acce
                 new TokenIdentities(parts.consumers(), revocations, claims -> issuer, policy.mapping(), INTROSPECTION)
                         .withDefaultIssuer(
                                 parts.severalServers()
-                                        ? policy.issuer().orElseGet(() -> policy.endpoint()
-                                                .toString()
-                                                .replaceFirst("\\?.*", ""))
+                                        ? policy.issuer()
+                                                .orElseGet(() -> policy.endpoint()
+                                                        .toString()
+                                                        .replaceFirst("\\?.*", ""))
                                         : ""),
                 parts);
     }

@@ -249,25 +249,27 @@ final class SharedToken {
         private void fetch(@Nullable String claim) {
             long requestedAt = cluster.clock.millis();
             boolean replaces = isRejected(held.state);
-            fetch.get().whenComplete((issued, failure) -> once(() -> {
-                        read();
-                        if (failure == null) {
-                            hold(held.state.renewed(
-                                    issued.value(),
-                                    requestedAt,
-                                    issued.lifetime().toMillis(),
-                                    replaces));
-                        } else {
-                            onFailure(String.valueOf(Failures.unwrap(failure).getMessage()));
-                        }
-                        if (cluster.sealer.isAvailable()) {
-                            cluster.entries.replace(
-                                    Map.of(id, claim == null ? entry : claim),
-                                    Map.of(id, cluster.seal(id, held.state)));
-                        }
-                        end();
-                    })
-                    .run());
+            fetch.get()
+                    .whenComplete((issued, failure) -> once(() -> {
+                                read();
+                                if (failure == null) {
+                                    hold(held.state.renewed(
+                                            issued.value(),
+                                            requestedAt,
+                                            issued.lifetime().toMillis(),
+                                            replaces));
+                                } else {
+                                    onFailure(String.valueOf(
+                                            Failures.unwrap(failure).getMessage()));
+                                }
+                                if (cluster.sealer.isAvailable()) {
+                                    cluster.entries.replace(
+                                            Map.of(id, claim == null ? entry : claim),
+                                            Map.of(id, cluster.seal(id, held.state)));
+                                }
+                                end();
+                            })
+                            .run());
         }
 
         private void onFailure(String cause) {

@@ -130,18 +130,14 @@ class AccessAgreementTest {
     }
 
     private static GatewayConfig config(String one, String other) {
-        return ConfigReader.read(
-                        """
+        return ConfigReader.read("""
                 weir: 1
                 policies:
                   - {name: key, authenticate: {any-of: [{api-key: {header: X-Key}}, {anonymous: {}}]}}
                   - {name: one, authorize: %s}
                   - {name: other, authorize: %s}
                 routes: [{name: r, match: {path: /}, policies: [key, one, other], respond: {status: 200}}]
-                """
-                                .formatted(one, other),
-                        "weir.yaml")
-                .orThrow();
+                """.formatted(one, other), "weir.yaml").orThrow();
     }
 
     private static Set<Request> admitted(GatewayConfig config) {
@@ -160,9 +156,10 @@ class AccessAgreementTest {
         Access access = new Access(config, true);
         List<Grant> grants = access.grants(access.routes().get(0));
         return REQUESTS.stream()
-                .filter(request -> request.caller().left(grants).stream().anyMatch(grant -> grant.conditions().stream()
-                        .allMatch(open -> open.kind() == Condition.Kind.CREDENTIAL
-                                || open.has(request.method) != open.negated())))
+                .filter(request -> request.caller().left(grants).stream()
+                        .anyMatch(grant -> grant.conditions().stream()
+                                .allMatch(open -> open.kind() == Condition.Kind.CREDENTIAL
+                                        || open.has(request.method) != open.negated())))
                 .collect(Collectors.toSet());
     }
 

@@ -128,10 +128,7 @@ final class AuthenticateFilterTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             ''   | false | beta | ''
             acme | false | acme | assumed to be acme
             zed  | false | zed  | assumed to be zed, but no such consumer is configured

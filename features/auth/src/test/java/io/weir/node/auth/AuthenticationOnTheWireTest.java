@@ -21,8 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class AuthenticationOnTheWireTest {
-    private static final String POLICIES =
-            """
+    private static final String POLICIES = """
             policies:
               - name: in
                 authenticate:
@@ -35,11 +34,10 @@ final class AuthenticationOnTheWireTest {
             consumers:
               - { name: acme, groups: [gold, eu], plan: large, api-keys: [%s] }
               - { name: late, api-keys: [{ sha256: %s, expires: 2001-01-01 }, { sha256: %s, not-before: 2100-01-01 }] }
-            """
-                    .formatted(
-                            "{ sha256: " + Hashes.sha256("secret+1") + ", name: a, expires: 2100-01-01 }",
-                            Hashes.sha256("expired"),
-                            Hashes.sha256("early"));
+            """.formatted(
+                    "{ sha256: " + Hashes.sha256("secret+1") + ", name: a, expires: 2100-01-01 }",
+                    Hashes.sha256("expired"),
+                    Hashes.sha256("early"));
 
     @ParameterizedTest(name = "{0} {1}: {2}")
     @CsvSource(
@@ -141,8 +139,7 @@ final class AuthenticationOnTheWireTest {
         }
     }
 
-    private static final String BASIC =
-            """
+    private static final String BASIC = """
             policies:
               - { name: in, authenticate: { any-of: [{ basic: { realm: office } }, { api-key: { header: X-Api-Key } }] } }
             consumers:
@@ -151,8 +148,7 @@ final class AuthenticationOnTheWireTest {
                 basic: { password: "$pbkdf2-sha256$i=4096$c2FsdHNhbHQ$ZiMD/VuDIBLM8rT9ZlFkcm8vO44PH2jtvpsH6s4pwvU" }
               - name: beta
                 basic: { username: Bob, password: "$argon2id$v=19$m=256,t=2,p=1$c29tZXNhbHQ$nf65EOgLrQMR/uIPnA4rEsF5h7TKyQwu9U1bMCHGi/4" }
-            """
-                    .formatted(Hashes.sha256("secret"));
+            """.formatted(Hashes.sha256("secret"));
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"X-Consumer-Name: acme", "x_consumer-groups: gold", "X-User: acme", "X_Api_Key: x", "X-Api-Key: x"})

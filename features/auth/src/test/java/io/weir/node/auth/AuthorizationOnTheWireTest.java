@@ -18,8 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class AuthorizationOnTheWireTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
               - { name: groups, match: { path: /groups }, policies: [in, gold], to: backend }
               - { name: writers, match: { path: /writers }, policies: [in, writers], to: backend }
               - { name: methods, match: { path: /methods }, policies: [maybe, readers], to: backend }
@@ -55,12 +54,8 @@ final class AuthorizationOnTheWireTest {
                 api-keys: [{ sha256: %s, scopes: ["orders:read", "orders:write"] }, { sha256: %s }]
               - { name: boss, groups: [gold, staff], api-keys: [{ sha256: %s }] }
               - { name: last, groups: [iron], api-keys: [{ sha256: %s }] }
-            """
-                    .formatted(
-                            Hashes.sha256("acme-writes"),
-                            Hashes.sha256("acme-reads"),
-                            Hashes.sha256("boss"),
-                            Hashes.sha256("last"));
+            """.formatted(
+            Hashes.sha256("acme-writes"), Hashes.sha256("acme-reads"), Hashes.sha256("boss"), Hashes.sha256("last"));
 
     @ParameterizedTest(name = "{0} {1} with {2}: {3}, {4}")
     @CsvSource(

@@ -31,8 +31,7 @@ final class CertificateRulesTest {
     private static final TestCa SERVERS = TestCa.root("servers");
     private static final TestCa CLIENTS = TestCa.root("clients");
     private static TestBackend backend;
-    private static final String RULES =
-            """
+    private static final String RULES = """
               - { name: robots, match: { path: /robots }, policies: [robots], to: backend }
               - { name: others, match: { path: /others }, policies: [others], to: backend }
               - { name: cel, match: { path: /cel }, policies: [cel], to: backend }

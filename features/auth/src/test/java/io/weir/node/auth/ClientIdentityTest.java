@@ -27,8 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ClientIdentityTest {
     private static final TestCa SERVERS = TestCa.root("servers");
     private static final TestCa CLIENTS = TestCa.root("clients");
-    private static final String POLICIES =
-            """
+    private static final String POLICIES = """
             policies:
               - { name: in, authenticate: { any-of: [{ mtls: { by: subject-cn } }] } }
             consumers:

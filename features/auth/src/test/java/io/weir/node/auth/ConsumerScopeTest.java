@@ -34,8 +34,7 @@ class ConsumerScopeTest {
                         AuthFakes.asking(server, FakePorts.NO_SECRETS, Revocations.NONE, Runnable::run),
                         Documents.to(backend)
                                 .route("policies: [login]")
-                                .more(
-                                        """
+                                .more("""
                     consumers: [{ name: own, groups: [team] }, { name: foreign, groups: [gold] }, { name: plain }]
                     policies: [{ name: login, authenticate: { consumer-groups: [team], any-of: [{ forward-auth: { url: "http://auth.test/", consumer-header: X-User } }] } }]
                     """)

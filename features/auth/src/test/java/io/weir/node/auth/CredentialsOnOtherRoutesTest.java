@@ -44,8 +44,7 @@ class CredentialsOnOtherRoutesTest {
         String oidc = "{ oidc: { issuer: \"%s\", client-id: \"%s\", client-secret: \"env:SECRET\"%s } }";
         String document = Documents.to(backend)
                 .route("policies: [in]")
-                .more(
-                        """
+                .more("""
                           - { name: public, match: { path: /public/** }, to: backend }
                           - { name: guest, match: { path: /guest/** }, to: backend, policies: [guest] }
                           - { name: raw, match: { path: /raw/** }, to: backend, policies: [raw] }
@@ -75,14 +74,13 @@ class CredentialsOnOtherRoutesTest {
                             api-keys: [{ sha256: %s }]
                             basic: { password: "$pbkdf2-sha256$i=4096$c2FsdHNhbHQ$ZiMD/VuDIBLM8rT9ZlFkcm8vO44PH2jtvpsH6s4pwvU" }
                             signature-keys: [{ id: acme-1, algorithm: hmac-sha256, secret: "env:SHARED" }]
-                        """
-                                .formatted(
-                                        decider.address(),
-                                        oidc.formatted(issuer.issuer(), TestIssuer.CLIENT, ""),
-                                        oidc.formatted(issuer.issuer(), TestIssuer.CLIENT, ""),
-                                        issuer.issuer(),
-                                        issuer.jwks(),
-                                        Hashes.sha256("secret")))
+                        """.formatted(
+                                decider.address(),
+                                oidc.formatted(issuer.issuer(), TestIssuer.CLIENT, ""),
+                                oidc.formatted(issuer.issuer(), TestIssuer.CLIENT, ""),
+                                issuer.issuer(),
+                                issuer.jwks(),
+                                Hashes.sha256("secret")))
                 .toString();
         return TestGateway.start(
                 AuthFakes.asking(
@@ -163,10 +161,7 @@ class CredentialsOnOtherRoutesTest {
     }
 
     @ParameterizedTest(name = "{2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             INPUT;keyid="acme-1" ;; Signature: sig=:eA==: | false | a key of a consumer
             Signature: sig=:eA==: ;; INPUT;keyid="acme-1" | false | in the other order
             INPUT;keyid="other" ;; Signature: sig=:eA==:  | true  | a key of the backend
@@ -215,8 +210,7 @@ class CredentialsOnOtherRoutesTest {
     })
     void aRefererHasNoCredentials(String host, String sent, String expected) {
         String document = Documents.to(backend)
-                .more(
-                        """
+                .more("""
                           - { name: plain, match: { hosts: [plain.test], path: "/**" }, to: backend }
                           - { name: public, match: { hosts: [h], path: "/**" }, to: backend }
                           - { name: keys, match: { hosts: [h], path: "/keys/**" }, to: backend, policies: [keys] }
@@ -227,8 +221,7 @@ class CredentialsOnOtherRoutesTest {
                             authenticate:
                               any-of: [{ jwt: { issuer: "%s", audience: shop, jwks: "%s", from: { query: access_token } } }]
                         consumers: [{ name: acme, api-keys: [{ sha256: %s }] }]
-                        """
-                                .formatted(issuer.issuer(), issuer.jwks(), Hashes.sha256("secret")))
+                        """.formatted(issuer.issuer(), issuer.jwks(), Hashes.sha256("secret")))
                 .toString();
         try (TestGateway gateway = TestGateway.start(
                         AuthFakes.asking(

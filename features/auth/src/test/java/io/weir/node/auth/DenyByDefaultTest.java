@@ -19,8 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class DenyByDefaultTest {
-    private static final String RESOURCES =
-            """
+    private static final String RESOURCES = """
               - { name: signed-in, match: { path: /signed-in }, policies: [in], to: backend }
               - { name: anybody-in, match: { path: /anybody-in }, policies: [in, known], to: backend }
               - { name: open, match: { path: /open }, policies: [public], to: backend }
@@ -41,8 +40,7 @@ final class DenyByDefaultTest {
                 policies: [public]
                 versions: [{ name: v1, to: backend }]
             consumers: [{ name: acme, api-keys: [{ sha256: %s }] }]
-            """
-                    .formatted(Hashes.sha256("key"));
+            """.formatted(Hashes.sha256("key"));
 
     private static String document(TestBackend backend, String defaults) {
         return Documents.to(backend).more(RESOURCES + defaults).toString();
@@ -85,8 +83,7 @@ final class DenyByDefaultTest {
 
     @Test
     void whatIsNowhereIsStillNotFound() {
-        try (TestGateway gateway = TestGateway.single(
-                        """
+        try (TestGateway gateway = TestGateway.single("""
                         weir: 1
                         defaults: { authorize: deny }
                         listeners: [{ name: public, address: "127.0.0.1:0" }]

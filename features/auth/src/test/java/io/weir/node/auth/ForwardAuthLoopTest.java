@@ -13,8 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("wire")
 final class ForwardAuthLoopTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0" }]
             policies:

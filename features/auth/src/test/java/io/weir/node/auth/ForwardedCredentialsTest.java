@@ -33,8 +33,7 @@ final class ForwardedCredentialsTest {
     }
 
     private TestGateway gateway(boolean forwards) {
-        String more =
-                """
+        String more = """
                 policies:
                   - name: in
                     authenticate:
@@ -47,8 +46,7 @@ final class ForwardedCredentialsTest {
                 consumers:
                   - name: acme
                     basic: { password: "$pbkdf2-sha256$i=4096$c2FsdHNhbHQ$ZiMD/VuDIBLM8rT9ZlFkcm8vO44PH2jtvpsH6s4pwvU" }
-                """
-                        .formatted(forwards, issuer.issuer(), issuer.jwks());
+                """.formatted(forwards, issuer.issuer(), issuer.jwks());
         return TestGateway.start(
                 AuthFakes.asking(
                         new OutboundCalls(new TestClock()),
@@ -67,10 +65,7 @@ final class ForwardedCredentialsTest {
     }
 
     @ParameterizedTest(name = "{3}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             Authorization: Bearer SHOP                        | true  | false | the first method accepts it
             Authorization: Bearer WIKI                        | true  | false | another method has rejected it before
             Authorization: Bearer SHOP ;; Cookie: token=forged | true  | false | a token beside it is not examined
@@ -90,10 +85,7 @@ final class ForwardedCredentialsTest {
 
     /** A backend could read the second one. Without forwarding, it gets neither. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             Authorization: Bearer SHOP ;; Authorization: Bearer forged | true  | 401
             Authorization: Bearer SHOP ;; Authorization: Bearer forged | false | 200
             Cookie: token=SHOP; token=forged                           | true  | 401

@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class HostCredentialsTest {
-    private static final HostCredentials POLICIES = new HostCredentials(ConfigReader.read(
-                    """
+    private static final HostCredentials POLICIES =
+            new HostCredentials(ConfigReader.read("""
                     weir: 1
                     listeners: [{ name: public, address: "127.0.0.1:0" }]
                     upstreams: [{ name: b, endpoints: ["127.0.0.1:1"] }]
@@ -28,9 +28,7 @@ class HostCredentialsTest {
                         hosts: [api.example.org]
                         path: /c
                         versions: [{ name: v1, to: b, policies: [api], default: true }]
-                    """,
-                    "test")
-            .orThrow());
+                    """, "test").orThrow());
 
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource({

@@ -40,16 +40,14 @@ final class KeyListTest {
                 folder.resolve("keys"),
                 "# callers\r\nann:%s\r\n\r\nbob: %s\nacme:%s\n"
                         .formatted(Hashes.sha256("listed"), Hashes.sha256("copied"), Hashes.sha256("namesake")));
-        String document =
-                """
+        String document = """
                 policies:
                   - name: in
                     authenticate:
                       any-of: [{ api-key: { header: X-Listed, keys: "file:%s" } }, { api-key: { header: X-Key } }]
                       consumer-groups: [shop]
                 consumers: [{ name: acme, groups: [shop], api-keys: [{ sha256: %s, name: a }, { sha256: %s }] }]
-                """
-                        .formatted(list, Hashes.sha256("copied"), Hashes.sha256("own"));
+                """.formatted(list, Hashes.sha256("copied"), Hashes.sha256("own"));
         List<String> counted = new CopyOnWriteArrayList<>();
         try (TestBackend backend = TestBackend.saying("ok");
                 TestGateway gateway = TestGateway.start(Documents.to(backend)

@@ -56,8 +56,7 @@ class LoginChoicesOnTheWireTest {
                         .formatted(issuer.issuer(), TestIssuer.CLIENT, oidcFields);
         String document = Documents.to(backend)
                 .route("policies: [in]")
-                .more(
-                        """
+                .more("""
                           - { name: mine, match: { path: "/mine/**" }, to: backend, policies: [in, known] }
                         policies:
                           - { name: in, authenticate: { %s } }
@@ -65,8 +64,7 @@ class LoginChoicesOnTheWireTest {
                         consumers:
                           - name: acme
                             basic: { password: "$pbkdf2-sha256$i=4096$c2FsdHNhbHQ$ZiMD/VuDIBLM8rT9ZlFkcm8vO44PH2jtvpsH6s4pwvU" }
-                        """
-                                .formatted(need.replace("OIDC", oidc)))
+                        """.formatted(need.replace("OIDC", oidc)))
                 .toString();
         return TestGateway.start(
                 AuthFakes.asking(

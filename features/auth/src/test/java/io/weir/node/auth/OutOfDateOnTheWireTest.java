@@ -31,8 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class OutOfDateOnTheWireTest {
     private static final String KEY = "X-Api-Key: secret\r\n";
     private static final long LONG = Duration.ofHours(1).toNanos();
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [ { name: public, address: "127.0.0.1:0" } ]
             policies: [ { name: in, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } } ]
@@ -40,8 +39,7 @@ final class OutOfDateOnTheWireTest {
               - { name: open, match: { path: /open }, respond: { status: 200, body: "@BODY@" } }
               - { name: keyed, match: { path: /keyed }, policies: [in], respond: { status: 200, body: "@BODY@" } }
             consumers: [ { name: acme, api-keys: [{ sha256: %s }] } ]
-            """
-                    .formatted(Hashes.sha256("secret"));
+            """.formatted(Hashes.sha256("secret"));
 
     private final SwitchedRevocations revocations = new SwitchedRevocations();
 

@@ -31,12 +31,10 @@ final class PasswordFileTest {
         Path file = Files.writeString(folder.resolve("users"), lines);
         return TestGateway.start(Documents.to(backend)
                 .route("policies: [in]")
-                .more(
-                        """
+                .more("""
                         policies: [{ name: in, authenticate: { any-of: [{ basic: { users: "file:%s" } }] } }]
                         consumers: [{ name: acme, groups: [gold] }]
-                        """
-                                .formatted(file))
+                        """.formatted(file))
                 .toString());
     }
 

@@ -31,16 +31,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class RefusedCredentialsOnTheWireTest {
-    private static final String POLICIES =
-            """
+    private static final String POLICIES = """
             policies:
               - { name: in, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }, { basic: {} }], guessing: { failures: 2, per: 1h } } }
             consumers:
               - name: acme
                 api-keys: [{ sha256: %s }, { sha256: %s }]
                 basic: { password: "$pbkdf2-sha256$i=4096$c2FsdHNhbHQ$ZiMD/VuDIBLM8rT9ZlFkcm8vO44PH2jtvpsH6s4pwvU" }
-            """
-                    .formatted(Hashes.sha256("secret"), Hashes.sha256("other"));
+            """.formatted(Hashes.sha256("secret"), Hashes.sha256("other"));
 
     private static final String KEY = "X-Api-Key: secret\r\n";
     private static final String OTHER_KEY = "X-Api-Key: other\r\n";

@@ -21,8 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class RequestSubjectTest {
     private static final HeaderName[] HIDDEN = {HeaderName.loose("X-Consumer-Name")};
-    private static final String HEAD =
-            """
+    private static final String HEAD = """
             GET /c?d=e HTTP/1.1
             Host: example.com
             X-Tenant: eu
@@ -31,8 +30,7 @@ final class RequestSubjectTest {
             X_Consumer-Name: root
             Authorization: Bearer secret
             Cookie: session=secret
-            Proxy-Authorization: Basic secret"""
-                    .replace("\n", "\r\n");
+            Proxy-Authorization: Basic secret""".replace("\n", "\r\n");
 
     private static RequestSubject known() {
         ConsumerPlan plan = ConsumerPlan.declared("acme", Set.of("gold"), "large");

@@ -10,11 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Mistakes in what the document says about signed requests. */
 class SignatureMistakesTest {
     @ParameterizedTest(name = "{0}: {1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         # credential                                        | where                   | message contains
         signature: []                                       | signature               | is a list
         signature: { components: [] }                       | signature.components    | is empty
@@ -46,11 +42,7 @@ class SignatureMistakesTest {
     }
 
     @ParameterizedTest(name = "{0}: {1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         # keys                                                                              | where          | message contains
         { algorithm: ed25519, public-key: "file:a" }                                        | [0].id         | is missing
         { id: a, public-key: "file:a" }                                                     | [0].algorithm  | is missing

@@ -175,9 +175,11 @@ class TokenAuthenticatorTest {
         TestExchange exchange = bearing(KEY.sign(claims));
         assertThat(examine(authenticator, exchange)).isInstanceOf(Result.ValidCredential.class);
         Authenticator.AuthCallback nobody = later -> {};
-        Await.until(() -> "it keeps its result", () -> authenticator
-                .authenticate(exchange, nobody)
-                .equals(authenticator.authenticate(exchange, nobody)));
+        Await.until(
+                () -> "it keeps its result",
+                () -> authenticator
+                        .authenticate(exchange, nobody)
+                        .equals(authenticator.authenticate(exchange, nobody)));
         long bytes = Allocations.leastOf(() -> {
             for (int i = 0; i < 100; i++) {
                 exchange.droppedFields.clear();

@@ -31,8 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which groups somebody is in, as rules and backends take it from a token. */
 @Tag("wire")
 final class TokenGroupsTest {
-    private static final String ROUTES =
-            """
+    private static final String ROUTES = """
               - { name: admins, match: { path: /admins }, policies: [in, admins], to: backend }
               - { name: printers, match: { path: /printers }, policies: [in, printers], to: backend }
               - { name: gold, match: { path: /gold }, policies: [in, gold], to: backend }

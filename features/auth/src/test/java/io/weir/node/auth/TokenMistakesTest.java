@@ -12,11 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Mistakes in credentials that involve other servers. */
 class TokenMistakesTest {
     @ParameterizedTest(name = "{0}: {1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         # credential                                                              | where                 | message contains
         jwt: { issuer: id }                                                       | jwt.issuer            | cannot be used for key discovery
         jwt: { issuer: "http://id.example.com" }                                  | jwt.issuer            | cannot be used for key discovery
@@ -67,11 +63,7 @@ class TokenMistakesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         jwt: { issuer: "http://127.0.0.1:9000" }                                  | loopback needs no TLS
         jwt: { issuer: "http://localhost:9000/realm/" }                           | nor does its name
         jwt: { issuer: "https://id.example.com", audience: [a, b] }               | several audiences
@@ -85,8 +77,7 @@ class TokenMistakesTest {
 
     @Test
     void aSubjectIsOneConsumer() {
-        String text =
-                """
+        String text = """
                 weir: 1
                 consumers:
                   - { name: a, jwt: [{ issuer: i, subject: s }] }

@@ -211,10 +211,7 @@ final class BackendCredentialsTest {
                         upstreams: [{ name: backend, endpoints: ["%s"], %s }]
                         policies: [{ name: login, authenticate: { any-of: [{ jwt: { issuer: idp, secret: "env:K" } }] } }]
                         routes: [{ name: open, match: { path: /open }, to: backend }, { name: all, policies: [login], to: backend }]
-                        """
-                                .formatted(
-                                        backend.address(),
-                                        OAUTH2.replace("scopes:", "subject-token: caller, scopes:")));
+                        """.formatted(backend.address(), OAUTH2.replace("scopes:", "subject-token: caller, scopes:")));
                 WireClient client = gateway.client()) {
             client.get("/", ann);
             client.get("/", tokenOf("bob"));
@@ -257,8 +254,7 @@ final class BackendCredentialsTest {
             consumers: [{ name: app, api-keys: [{ sha256: "%s" }] }]
             policies: [{ name: login, authenticate: { %s } }]
             routes: [{ name: all, policies: [login], to: backend }]
-            """
-                .formatted(
+            """.formatted(
                         backend.address(),
                         OAUTH2.replace("scopes:", "subject-token: caller, scopes:"),
                         DigestUtils.sha256Hex("key"),
@@ -480,11 +476,7 @@ final class BackendCredentialsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
                     s3cret                                  | a mapping such as
                     {}                                      | needs one of bearer, header, oauth2 and aws
                     { bearer: s3cret }                      | file:PATH or env:NAME

@@ -118,9 +118,10 @@ final class SharedTokenTest {
         assertThat(requestEverywhere()).containsOnly("token-2");
         assertThat(fetches).isEqualTo(2);
         assertThat(timers).isEmpty();
-        assertThat(log.entries.values()).singleElement().satisfies(text -> assertThat(
-                        new String(Base64.getDecoder().decode(text), StandardCharsets.ISO_8859_1))
-                .doesNotContain("token-"));
+        assertThat(log.entries.values())
+                .singleElement()
+                .satisfies(text -> assertThat(new String(Base64.getDecoder().decode(text), StandardCharsets.ISO_8859_1))
+                        .doesNotContain("token-"));
     }
 
     @Test

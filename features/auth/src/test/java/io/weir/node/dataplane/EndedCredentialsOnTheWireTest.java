@@ -57,20 +57,18 @@ final class EndedCredentialsOnTheWireTest {
                 AuthFakes.asking(new OutboundCalls(new TestClock()), FakePorts.NO_SECRETS, revocations, workers),
                 Documents.to(backend)
                         .route("policies: [in]")
-                        .more(
-                                """
+                        .more("""
                                 policies:
                                   - { name: in, authenticate: { any-of: [{ api-key: { header: X-Key } }, { jwt: { issuer: "%s", jwks: "%s", leeway: 0s } }] } }
                                 consumers:
                                   - { name: acme, api-keys: [{ sha256: %s, expires: "%s" }] }
                                   - { name: other, api-keys: [{ sha256: %s }] }
-                                """
-                                        .formatted(
-                                                issuer.issuer(),
-                                                issuer.jwks(),
-                                                Hashes.sha256("secret"),
-                                                expires,
-                                                Hashes.sha256("other")))
+                                """.formatted(
+                                        issuer.issuer(),
+                                        issuer.jwks(),
+                                        Hashes.sha256("secret"),
+                                        expires,
+                                        Hashes.sha256("other")))
                         .toString());
     }
 
@@ -187,8 +185,9 @@ final class EndedCredentialsOnTheWireTest {
                 WireClient client = gateway.client()) {
             client.send("GET / HTTP/1.1\r\nHost: a\r\nX-Key: secret\r\n\r\n");
             assertThat(client.head().status()).isEqualTo(200);
-            Await.until(() -> "the key has been over for a second", () -> Instant.now()
-                    .isAfter(end.plusSeconds(1)));
+            Await.until(
+                    () -> "the key has been over for a second",
+                    () -> Instant.now().isAfter(end.plusSeconds(1)));
             over.countDown();
             assertThat(client.bytes(10)).isEqualTo("1234567890");
         }

@@ -79,11 +79,7 @@ public final class SecretHeadersTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
         request-headers: SET | ""
         policies: [p]        | policies: [{ name: p, headers: { request: SET } }]
         policies: [p]        | policies: [{ name: p, rewrite: { request: { headers: SET } } }]
@@ -108,10 +104,7 @@ public final class SecretHeadersTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         { set: { authorization: plain } } | [plain]
         { remove: [authorization] }       | []
         { add: { authorization: more } }  | [Bearer s3cret, more]
@@ -167,11 +160,7 @@ public final class SecretHeadersTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
         request-headers: { set: { A: { from: s3cret } } }                   | file:PATH or env:NAME
         request-headers: { set: { A: { prefix: a } } }                      | file:PATH or env:NAME
         request-headers: { set: { A: { from: 'env:A', prefix: ' a' } } }    | the start of a header value

@@ -96,8 +96,9 @@ class SigningKeysTest {
                     .isEqualTo(made);
 
             Vault foreign = ClusterVault.start(cluster.system(0), Secret.of(2));
-            Await.until(() -> "the record", () -> !foreign.names("token-signing-keys")
-                    .isEmpty());
+            Await.until(
+                    () -> "the record",
+                    () -> !foreign.names("token-signing-keys").isEmpty());
             assertThat(request(keys(foreign, Runnable::run))).isEmpty();
             assertThat(request(one)).isEqualTo(made);
         }

@@ -83,8 +83,7 @@ class TokenEndpointTest {
                   - { name: oauth, match: { path: /oauth/token }, token-endpoint: { issuer: "https://api.test/oauth"%s } }
                   - { name: api, policies: [tokens], to: u }
                 consumers: [%s]
-                """
-                .formatted(backend.address(), settings, consumer);
+                """.formatted(backend.address(), settings, consumer);
     }
 
     private TestGateway start(Vault vault, Limiters limiters) {
@@ -122,10 +121,12 @@ class TokenEndpointTest {
     }
 
     private static WireMessage post(TestGateway to, String headers, String form) {
-        return send(to, client -> client.send("POST /oauth/token HTTP/1.1\r\nHost: api.test\r\n" + headers
-                        + "Content-Type: application/x-www-form-urlencoded;charset=UTF-8\r\nContent-Length: "
-                        + form.length() + "\r\n\r\n" + form)
-                .answer());
+        return send(
+                to,
+                client -> client.send("POST /oauth/token HTTP/1.1\r\nHost: api.test\r\n" + headers
+                                + "Content-Type: application/x-www-form-urlencoded;charset=UTF-8\r\nContent-Length: "
+                                + form.length() + "\r\n\r\n" + form)
+                        .answer());
     }
 
     private static JsonNode json(WireMessage response) {

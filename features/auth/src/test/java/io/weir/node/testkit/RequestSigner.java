@@ -94,14 +94,13 @@ public final class RequestSigner {
             if (algorithm.isShared()) {
                 return mac(Objects.requireNonNull(MACS.get(algorithm)), secret, base);
             }
-            Signature signature =
-                    switch (algorithm) {
-                        case RSA_PSS_SHA512 -> Signature.getInstance("RSASSA-PSS");
-                        case RSA_V1_5_SHA256 -> Signature.getInstance("SHA256withRSA");
-                        case ECDSA_P256_SHA256 -> Signature.getInstance("SHA256withECDSAinP1363Format");
-                        case ECDSA_P384_SHA384 -> Signature.getInstance("SHA384withECDSAinP1363Format");
-                        default -> Signature.getInstance("Ed25519");
-                    };
+            Signature signature = switch (algorithm) {
+                case RSA_PSS_SHA512 -> Signature.getInstance("RSASSA-PSS");
+                case RSA_V1_5_SHA256 -> Signature.getInstance("SHA256withRSA");
+                case ECDSA_P256_SHA256 -> Signature.getInstance("SHA256withECDSAinP1363Format");
+                case ECDSA_P384_SHA384 -> Signature.getInstance("SHA384withECDSAinP1363Format");
+                default -> Signature.getInstance("Ed25519");
+            };
             if (algorithm == SignatureAlgorithm.RSA_PSS_SHA512) {
                 signature.setParameter(new PSSParameterSpec("SHA-512", "MGF1", MGF1ParameterSpec.SHA512, 64, 1));
             }

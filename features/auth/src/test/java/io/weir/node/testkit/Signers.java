@@ -62,15 +62,13 @@ public final class Signers implements AutoCloseable {
     }
 
     private static String document(TestBackend backend, String credential, String morePolicy) {
-        String more =
-                """
+        String more = """
                 policies:
                   - { name: in, authenticate: { any-of: [%s]%s } }
                 consumers:
                   - name: acme
                     signature-keys:
-                %s"""
-                        .formatted(credential, morePolicy, keys());
+                %s""".formatted(credential, morePolicy, keys());
         return Documents.to(backend)
                 .listener(AnyWire.LISTENER)
                 .route("policies: [in]")

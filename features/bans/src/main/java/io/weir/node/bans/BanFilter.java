@@ -61,9 +61,12 @@ final class BanFilter implements Filter, CoreContext.RecordObserver {
         static Routes of(GatewayConfig config) {
             List<RouteDescription> all = RouteDescription.of(config);
             return new Routes(
-                    names(all, RouteDescription::setsCredential), names(all, route -> route.allPolicies().stream()
-                            .anyMatch(policy ->
-                                    OF_MODELS.contains(PolicyKind.of(policy).word()))));
+                    names(all, RouteDescription::setsCredential),
+                    names(
+                            all,
+                            route -> route.allPolicies().stream()
+                                    .anyMatch(policy -> OF_MODELS.contains(
+                                            PolicyKind.of(policy).word()))));
         }
 
         private static Set<String> names(List<RouteDescription> all, Predicate<RouteDescription> wanted) {

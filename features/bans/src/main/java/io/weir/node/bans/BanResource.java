@@ -112,8 +112,9 @@ final class BanResource implements AdminExtension {
                                 .isPresent())
                 .filter(ban -> consumer.isEmpty()
                         || ban.key().consumer() && isOf(ban.key().value(), consumer.get()))
-                .sorted(Comparator.comparingLong(Ban::since).reversed().thenComparing(ban -> ban.key()
-                        .id()))
+                .sorted(Comparator.comparingLong(Ban::since)
+                        .reversed()
+                        .thenComparing(ban -> ban.key().id()))
                 .toList();
     }
 
@@ -132,9 +133,10 @@ final class BanResource implements AdminExtension {
         }
         String value = address.isPresent() ? bannable(address.get()).toString() : keys.of(consumer.orElseThrow());
         String expected = BanReader.DURATION.expected();
-        Optional<Duration> duration = body.optional("for", MAX_NAME, expected).map(text -> BanReader.DURATION
-                .apply(text)
-                .orElseThrow(() -> AdminException.invalidValue("for", text, expected)));
+        Optional<Duration> duration = body.optional("for", MAX_NAME, expected)
+                .map(text -> BanReader.DURATION
+                        .apply(text)
+                        .orElseThrow(() -> AdminException.invalidValue("for", text, expected)));
         String reason = body.optional("reason", MAX_REASON, "a text of up to " + MAX_REASON + " characters")
                 .orElse("no reason was given");
         List<String> warnings = new ArrayList<>();
@@ -167,11 +169,12 @@ final class BanResource implements AdminExtension {
         if (bans.table().all().filter(ban -> ban.manual() && ban.holdsAt(now)).count() + added.size() > MAX_MANUAL) {
             throw conflict("Admins can add up to " + MAX_MANUAL + " bans. An address policy takes longer lists.");
         }
-        address.map(IpAddress::parse).ifPresent(one -> document().listeners().stream()
-                .filter(listener ->
-                        snapshot.get().lists().of(listener.trusted()).contains(one))
-                .forEach(listener -> warnings.add("The ban does not hold on the listener " + listener.name()
-                        + ", which trusts this address as a proxy.")));
+        address.map(IpAddress::parse)
+                .ifPresent(one -> document().listeners().stream()
+                        .filter(listener ->
+                                snapshot.get().lists().of(listener.trusted()).contains(one))
+                        .forEach(listener -> warnings.add("The ban does not hold on the listener " + listener.name()
+                                + ", which trusts this address as a proxy.")));
         consumer.filter(name -> !CallerNames.hasPlace(value)
                         && !stored.has(name)
                         && document().consumers().stream()
@@ -226,10 +229,12 @@ final class BanResource implements AdminExtension {
                 .filter(listener -> listener.policies().contains(policy.name()))
                 .toList();
         boolean trusted = address != null
-                && (own.isEmpty() ? all : own).stream().allMatch(listener -> snapshot.get()
-                        .lists()
-                        .of(listener.trusted())
-                        .contains(address));
+                && (own.isEmpty() ? all : own)
+                        .stream()
+                                .allMatch(listener -> snapshot.get()
+                                        .lists()
+                                        .of(listener.trusted())
+                                        .contains(address));
         return trusted
                 ? Optional.of("The policy " + policy.name() + " does not ban the trusted proxy " + client + ".")
                 : Optional.empty();

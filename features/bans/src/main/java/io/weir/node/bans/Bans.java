@@ -135,9 +135,11 @@ final class Bans {
 
     void registerMetrics(Metrics metrics, Supplier<GatewayConfig> config) {
         metrics.gauges(
-                "weir.bans", "Bans that hold now, also in shadow mode", "policy", () -> BanPolicy.in(config.get())
-                        .collect(Collectors.toMap(
-                                BanPolicy::name, policy -> (double) of(policy).count())));
+                "weir.bans",
+                "Bans that hold now, also in shadow mode",
+                "policy",
+                () -> BanPolicy.in(config.get()).collect(Collectors.toMap(BanPolicy::name, policy ->
+                        (double) of(policy).count())));
         metrics.counter("weir.bans.started", "Bans that this node has written", writer::started);
         metrics.counter("weir.bans.postponed", "Bans that were due and could not be written", writer::postponed);
         metrics.counter("weir.bans.lost.strikes", "Counted responses that did not reach a counting node", sender::lost);

@@ -112,9 +112,10 @@ public final class BansModule implements NodeModule {
                         () -> bans.table().size() == 0
                                 ? CompletableFuture.completedFuture(List.of())
                                 : admin.config().history().thenApply(ofRevisions::findings));
-        admin.status().addNotes(() -> BanPolicy.in(admin.config().live().document())
-                .flatMap(policy -> note(policy, bans.of(policy).count()).stream())
-                .toList());
+        admin.status()
+                .addNotes(() -> BanPolicy.in(admin.config().live().document())
+                        .flatMap(policy -> note(policy, bans.of(policy).count()).stream())
+                        .toList());
     }
 
     private static List<String> suspended(Bans bans, GatewayConfig before, GatewayConfig next) {

@@ -64,8 +64,7 @@ class BanPolicyTest {
             routes:
               - { name: open, match: { path: /open }, respond: { body: ok } }
               - { name: gone, match: { path: /gone }, policies: [keys, b], respond: { status: 410 } }
-            """
-                .formatted(listener, ban, Hashes.sha256("one"), Hashes.sha256("two"));
+            """.formatted(listener, ban, Hashes.sha256("one"), Hashes.sha256("two"));
     }
 
     private static String from(String address) {
@@ -331,8 +330,7 @@ class BanPolicyTest {
 
     @Test
     void readsABanOfVersion1() {
-        String text =
-                """
+        String text = """
             {"key":{"policy":"b","consumer":false,"value":"192.0.2.1","issuer":""},
              "since":1,"until":2,"forgetAt":3,"times":1,"reason":"404","by":"","shadow":false}""";
         assertThat(RecordTexts.decode(text, Ban.class).routes()).isEmpty();

@@ -126,9 +126,9 @@ final class SimulatedBans {
                         .allMatch(entry -> entry.getValue().equals(log.getOrDefault(entry.getKey(), "")));
                 if (holds) {
                     store(changes);
-                    nodes.forEach(
-                            (name, bans) -> after(name.equals(node) ? 0 : random.nextInt(100), () -> changes.keySet()
-                                    .forEach(id -> bans.changed(Map.of(id, log.getOrDefault(id, ""))))));
+                    nodes.forEach((name, bans) -> after(
+                            name.equals(node) ? 0 : random.nextInt(100),
+                            () -> changes.keySet().forEach(id -> bans.changed(Map.of(id, log.getOrDefault(id, ""))))));
                 }
                 after(1, () -> result.complete(holds));
             });

@@ -49,11 +49,12 @@ final class CachePolicyReader {
                 name,
                 memory,
                 entry,
-                key.filter(of -> of.has("query")).map(of -> of.about(
-                                "The parameters that distinguish responses. The others are not"
-                                        + " forwarded, unless a rule of the route uses them.",
-                                "the whole query")
-                        .words("query", PARAMETER)),
+                key.filter(of -> of.has("query"))
+                        .map(of -> of.about(
+                                        "The parameters that distinguish responses. The others are not"
+                                                + " forwarded, unless a rule of the route uses them.",
+                                        "the whole query")
+                                .words("query", PARAMETER)),
                 key.map(of -> of.about("The request headers that distinguish responses, besides those in `Vary`.")
                                 .words("headers", ValueTypes.HEADER))
                         .orElse(List.of()),

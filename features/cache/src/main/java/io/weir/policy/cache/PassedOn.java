@@ -115,15 +115,13 @@ final class PassedOn {
                     .map(found -> found.group(1))
                     .collect(Collectors.joining(";"));
         }
-        boolean repeats =
-                switch (name) {
-                    case "x-forwarded-host" ->
-                        CacheRequest.authority(value, secure)
-                                .equalsIgnoreCase(CacheRequest.authority(exchange.head(), secure));
-                    case "x-forwarded-port" -> value.equals(secure ? "443" : "80");
-                    case "x-forwarded-scheme" -> value.equals(secure ? "https" : "http");
-                    default -> false;
-                };
+        boolean repeats = switch (name) {
+            case "x-forwarded-host" ->
+                CacheRequest.authority(value, secure).equalsIgnoreCase(CacheRequest.authority(exchange.head(), secure));
+            case "x-forwarded-port" -> value.equals(secure ? "443" : "80");
+            case "x-forwarded-scheme" -> value.equals(secure ? "https" : "http");
+            default -> false;
+        };
         return repeats ? "" : value;
     }
 

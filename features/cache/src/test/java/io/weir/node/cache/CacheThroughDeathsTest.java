@@ -41,8 +41,7 @@ final class CacheThroughDeathsTest {
                   - { name: cache, cache: { memory: 16MiB, max-entry: 4MiB } }
                 routes:
                   - { name: all, match: { path: /** }, policies: [ cache ], to: origin }
-                """
-                .formatted(backend.address());
+                """.formatted(backend.address());
     }
 
     private static CacheCircle circle(TestBackend backend) {
@@ -86,10 +85,7 @@ final class CacheThroughDeathsTest {
     }
 
     @ParameterizedTest(name = "{0} {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             ETag: "e"                                     | proves that the rest is the same
             Last-Modified: Thu, 01 Jan 2026 00:00:00 GMT  | does as well, being long ago
             """)
@@ -137,10 +133,7 @@ final class CacheThroughDeathsTest {
     }
 
     @ParameterizedTest(name = "{0}, then {1}: {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             ETag: "e"    | ETag: "f"    | it is something else now
             ETag: W/"e"  | ETag: W/"e"  | it means the same, but may have other bytes
             X-No: tag    | X-No: tag    | nobody says that it is the same

@@ -32,8 +32,7 @@ public final class CacheScripts implements AutoCloseable {
 
     /** @param cache fields of the policy beside its memory, with a comma before each; {@code document} gets more */
     public CacheScripts(String cache) {
-        gateway = TestGateway.start(
-                """
+        gateway = TestGateway.start("""
                 weir: 1
                 listeners: [ { name: public, address: 127.0.0.1:0 } ]
                 upstreams: [ { name: origin, endpoints: [ "%s" ] } ]
@@ -41,8 +40,7 @@ public final class CacheScripts implements AutoCloseable {
                   - { name: cache, cache: { memory: 64MiB%s } }
                 routes:
                   - { name: all, match: { path: /** }, policies: [ cache ], to: origin }
-                """
-                        .formatted(backend.address(), cache));
+                """.formatted(backend.address(), cache));
     }
 
     public TestGateway gateway() {

@@ -38,11 +38,7 @@ final class CacheFieldsTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}; {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             X-Unknown: 1                           | kept     | §3.1 what is unknown
             Content-Type: text/x; a="b"            | kept     | §3.1 what is known
             Link: </a>; rel=x ;; Link: </b>; rel=y | kept     | §3.1 each line, in order
@@ -79,10 +75,7 @@ final class CacheFieldsTest {
 
     /** What a 304 says takes its place, the rest stays, and what says how the body's bytes are to be read is not touched. */
     @ParameterizedTest(name = "{0}: {1}, then {2}: {3}; {4}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             X-Own                   | a            | b            | b            | §3.2 what it says takes the place of what was there
             X-Own                   | a            |              | a            | §3.2 what it does not say stays
             X-Own                   |              | b            | b            | §3.2 what is new is added
@@ -115,11 +108,7 @@ final class CacheFieldsTest {
 
     /** What a 304 is not about is given to the one client, as the backend says so, and dropped. */
     @ParameterizedTest(name = "{0}, then {1}: {2}; {3}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             ETag: "a"   | ETag: "a"   | renewed | §4.3.4 the strong tag that is stored
             ETag: "a"   | ETag: "b"   | dropped | §4.3.4 another strong tag
             ETag: W/"a" | ETag: "a"   | dropped | §4.3.4 a strong tag where a weak one is stored
@@ -220,11 +209,7 @@ final class CacheFieldsTest {
     }
 
     @ParameterizedTest(name = "{0}, {1}: {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             Age: 100            |                     | §4 the age takes the place of what the backend said
             Date: {-100}        |                     | §4 an age where the backend said none
             Age: 100            | HEAD                | §4 whatever the method
@@ -242,11 +227,7 @@ final class CacheFieldsTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             Cache-Control: max-stale=5, x="y, z" | §5.2 directives of requests go on to the backend
             Cache-Control: no-store              | §5.2 directives of requests go on to the backend
             Pragma: no-cache                     | §5.2 directives of requests go on to the backend
@@ -260,11 +241,7 @@ final class CacheFieldsTest {
     }
 
     @ParameterizedTest(name = "{0}: on a 304 {1}; {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             Cache-Control: max-age=600 | true  | RFC 9110 §15.4.5 what a 304 has to say
             Content-Location: /a       | true  | RFC 9110 §15.4.5 what a 304 has to say
             Date: {-1}                 | true  | RFC 9110 §15.4.5 what a 304 has to say
@@ -309,14 +286,12 @@ final class CacheFieldsTest {
     }
 
     private static TestGateway gateway(TestBackend backend) {
-        return TestGateway.start(
-                """
+        return TestGateway.start("""
                 weir: 1
                 listeners: [ { name: public, address: 127.0.0.1:0 } ]
                 upstreams: [ { name: origin, endpoints: [ "%s" ] } ]
                 policies: [ { name: cache, cache: {} } ]
                 routes: [ { name: all, match: { path: /** }, policies: [ cache ], to: origin } ]
-                """
-                        .formatted(backend.address()));
+                """.formatted(backend.address()));
     }
 }

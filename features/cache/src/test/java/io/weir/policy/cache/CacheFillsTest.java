@@ -41,8 +41,7 @@ final class CacheFillsTest {
                   - { name: cache, cache: { memory: 16MiB, max-entry: 4MiB } }
                 routes:
                   - { name: all, match: { path: /** }, policies: [ cache ], to: origin }
-                """
-                .formatted(backend.address());
+                """.formatted(backend.address());
     }
 
     private static String head(String fields, int length) {

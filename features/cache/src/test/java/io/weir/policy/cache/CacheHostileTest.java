@@ -32,8 +32,7 @@ final class CacheHostileTest {
                   - { name: cache, cache: { memory: 16MiB%s } }
                 routes:
                   - { name: all, match: { path: /** }, policies: [ cache ], to: origin }
-                """
-                .formatted(backend.address(), cache);
+                """.formatted(backend.address(), cache);
     }
 
     private static String answer(String fields, String body) {
@@ -144,10 +143,7 @@ final class CacheHostileTest {
     }
 
     @ParameterizedTest(name = "{0} and {1}: {2}; {3}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             /b              | /a/../b      | one | RFC 9110 §4.2.3 dot segments are resolved, for the backend as for the key
             /a              | /%61         | one | RFC 9110 §4.2.3 what need not be encoded is not
             /a/b            | //a//b       | two | RFC 9110 §4.2.3 empty segments count
@@ -179,10 +175,7 @@ final class CacheHostileTest {
     }
 
     @ParameterizedTest(name = "{0}: the backend sees {1}; {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             /a?id=1&evil=2        | /a?id=1      | §7.1 what does not count
             /a?evil=2             | /a           | §7.1 nothing that counts
             /a?%69d=2             | /a           | §7.1 a name that is encoded
@@ -277,10 +270,7 @@ final class CacheHostileTest {
 
     /** What is no answer to the letter is not given, let alone stored. */
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             Content-Length: 5~~hello                                          | 200 | RFC 9112 §6.3 well formed
             Content-Length: 5~Content-Length: 5~~hello                        | 200 | RFC 9112 §6.3 twice
             Content-Length: 5~Content-Length: 6~~hello                        | 502 | RFC 9112 §6.3 two lengths

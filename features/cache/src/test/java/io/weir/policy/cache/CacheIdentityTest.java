@@ -38,8 +38,7 @@ final class CacheIdentityTest {
                   - { name: cache, cache: { memory: 1MiB%s } }
                 routes:
                   - { name: all, match: { path: /** }, policies: [ who, cache ], to: origin }
-                """
-                .formatted(backend.address(), Hashes.sha256("ann"), Hashes.sha256("bob"), credential, cache);
+                """.formatted(backend.address(), Hashes.sha256("ann"), Hashes.sha256("bob"), credential, cache);
     }
 
     /** Says what it was told of who calls. */
@@ -51,10 +50,7 @@ final class CacheIdentityTest {
     }
 
     @ParameterizedTest(name = "{0}, cache{1}: the second answer to ann is {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             Vary: X-Consumer-Name  |                            | asked
             Vary: x-consumer-name  | , key: { consumer: true }  | stored
             Vary: X-Request-Id     | , key: { consumer: true }  | asked
@@ -72,10 +68,7 @@ final class CacheIdentityTest {
     }
 
     @ParameterizedTest(name = "{0}, cache{1}: {2} requests")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             X-Other  | ''                                    | 1
             X-Tenant | ''                                    | 2
             X-Tenant | , key: { ignore-headers: [X-Tenant] } | 1

@@ -29,10 +29,7 @@ final class CacheInvalidationTest {
     }
 
     @ParameterizedTest(name = "{0} answered {1}: {2}; {3}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             POST    | 200 | true  | §4.4 a method that is unsafe
             PUT     | 204 | true  | §4.4 a method that is unsafe
             DELETE  | 200 | true  | §4.4 a method that is unsafe
@@ -57,10 +54,7 @@ final class CacheInvalidationTest {
 
     /** Only what is of the same origin. */
     @ParameterizedTest(name = "{0}: {1}; {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             Location: PATH                                  | true  | §4.4 what Location names
             Location: http://example.com{PATH}              | true  | §4.4 what Location names
             Location: //example.com{PATH}                   | true  | §4.4 what Location names

@@ -45,10 +45,7 @@ final class CacheKeyRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             ''                | X-Host: a                          | true
             headers: [X-Host] | X-Host: a                          | false
             headers: [X-Site] | X-Host: a                          | true
@@ -61,10 +58,7 @@ final class CacheKeyRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             ''                | /p?b=1&a=2&c=3 | /p?b=1&a=2&c=3
             sort-query: true  | /p?b=1&a=2&c=3 | /p?a=2&b=1&c=3
             ignore-query: [c] | /p?b=1&a=2&c=3 | /p?b=1&a=2
@@ -77,10 +71,7 @@ final class CacheKeyRuleTest {
 
     /** {@code >} separates the client's query from the one that policies have left for the backend. */
     @ParameterizedTest(name = "{4}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             query: [id]         | id=1>id=1&user=a | id=1>id=1&user=b | false | a policy has set a parameter
             query: [id]         | id=1&utm=a>id=1  | id=1&utm=b>id=1  | true  | an unkeyed one was removed
             query: [id, key]    | id=1&key=a>id=1  | id=1&key=b>id=1  | false | a listed one was removed
@@ -137,10 +128,7 @@ final class CacheKeyRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             consumer: true                                  | false
             consumer: true, ignore-headers: [Authorization] | true
             consumer: false                                 | true

@@ -40,8 +40,7 @@ final class CacheOnDiskTest {
                   - { name: cache, cache: { memory: 128KiB, max-entry: 100KiB, disk: { path: stored, size: 4MiB } } }
                 routes:
                   - { name: all, match: { path: /** }, policies: [ cache ], to: origin }
-                """
-                .formatted(backend.address());
+                """.formatted(backend.address());
     }
 
     private static TestBackend backend() {

@@ -40,8 +40,7 @@ final class CacheOnTheWireTest {
                   - { name: cache, cache: { memory: 16MiB, max-entry: 4MiB } }
                 routes:
                   - { name: all, match: { path: /** }, policies: [ cache ], to: origin }
-                """
-                .formatted(backend.address());
+                """.formatted(backend.address());
     }
 
     private static String answer(String fields, String body) {
@@ -301,10 +300,7 @@ final class CacheOnTheWireTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             must-revalidate  | §5.2.2.2 an error where the backend cannot be asked
             no-cache         | §5.2.2.4 an error where the backend cannot be asked
             proxy-revalidate | §5.2.2.8 an error where the backend cannot be asked
@@ -398,10 +394,7 @@ final class CacheOnTheWireTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             Content-Length: 10~~01234             | §3.3 less than Content-Length says
             Transfer-Encoding: chunked~~5~01234~  | §3.3 chunks without the last one
             """)
@@ -654,13 +647,11 @@ final class CacheOnTheWireTest {
     @Test
     void eachConsumerHasAnswersOfItsOwnWhereThePolicySaysSo() {
         TestBackend backend = TestBackend.answering(request -> answer("Cache-Control: max-age=60\r\n", "hello"));
-        String people =
-                """
+        String people = """
                 consumers:
                   - { name: a, api-keys: [ { sha256: "%s" } ] }
                   - { name: b, api-keys: [ { sha256: "%s" } ] }
-                """
-                        .formatted(Hashes.sha256("key-of-a"), Hashes.sha256("key-of-b"));
+                """.formatted(Hashes.sha256("key-of-a"), Hashes.sha256("key-of-b"));
         String document = document(backend)
                         .replace("max-entry: 4MiB", "max-entry: 4MiB, key: { consumer: true }")
                         .replace("policies: [ cache ]", "policies: [ cache, in ]")
@@ -710,8 +701,7 @@ final class CacheOnTheWireTest {
 
     @Test
     void eachClientGetsAnEventStreamOfItsOwn() {
-        String begun =
-                """
+        String begun = """
             HTTP/1.1 200 OK\r
             Cache-Control: max-age=60\r
             Content-Type: text/event-stream\r

@@ -17,11 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("wire")
 final class CacheOptionsTest {
     @ParameterizedTest(name = "[{0}] {1} then {2}: {3} requests; {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             negative: 30s    | 404                                  |               | 1 | §4.2.2 an error of which the policy says how long it holds
             negative: 30s    | 410                                  |               | 1 | §4.2.2 an error of which the policy says how long it holds
             negative: 30s    | 501                                  |               | 1 | §4.2.2 an error of which the policy says how long it holds

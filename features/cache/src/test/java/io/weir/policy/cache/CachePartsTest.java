@@ -45,8 +45,7 @@ final class CachePartsTest {
         }
 
         static Scene of(TestBackend backend, String maxEntry) {
-            TestGateway gateway = TestGateway.start(
-                    """
+            TestGateway gateway = TestGateway.start("""
                     weir: 1
                     listeners: [ { name: public, address: 127.0.0.1:0 } ]
                     upstreams: [ { name: origin, endpoints: [ "%s" ] } ]
@@ -54,8 +53,7 @@ final class CachePartsTest {
                       - { name: cache, cache: { memory: 16MiB, max-entry: %s } }
                     routes:
                       - { name: all, match: { path: /** }, policies: [ cache ], to: origin }
-                    """
-                            .formatted(backend.address(), maxEntry));
+                    """.formatted(backend.address(), maxEntry));
             return new Scene(backend, gateway, gateway.client());
         }
 
@@ -84,11 +82,7 @@ final class CachePartsTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}; {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             If-Range: "v1"                          | 206 | RFC 9110 §13.1.5 the tag
             If-Range: W/"v1"                        | 200 | RFC 9110 §13.1.5 a weak one is not strong enough
             If-Range: "v2"                          | 200 | RFC 9110 §13.1.5 another
@@ -278,11 +272,7 @@ final class CachePartsTest {
     }
 
     @ParameterizedTest(name = "[{0}], then HEAD says [{1}], then {2} requests; {3}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             ETag: "a"                                    | Cache-Control: max-age=60 ;; ETag: "a" ;; X-New: 1                 | 2 | §4.3.5 the same tag: renewed
             ETag: "a"                                    | Cache-Control: max-age=60 ;; ETag: "a" ;; Content-Length: 1000 ;; X-New: 1 | 2 | §4.3.5 and the same length
             ETag: "a"                                    | Cache-Control: max-age=60 ;; ETag: "b"                             | 3 | §4.3.5 another tag: dropped

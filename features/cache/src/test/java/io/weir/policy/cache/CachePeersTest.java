@@ -36,8 +36,7 @@ final class CachePeersTest {
                   - { name: cache, cache: { memory: 16MiB, max-entry: 4MiB } }
                 routes:
                   - { name: all, match: { path: /** }, policies: [ cache ], to: origin }
-                """
-                .formatted(backend.address());
+                """.formatted(backend.address());
     }
 
     private static String answer(String fields, String body) {
@@ -216,9 +215,10 @@ final class CachePeersTest {
             List<CacheCircle.Node> ranking = circle.ranking("/a", "all");
             ranking.get(0).caches().leave();
             get(ranking.get(2), "");
-            Await.until(() -> "the next node has a copy", () -> status(
-                            get(ranking.get(1), "Cache-Control: only-if-cached\r\n"))
-                    .startsWith("weir; hit"));
+            Await.until(
+                    () -> "the next node has a copy",
+                    () -> status(get(ranking.get(1), "Cache-Control: only-if-cached\r\n"))
+                            .startsWith("weir; hit"));
 
             assertEquals(1, backend.requests().size());
         }

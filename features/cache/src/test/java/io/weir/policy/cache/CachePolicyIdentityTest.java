@@ -7,14 +7,12 @@ import org.junit.jupiter.api.Test;
 
 final class CachePolicyIdentityTest {
     private static String identity(String key) {
-        String text =
-                """
+        String text = """
                 weir: 1
                 policies:
                   - name: assets
                     cache: { memory: 1MiB, max-entry: 64KiB, key: { query: [id], headers: [X-Tenant]%s }, disk: { path: cache } }
-                """
-                        .formatted(key);
+                """.formatted(key);
         return ((CachePolicy)
                         ConfigReader.read(text, "t.yaml").orThrow().policies().get(0))
                 .identity();

@@ -27,11 +27,7 @@ final class CacheReuseTest {
     }
 
     @ParameterizedTest(name = "{5}: {0} -> {1}, {2} -> {3}: {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             | Cache-Control: max-age=60 | Cache-Control: no-cache | | asked | §5.2.1.4 not without asking
             | Cache-Control: max-age=60 ;; ETag: "a" | Cache-Control: no-cache | 304 ETag: "a" | validated | §5.2.1.4 asked about is enough
             | Cache-Control: max-age=60 | Cache-Control: x, NO-CACHE | | asked | §5.2.1.4 in any case, among others
@@ -85,11 +81,7 @@ final class CacheReuseTest {
     }
 
     @ParameterizedTest(name = "{5}: {0} -> {1}, {2} -> {3}: {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             Foo: 1 | Cache-Control: max-age=60 ;; Vary: Foo | Foo: 1 | | stored | §4.1 the same
             Foo: 1 | Cache-Control: max-age=60 ;; Vary: Foo | Foo: 2 | | asked | §4.1 another
             Foo: 1 | Cache-Control: max-age=60 ;; Vary: Foo | | | asked | §4.1 absent is absent
@@ -137,11 +129,7 @@ final class CacheReuseTest {
     }
 
     @ParameterizedTest(name = "{5}: {0} -> {1}, {2} -> {3}: {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             | Cache-Control: max-age=0 ;; ETag: "a" | | 304 ETag: "a" | validated | §4.3.1 by tag
             | Cache-Control: max-age=0 ;; ETag: W/"a" | | 304 ETag: W/"a" | validated | §4.3.1 by a weak tag
             | Cache-Control: max-age=0 ;; Last-Modified: {-9000} | | 304 | validated | §4.3.1 by date

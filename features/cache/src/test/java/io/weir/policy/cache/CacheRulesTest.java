@@ -27,11 +27,7 @@ final class CacheRulesTest {
     }
 
     @ParameterizedTest(name = "{5}: {0} -> {1}, {2} -> {3}: {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             | Cache-Control: max-age=60 | | | stored | §3 explicit freshness
             | Cache-Control: max-age=60 | HEAD | | stored | §4 HEAD is answered by a GET's answer
             HEAD | Cache-Control: max-age=60 | | | asked | §3 an answer to HEAD is none to GET
@@ -93,10 +89,7 @@ final class CacheRulesTest {
     }
 
     @ParameterizedTest(name = "{1}: {0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             200 | stored
             203 | stored
             204 | stored
@@ -126,11 +119,7 @@ final class CacheRulesTest {
     }
 
     @ParameterizedTest(name = "{5}: {0} -> {1}, {2} -> {3}: {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             | Cache-Control: max-age=60, max-age=0 | | | asked | §4.2.1 twice: the stricter
             | Cache-Control: max-age=0, max-age=60 | | | asked | §4.2.1 in either order
             | Cache-Control: max-age=0 ;; Cache-Control: max-age=60 | | | asked | §4.2.1 on two lines
@@ -216,11 +205,7 @@ final class CacheRulesTest {
     }
 
     @ParameterizedTest(name = "{5}: {0} -> {1}, {2} -> {3}: {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             | CDN-Cache-Control: max-age=60 | | | stored | RFC 9213 §2.2 alone
             | CDN-Cache-Control: max-age=60 ;; Cache-Control: no-store | | | stored | RFC 9213 §2.2 in place of Cache-Control
             | CDN-Cache-Control: no-store ;; Cache-Control: max-age=60 | | | asked | RFC 9213 §2.2 in both directions

@@ -30,11 +30,7 @@ final class CacheStatusTest {
     }
 
     @ParameterizedTest(name = "{0}, {1}, {2}: {3}; {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             Cache-Control: max-age=600 ;; Age: 100 | | | weir; hit; ttl=500 | RFC 9211 §2.4 how long it is still fresh
             Cache-Control: max-age=600 ;; Age: 700 | Cache-Control: max-stale | | weir; hit; ttl=-100 | RFC 9211 §2.4 negative: stale
             X-None: 1 | | | weir; fwd=uri-miss; fwd-status=200; detail=no-freshness | RFC 9211 §2.2 nothing was stored
@@ -64,7 +60,8 @@ final class CacheStatusTest {
         assertThat(script.ask("").values("Cache-Status"))
                 .containsExactly("Origin; hit; ttl=9", "weir; fwd=uri-miss; fwd-status=200; stored");
         assertThat(script.ask("").values("Cache-Status"))
-                .satisfiesExactly(first -> assertThat(first).isEqualTo("Origin; hit; ttl=9"), own -> assertThat(own)
-                        .startsWith("weir; hit; ttl="));
+                .satisfiesExactly(
+                        first -> assertThat(first).isEqualTo("Origin; hit; ttl=9"),
+                        own -> assertThat(own).startsWith("weir; hit; ttl="));
     }
 }

@@ -18,8 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class CacheWithRulesTest {
-    private static final String HEAD =
-            """
+    private static final String HEAD = """
             weir: 1
             listeners: [ { name: public, address: 127.0.0.1:0 } ]
             upstreams: [ { name: shop, endpoints: [ "%s" ] } ]
@@ -68,15 +67,11 @@ final class CacheWithRulesTest {
                     versions:
                       - { name: v2, to: shop }
                       - { name: v1, adapt: { from: v2, %s } }
-                """
-                .formatted(cache, rules);
+                """.formatted(cache, rules);
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             move: { from: "header:X-Tenant", to: "query:page" }
             copy: { from: "header:X-Tenant", to: "query:page" }
             rename: { from: "header:X-Tenant", to: "header:X-Page" }
@@ -99,9 +94,7 @@ final class CacheWithRulesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock = """
+    @CsvSource(delimiter = '|', textBlock = """
             adaptation | adapt
             rewrite    | rewrite
             """)
@@ -114,8 +107,7 @@ final class CacheWithRulesTest {
                     - { name: store, cache: %s }
                     - { name: pages, rewrite: { request: { query: { rename: { p: page } } } } }
                   routes: [ { name: a, match: { path: /a/** }, policies: [ store, pages ], to: shop } ]
-                  """
-                        .formatted(cache);
+                  """.formatted(cache);
         try (TestBackend backend = echo("Cache-Control: max-age=60\r\n");
                 TestGateway gateway = TestGateway.start(document(backend, rest));
                 WireClient client = gateway.client()) {
@@ -127,10 +119,7 @@ final class CacheWithRulesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             adaptation | response: [ { rename: { from: /rev, to: /revision } } ] | response: [ { rename: { from: /rev, to: /version } } ] | revision | version
             """)
     void changedRulesHoldForWhatIsStored(String name, String before, String after, String old, String changed) {
@@ -175,8 +164,7 @@ final class CacheWithRulesTest {
         "/a/x/items, /a/v1/x/lines, other",
     })
     void aChangeThroughOneVersionIsOneOfAll(String changed, String asked, String listener) {
-        String rest =
-                """
+        String rest = """
                 policies: [ { name: store, cache: {} } ]
                 apis:
                   - name: a
@@ -208,8 +196,7 @@ final class CacheWithRulesTest {
 
     @Test
     void anotherRouteForTheMethodsThatChangeInvalidatesAsWell() {
-        String rest =
-                """
+        String rest = """
                 policies: [ { name: store, cache: {} } ]
                 routes:
                   - { name: reads, match: { path: /a/**, methods: [ GET ] }, policies: [ store ], to: shop }
@@ -228,8 +215,7 @@ final class CacheWithRulesTest {
 
     @Test
     void aConsumerThatHasLeftAGroupGetsNoResponseForItsMembers() {
-        String rest =
-                """
+        String rest = """
                 policies:
                   - { name: store, cache: { key: { consumer: true } } }
                   - { name: who, authenticate: { any-of: [ { api-key: { header: X-Api-Key } } ] } }
@@ -253,8 +239,7 @@ final class CacheWithRulesTest {
 
     @Test
     void aCredentialInTheQueryIsNoPartOfTheKey() {
-        String rest =
-                """
+        String rest = """
                 policies:
                   - { name: store, cache: {} }
                   - { name: who, authenticate: { any-of: [ { api-key: { query: key } } ] } }
@@ -283,8 +268,7 @@ final class CacheWithRulesTest {
     @ParameterizedTest(name = "a change of {0} is one of {1}")
     @CsvSource({"/a/7?v=v1, /a/7", "/a/7, /a/7?v=v1", "/a/7?v=v2, /a/7", "/a/7?v=v1, /a/7?v=v2"})
     void versionsInTheQueryShareTheirResources(String changed, String asked) {
-        String rest =
-                """
+        String rest = """
                 policies: [ { name: store, cache: {} } ]
                 apis:
                   - name: a
@@ -306,8 +290,7 @@ final class CacheWithRulesTest {
 
     @Test
     void whoIsLoggedInDoesNotGetTheAnonymousResponse() {
-        String rest =
-                """
+        String rest = """
                 policies:
                   - { name: store, cache: {} }
                   - { name: who, authenticate: { any-of: [ { api-key: { header: X-Api-Key } }, { anonymous: {} } ] } }

@@ -661,12 +661,11 @@ final class PeerSimulationTest {
     private void purge() {
         int now = ++version;
         String id = "p" + now;
-        Purge purge =
-                switch (schedule.random.nextInt(3)) {
-                    case 0 -> new Purge(Purge.Kind.TAG, "t");
-                    case 1 -> new Purge(Purge.Kind.PREFIX, "http://example.com/");
-                    default -> new Purge(Purge.Kind.ALL, "");
-                };
+        Purge purge = switch (schedule.random.nextInt(3)) {
+            case 0 -> new Purge(Purge.Kind.TAG, "t");
+            case 1 -> new Purge(Purge.Kind.PREFIX, "http://example.com/");
+            default -> new Purge(Purge.Kind.ALL, "");
+        };
         purges.put(id, purge);
         List<Node> left = new ArrayList<>(nodes.values());
         new ArrayList<>(left)
@@ -682,10 +681,7 @@ final class PeerSimulationTest {
     }
 
     @ParameterizedTest(name = "{0} schedules, purges: {1}, deaths: {2}, freezes: {3}; {4}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             2000 | 0 | 0 | 0 | a cold key is fetched once, however slow the backend is
             300 | 0 | 1 | 0 | and at most twice more for each node that dies and comes back
             300 | 0 | 0 | 2 | or says nothing for a while

@@ -73,9 +73,10 @@ public final class CertificateManager implements CertificateService {
 
     @Override
     public CompletionStage<List<Status>> listAll() {
-        return used.read().thenApply(others -> Stream.concat(
-                        list().stream(), others.stream().map(Status::of))
-                .toList());
+        return used.read()
+                .thenApply(
+                        others -> Stream.concat(list().stream(), others.stream().map(Status::of))
+                                .toList());
     }
 
     @Override

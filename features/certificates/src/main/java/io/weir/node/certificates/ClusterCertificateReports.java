@@ -73,9 +73,11 @@ final class ClusterCertificateReports implements CertificateReports {
             replies.forEach((node, reply) -> byNode.put(node, reply.findings()));
             Map<String, String> chains = new TreeMap<>();
             replies.forEach((node, reply) -> chains.put(node, reply.nodeChain()));
-            return acceptance.findings(chains).thenApply(rejected -> Stream.concat(
-                            rejected.stream(), CertificateFindings.ofCluster(byNode).stream())
-                    .toList());
+            return acceptance
+                    .findings(chains)
+                    .thenApply(
+                            rejected -> Stream.concat(rejected.stream(), CertificateFindings.ofCluster(byNode).stream())
+                                    .toList());
         });
     }
 

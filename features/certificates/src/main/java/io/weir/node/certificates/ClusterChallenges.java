@@ -37,7 +37,10 @@ public final class ClusterChallenges implements AcmeChallenges {
     private volatile Map<String, Open> open = Map.of();
 
     /** @param certificate null for an HTTP challenge */
-    private record Open(Instant until, String keyAuthorization, @Nullable CertificateMaterial certificate) {}
+    private record Open(
+            Instant until,
+            String keyAuthorization,
+            @Nullable CertificateMaterial certificate) {}
 
     private ClusterChallenges(ActorSystem<?> system, Sealer sealing, InstantSource clock) {
 

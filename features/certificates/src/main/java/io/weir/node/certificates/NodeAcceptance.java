@@ -65,10 +65,10 @@ final class NodeAcceptance {
 
     private static List<Finding> findings(String node, Map<String, Rejections> replies) {
         Map<String, List<String>> byReason = new TreeMap<>();
-        replies.forEach(
-                (other, rejections) -> Optional.ofNullable(rejections.byNode().get(node))
-                        .ifPresent(reason -> byReason.computeIfAbsent(reason, first -> new ArrayList<>())
-                                .add(other)));
+        replies.forEach((other, rejections) -> Optional.ofNullable(
+                        rejections.byNode().get(node))
+                .ifPresent(reason -> byReason.computeIfAbsent(reason, first -> new ArrayList<>())
+                        .add(other)));
         return byReason.entrySet().stream()
                 .map(one -> new Finding(
                         Finding.CRITICAL,

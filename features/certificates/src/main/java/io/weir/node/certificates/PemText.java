@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key null if there is none
  */
-public record PemText(List<X509Certificate> certificates, @Nullable PrivateKey key) {
+public record PemText(
+        List<X509Certificate> certificates, @Nullable PrivateKey key) {
     private static final int MAX_CERTIFICATES = 20;
     private static final Map<ASN1ObjectIdentifier, String> ALGORITHMS = Map.of(
             PKCSObjectIdentifiers.rsaEncryption, "RSA",

@@ -145,17 +145,15 @@ class CertificateFindingsTest {
     }
 
     private static TrustFiles trustFiles(Path folder) {
-        CertificateUses uses = CertificateUses.of(ConfigReader.read(
-                        """
+        CertificateUses uses =
+                CertificateUses.of(ConfigReader.read("""
                         weir: 1
                         certificates: [{ name: a, uploaded: true }]
                         listeners:
                           - name: public
                             address: "127.0.0.1:0"
                             tls: { certificates: [a], client: { mode: required, trust: "file:ca.pem", crl: "file:crl.pem" } }
-                        """,
-                        "test.yaml")
-                .orThrow());
+                        """, "test.yaml").orThrow());
         return new TrustFiles(new LocalSecrets(folder, Map.of()), () -> TrustFiles.Entry.of(uses));
     }
 

@@ -142,10 +142,12 @@ final class CertificateManagerTest {
             c.awaitCurrent("up", second);
 
             Node other = Node.start(cluster.system(1), folder, Secret.of(2));
-            Await.until(() -> "it is seen to be unreadable", () -> other.service
-                    .find("up")
-                    .filter(one -> one.fault().text().contains("cannot be decrypted"))
-                    .isPresent());
+            Await.until(
+                    () -> "it is seen to be unreadable",
+                    () -> other.service
+                            .find("up")
+                            .filter(one -> one.fault().text().contains("cannot be decrypted"))
+                            .isPresent());
         }
         try (InProcessCluster cluster = InProcessCluster.of(3, folder)) {
             Node a = Node.start(cluster.system(0), folder, Secret.of(1));
@@ -186,14 +188,11 @@ final class CertificateManagerTest {
 
     @Test
     void aCertificateIsCheckedForWhatTheConfigurationUsesItFor() throws Exception {
-        GatewayConfig document = ConfigReader.read(
-                        """
+        GatewayConfig document = ConfigReader.read("""
                         weir: 1
                         certificates: [{ name: a, uploaded: true }]
                         upstreams: [{ name: bank, endpoints: ["127.0.0.1:1"], tls: { certificate: a } }]
-                        """,
-                        "test.yaml")
-                .orThrow();
+                        """, "test.yaml").orThrow();
         String unfit = "is not for TLS clients: its extended key usage lacks clientAuth";
         try (InProcessCluster cluster = InProcessCluster.of(1, folder.resolve("cluster"))) {
             Node node = Node.start(cluster.system(0), folder, Secret.of(1));

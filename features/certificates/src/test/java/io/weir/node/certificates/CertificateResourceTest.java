@@ -143,12 +143,9 @@ class CertificateResourceTest {
     void aChangeOfTheDocumentSaysWhatIsHardlyMeant() throws Exception {
         node.outcome = CompletableFuture.completedFuture(new ConfigService.Outcome.Accepted(13, "h"));
         node.get(FakeCertificates.class).warnings = List.of("listener secure: no certificate covers a.test");
-        HttpResponse<String> response = admin.send(
-                admin.request("/v1/config")
-                        .header("Content-Type", "application/yaml")
-                        .PUT(
-                                BodyPublishers.ofString(
-                                        """
+        HttpResponse<String> response = admin.send(admin.request("/v1/config")
+                .header("Content-Type", "application/yaml")
+                .PUT(BodyPublishers.ofString("""
                         weir: 1
                         defaults: { authorize: deny }
                         routes: [{ name: a, match: { path: /a }, respond: {} }]

@@ -94,8 +94,7 @@ final class CertificateTextsTest {
     }
 
     /** Made with {@code openssl ecparam -genkey -name prime256v1 | openssl ec -aes128 -passout pass:x}. */
-    private static final String ENCRYPTED =
-            """
+    private static final String ENCRYPTED = """
             -----BEGIN EC PRIVATE KEY-----
             Proc-Type: 4,ENCRYPTED
             DEK-Info: AES-128-CBC,0F5C3A3F5B8F6F2C2F3D9C63A4B1C0D2

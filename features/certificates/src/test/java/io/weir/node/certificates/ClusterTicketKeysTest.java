@@ -73,8 +73,9 @@ final class ClusterTicketKeysTest {
         Await.until(
                 () -> "all have the same " + count + " keys",
                 () -> nodes.get(0).names().size() == count
-                        && nodes.stream().allMatch(node -> node.names()
-                                .equals(nodes.get(0).names())));
+                        && nodes.stream()
+                                .allMatch(
+                                        node -> node.names().equals(nodes.get(0).names())));
     }
 
     @Test
@@ -107,8 +108,10 @@ final class ClusterTicketKeysTest {
             awaitSame(3, left);
             setAhead(Duration.ofHours(26));
             String oldest = first.get(0).replace("!", "");
-            Await.until(() -> "the oldest is forgotten", () -> left.stream()
-                    .noneMatch(node -> node.names().toString().contains(oldest)));
+            Await.until(
+                    () -> "the oldest is forgotten",
+                    () -> left.stream()
+                            .noneMatch(node -> node.names().toString().contains(oldest)));
             awaitSame(3, left);
         }
     }
@@ -131,8 +134,7 @@ final class ClusterTicketKeysTest {
     void aClientResumesOnAnotherNode() throws Exception {
         TestCertificates certificates = new TestCertificates()
                 .put("shop", TestCa.root("Test Root").leaf("shop.test").issue());
-        String document =
-                """
+        String document = """
                 weir: 1
                 certificates: [{ name: shop, chain: "file:x", key: "file:x" }]
                 listeners: [{ name: secure, address: "127.0.0.1:0", tls: { certificates: [shop] } }]

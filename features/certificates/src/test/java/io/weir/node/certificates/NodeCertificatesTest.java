@@ -88,8 +88,9 @@ final class NodeCertificatesTest {
     }
 
     private void awaitSerial(String name, TestCertificate expected) {
-        Await.until(() -> "the new certificate of " + name + " is current", () -> serial(name)
-                .equals(expected.leaf().getSerialNumber()));
+        Await.until(
+                () -> "the new certificate of " + name + " is current",
+                () -> serial(name).equals(expected.leaf().getSerialNumber()));
     }
 
     private TestCertificate issue() {
@@ -330,8 +331,10 @@ final class NodeCertificatesTest {
         TestCertificate old = validInDays(-1, 9).write(folder, "a");
         activate(files("a", "a"));
         TestCertificate early = validInDays(1, 90).write(folder, "a");
-        Await.until(() -> "it is seen", () -> certificates.live().stream()
-                .anyMatch(held -> held.problem().contains("is not valid before")));
+        Await.until(
+                () -> "it is seen",
+                () -> certificates.live().stream()
+                        .anyMatch(held -> held.problem().contains("is not valid before")));
         for (Occasion occasion : Occasion.values()) {
             certificates.stage(files("a", "a"), occasion).activate();
             assertEquals(old.leaf().getSerialNumber(), serial("a"), occasion.name());
@@ -358,8 +361,10 @@ final class NodeCertificatesTest {
 
         ahead = Duration.ofMinutes(20);
         upload("wakes-the-watcher", issue());
-        Await.until(() -> "its warning ends", () -> certificates.live().stream()
-                .allMatch(held -> held.problem().isEmpty()));
+        Await.until(
+                () -> "its warning ends",
+                () -> certificates.live().stream()
+                        .allMatch(held -> held.problem().isEmpty()));
         TestCertificate second = orderValidIn(Duration.ofMinutes(10));
         activate(ordered(""));
         assertEquals(first.leaf().getSerialNumber(), serial("shop"));
@@ -419,21 +424,20 @@ final class NodeCertificatesTest {
     }
 
     private static GatewayConfig used(String source, boolean byListener) {
-        return ConfigReader.read(
-                        """
+        return ConfigReader.read("""
                         weir: 1
                         certificates: [{ name: a, %s }]
                         upstreams: [{ name: bank, endpoints: ["127.0.0.1:1"], tls: { certificate: a } }]
                         listeners: [{ name: public, address: "127.0.0.1:0"%s }]
-                        """
-                                .formatted(source, byListener ? ", tls: { certificates: [a] }" : ""),
-                        "test.yaml")
+                        """.formatted(source, byListener ? ", tls: { certificates: [a] }" : ""), "test.yaml")
                 .orThrow();
     }
 
     private void awaitProblem(String part) {
-        Await.until(() -> "a problem with " + part, () -> certificates.live().stream()
-                .anyMatch(held -> held.problem().contains(part)));
+        Await.until(
+                () -> "a problem with " + part,
+                () -> certificates.live().stream()
+                        .anyMatch(held -> held.problem().contains(part)));
     }
 
     @Test
@@ -462,16 +466,14 @@ final class NodeCertificatesTest {
         CA.leaf("b.test").issue().write(folder, "other");
         issue().write(folder, "same");
         Map.of("early", true, "early, other", true, "early, same", false).forEach((served, unusable) -> {
-            String text =
-                    """
+            String text = """
                     weir: 1
                     certificates:
                       - { name: early, chain: "file:early.pem", key: "file:early.key" }
                       - { name: other, chain: "file:other.pem", key: "file:other.key" }
                       - { name: same, chain: "file:same.pem", key: "file:same.key" }
                     listeners: [{ name: public, address: "127.0.0.1:0", tls: { certificates: [%s] } }]
-                    """
-                            .formatted(served);
+                    """.formatted(served);
             certificates
                     .stage(ConfigReader.read(text, "test.yaml").orThrow(), Occasion.DECIDED)
                     .activate();

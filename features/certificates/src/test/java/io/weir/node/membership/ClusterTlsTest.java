@@ -316,8 +316,7 @@ class ClusterTlsTest {
                         Optional.empty()),
                 new NodeSettings.AccessLog(new NodeSettings.Target.Off(), 0, 0),
                 Duration.ofMillis(500),
-                ConfigFactory.parseString(
-                        """
+                ConfigFactory.parseString("""
                         pekko.loglevel = ERROR
                         pekko.stdout-loglevel = OFF
                         pekko.remote.artery.ssl.weir.look-again = 10 ms

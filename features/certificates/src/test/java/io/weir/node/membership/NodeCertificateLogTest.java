@@ -90,9 +90,11 @@ class NodeCertificateLogTest {
         List<ILoggingEvent> lines = listen(NamesakesTrust.class);
         assertThatThrownBy(() -> judge.checkClientTrusted(stranger.chain().toArray(new X509Certificate[0]), "EC"))
                 .isInstanceOf(CertificateException.class);
-        assertThat(lines).singleElement().satisfies(line -> assertThat(line.getFormattedMessage())
-                .contains("gateway-3")
-                .endsWith("is not signed by an unexpired authority of weir.cluster.tls.trust"));
+        assertThat(lines)
+                .singleElement()
+                .satisfies(line -> assertThat(line.getFormattedMessage())
+                        .contains("gateway-3")
+                        .endsWith("is not signed by an unexpired authority of weir.cluster.tls.trust"));
     }
 
     private static ClusterCredential credential(Path folder, String name) throws Exception {

@@ -111,8 +111,7 @@ public final class Pebble implements AutoCloseable {
               "certificate": "%s", "privateKey": "%s", "httpPort": %d, "tlsPort": %d, "ocspResponderURL": "",
               "externalAccountBindingRequired": %b, "externalAccountMACKeys": {"%s": "%s"},
               "domainBlocklist": ["blocked.example.com"], "certificateValidityPeriod": %d}}
-            """
-                .formatted(
+            """.formatted(
                         ports.get(0),
                         ports.get(1),
                         folder.resolve("acme.pem"),

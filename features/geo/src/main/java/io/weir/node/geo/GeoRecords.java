@@ -20,8 +20,13 @@ public final class GeoRecords {
     /** Of MaxMind and DB-IP. */
     public record Nested(
             @MaxMindDbParameter(name = "country") @Nullable Country country,
-            @MaxMindDbParameter(name = "registered_country") @Nullable Country registered,
-            @MaxMindDbParameter(name = "autonomous_system_number") @Nullable Object number,
+
+            @MaxMindDbParameter(name = "registered_country") @Nullable
+            Country registered,
+
+            @MaxMindDbParameter(name = "autonomous_system_number") @Nullable
+            Object number,
+
             @MaxMindDbParameter(name = "traits") @Nullable Traits traits)
             implements Layout {
         /** Anycast networks have only the country of their registration. */
@@ -32,16 +37,23 @@ public final class GeoRecords {
         }
     }
 
-    public record Country(@MaxMindDbParameter(name = "iso_code") @Nullable String code) {}
+    public record Country(
+            @MaxMindDbParameter(name = "iso_code") @Nullable String code) {}
 
-    public record Traits(@MaxMindDbParameter(name = "autonomous_system_number") @Nullable Object number) {}
+    public record Traits(
+            @MaxMindDbParameter(name = "autonomous_system_number") @Nullable
+            Object number) {}
 
     /** Of IPinfo and ip-location-db. Beside {@code country_code}, {@code country} is a name. */
     public record Flat(
-            @MaxMindDbParameter(name = "country_code") @Nullable Object code,
+            @MaxMindDbParameter(name = "country_code") @Nullable
+            Object code,
+
             @MaxMindDbParameter(name = "country") @Nullable Object country,
             @MaxMindDbParameter(name = "asn") @Nullable Object asn,
-            @MaxMindDbParameter(name = "autonomous_system_number") @Nullable Object number)
+
+            @MaxMindDbParameter(name = "autonomous_system_number") @Nullable
+            Object number)
             implements Layout {
         @Override
         public ClientLocation location() {

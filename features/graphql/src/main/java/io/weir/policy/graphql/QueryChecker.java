@@ -192,7 +192,8 @@ final class QueryChecker {
         }
 
         /** Exactly one component is set. */
-        private record Known(@Nullable ParsedQuery query, @Nullable Problem refused) {}
+        private record Known(
+                @Nullable ParsedQuery query, @Nullable Problem refused) {}
 
         /** Null if not cached. */
         @Nullable

@@ -27,10 +27,7 @@ final class GraphqlMistakesTest {
     }
 
     @ParameterizedTest(name = "{0}: {1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             { max-depth: 0 }                     | .max-depth           | expected: a whole number from 1 to 200
             { max-cost: much }                   | .max-cost            | expected: a whole number from 1
             { batch: 1000 }                      | .batch               | expected: a whole number from 1 to 100

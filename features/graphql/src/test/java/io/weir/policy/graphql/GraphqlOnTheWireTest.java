@@ -58,11 +58,7 @@ final class GraphqlOnTheWireTest {
     }
 
     @ParameterizedTest(name = "{0} {1}: {2} {3}, {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             application/json | {"query":"{ a }"}                              | 200 | ``  | as it should be
             application/json; charset=utf-8 | {"query":"{ a }"}               | 200 | ``  | its only encoding
             application/json | {"query":"{ a }","variables":null,"operationName":null} | 200 | `` | nothing, said
@@ -109,11 +105,7 @@ final class GraphqlOnTheWireTest {
     }
 
     @ParameterizedTest(name = "{0} {1}: {2}, {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             GET    | query=%7B+a+%7D                                          | 200 | ``                 | as it should be
             GET    | query=%7Ba%7D&variables=%7B%22n%22%3A1%7D                | 200 | ``                 | with variables
             GET    | query=mutation%7Ba%7D                                    | 405 | method-not-allowed | a GET changes nothing
@@ -191,11 +183,17 @@ final class GraphqlOnTheWireTest {
 
     @Test
     void theBackendGetsTheTextOfWhatIsPersisted() {
-        assertKnown(KNOWN, "{\"documentId\":\"shop\",\"variables\":{\"a\":1}}", request -> assertThat(request.body())
-                .isEqualTo("{\"variables\":{\"a\":1},\"query\":\"query Shop { shop }\"}"));
+        assertKnown(
+                KNOWN,
+                "{\"documentId\":\"shop\",\"variables\":{\"a\":1}}",
+                request -> assertThat(request.body())
+                        .isEqualTo("{\"variables\":{\"a\":1},\"query\":\"query Shop { shop }\"}"));
         String hashed = "{\"extensions\":{\"persistedQuery\":{\"version\":1,\"sha256Hash\":\"%s\"},\"x\":1}}";
-        assertKnown(KNOWN, hashed.formatted(SHOP_HASH), request -> assertThat(request.body())
-                .isEqualTo("{\"extensions\":{\"x\":1},\"query\":\"query Shop { shop }\"}"));
+        assertKnown(
+                KNOWN,
+                hashed.formatted(SHOP_HASH),
+                request -> assertThat(request.body())
+                        .isEqualTo("{\"extensions\":{\"x\":1},\"query\":\"query Shop { shop }\"}"));
         talk(KNOWN, (client, backend) -> {
             String extensions = encoded(
                     hashed.formatted(SHOP_HASH).replace("{\"extensions\":", "").replaceAll("}$", ""));
@@ -219,8 +217,10 @@ final class GraphqlOnTheWireTest {
     void onlyWhatIsPersistedMayBeAskedFor() {
         String only = KNOWN.replace("} }", "}, only: true }");
         assertThat(only).contains("only");
-        assertKnown(only, "{\"query\":\"query Shop { shop }\"}", request -> assertThat(request.body())
-                .contains("Shop"));
+        assertKnown(
+                only,
+                "{\"query\":\"query Shop { shop }\"}",
+                request -> assertThat(request.body()).contains("Shop"));
         talk(only, (client, backend) -> {
             WireMessage response = client.send(post("application/json", "{\"query\":\"{ shop }\"}"))
                     .answer();
@@ -231,8 +231,10 @@ final class GraphqlOnTheWireTest {
     @Test
     void aHashThatOnlyTheBackendKnowsPassesWhereThatIsSaid() {
         String body = "{\"extensions\":{\"persistedQuery\":{\"version\":1,\"sha256Hash\":\"ab\"}}}";
-        assertKnown("{ persisted: { queries: {}, automatic: true } }", body, request -> assertThat(request.body())
-                .isEqualTo(body));
+        assertKnown(
+                "{ persisted: { queries: {}, automatic: true } }",
+                body,
+                request -> assertThat(request.body()).isEqualTo(body));
     }
 
     @Test

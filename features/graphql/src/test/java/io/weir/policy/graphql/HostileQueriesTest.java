@@ -65,11 +65,7 @@ final class HostileQueriesTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '~', textBlock = """
             query($n: Int) { a(first: $n) { b } }   ; 1e999999999          ; a number without end
             query($n: Int) { a(first: $n) { b } }   ; 99999999999999999999 ; more than a long holds
             query($n: Int) { a(first: $n) { b } }   ; "200"                ; a number in quotes
@@ -170,8 +166,7 @@ final class HostileQueriesTest {
     void aPersistedQueryIsRefreshedByItsText() {
         TestBackend origin = TestBackend.answering(request -> "HTTP/1.1 200 OK\r\nAge: 5\r\nContent-Length: 2\r\n"
                 + "Cache-Control: max-age=1, stale-while-revalidate=60\r\n\r\n{}");
-        String policies =
-                """
+        String policies = """
                 policies:
                   - { name: queries, graphql: { persisted: { queries: { shop: "query Shop { shop }" } } } }
                   - { name: cache, cache: {} }

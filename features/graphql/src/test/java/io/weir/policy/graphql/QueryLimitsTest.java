@@ -52,10 +52,7 @@ final class QueryLimitsTest {
     }
 
     @ParameterizedTest(name = "{0} with {1} costs {2}: {3}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             { a }                                                  | {}                | 1   | a field
             { a b c }                                              | {}                | 3   | fields beside each other
             { a { b c } }                                          | {}                | 3   | fields within a field
@@ -94,10 +91,7 @@ final class QueryLimitsTest {
     }
 
     @ParameterizedTest(name = "{0} is {1} deep: {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             { a }                                              | 1 | one field
             { a { b { c } } d }                                | 3 | the deepest counts
             { a { ... on T { b } } }                           | 2 | a type is no level
@@ -112,10 +106,7 @@ final class QueryLimitsTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             { __schema { types { name } } }                       | true
             { __type(name: "T") { name } }                        | true
             { x: __schema { types { name } } }                    | true
@@ -139,11 +130,7 @@ final class QueryLimitsTest {
     }
 
     @ParameterizedTest(name = "{0}: {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             ``                                              | graphql-syntax | nothing
             {                                               | graphql-syntax | broken off
             { a                                             | graphql-syntax | broken off
@@ -169,9 +156,10 @@ final class QueryLimitsTest {
     }
 
     private static void assertTooLong(String query) {
-        assertThatThrownBy(() -> operation(query)).isInstanceOfSatisfying(GraphqlRejection.class, refused -> assertThat(
-                        refused.problem().type())
-                .isEqualTo("graphql-limits"));
+        assertThatThrownBy(() -> operation(query))
+                .isInstanceOfSatisfying(
+                        GraphqlRejection.class,
+                        refused -> assertThat(refused.problem().type()).isEqualTo("graphql-limits"));
     }
 
     @Test

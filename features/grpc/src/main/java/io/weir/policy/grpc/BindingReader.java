@@ -60,21 +60,19 @@ final class BindingReader {
     }
 
     private void rule(MethodDescriptor method, HttpRule rule) throws InvalidDescriptorsException {
-        String verb =
-                switch (rule.getPatternCase()) {
-                    case GET, PUT, POST, DELETE, PATCH -> rule.getPatternCase().name();
-                    case CUSTOM -> rule.getCustom().getKind();
-                    case PATTERN_NOT_SET -> throw bad(method, "has a rule without a path");
-                };
-        String path =
-                switch (rule.getPatternCase()) {
-                    case GET -> rule.getGet();
-                    case PUT -> rule.getPut();
-                    case POST -> rule.getPost();
-                    case DELETE -> rule.getDelete();
-                    case PATCH -> rule.getPatch();
-                    default -> rule.getCustom().getPath();
-                };
+        String verb = switch (rule.getPatternCase()) {
+            case GET, PUT, POST, DELETE, PATCH -> rule.getPatternCase().name();
+            case CUSTOM -> rule.getCustom().getKind();
+            case PATTERN_NOT_SET -> throw bad(method, "has a rule without a path");
+        };
+        String path = switch (rule.getPatternCase()) {
+            case GET -> rule.getGet();
+            case PUT -> rule.getPut();
+            case POST -> rule.getPost();
+            case DELETE -> rule.getDelete();
+            case PATCH -> rule.getPatch();
+            default -> rule.getCustom().getPath();
+        };
         if (verb.isEmpty()) {
             throw bad(method, "has a custom rule without a kind");
         }

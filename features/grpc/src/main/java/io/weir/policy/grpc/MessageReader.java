@@ -227,15 +227,14 @@ final class MessageReader {
 
         /** Field numbers of {@code kind}: null 1, number 2, string 3, bool 4, struct 5, list 6. */
         private void value(Message.Builder message, JsonNode json, InputLocation at) throws InvalidFieldException {
-            int number =
-                    switch (json.getNodeType()) {
-                        case NULL -> 1;
-                        case NUMBER -> 2;
-                        case STRING -> 3;
-                        case BOOLEAN -> 4;
-                        case OBJECT -> 5;
-                        default -> 6;
-                    };
+            int number = switch (json.getNodeType()) {
+                case NULL -> 1;
+                case NUMBER -> 2;
+                case STRING -> 3;
+                case BOOLEAN -> 4;
+                case OBJECT -> 5;
+                default -> 6;
+            };
             FieldDescriptor kind = field(message, number);
             message.setField(kind, messages.value(kind, json, at));
         }

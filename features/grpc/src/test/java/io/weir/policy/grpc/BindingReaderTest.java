@@ -29,8 +29,7 @@ final class BindingReaderTest {
         AnnotationsProto.registerAllExtensions(extensions);
         String option = rule.isEmpty() ? "" : "options { [google.api.http] { " + rule + " } }";
         FileDescriptorProto.Builder file = FileDescriptorProto.newBuilder();
-        TextFormat.merge(
-                """
+        TextFormat.merge("""
                 name: "t.proto" package: "t" syntax: "proto3" dependency: "google/api/annotations.proto"
                 message_type {
                   name: "M"
@@ -45,18 +44,12 @@ final class BindingReaderTest {
                     options { [google.api.http] { get: "/other/{id}" } } }
                 }
                 service { name: "Bare" method { name: "Call" input_type: ".t.M" output_type: ".t.M" } }
-                """
-                        .formatted(option),
-                extensions,
-                file);
+                """.formatted(option), extensions, file);
         return file.build();
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         get: "/a/{nope}"                     | method t.S.Call has {nope}, which is not a field of t.M
         get: "/a/{id.x}"                     | method t.S.Call has {id.x}, which is not a field of t.M
         get: "/a/{ids}"                      | method t.S.Call has {ids}, which is not a single value
@@ -115,10 +108,7 @@ final class BindingReaderTest {
 
     /** The examples in the comments of google/api/http.proto. */
     @ParameterizedTest(name = "{1} {2} is {3}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         get: "/v1/{id=messages/*}"                        | GET    | /v1/messages/123456        | messages/123456
         get: "/v1/messages/{id}"                          | GET    | /v1/messages/123456        | 123456
         get: "/v1/messages/{id}" additional_bindings { get: "/v1/users/{m.id}/messages/{id}" } | GET | /v1/users/me/messages/123456 | me 123456

@@ -52,11 +52,7 @@ final class CallReaderTest {
     }
 
     @ParameterizedTest(name = "{0} {1} {2}: {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         GET    | /v1/shelves/1/books/2          | | GetBook {"name":"shelves/1/books/2"} | several segments
         GET    | /v1/shelves/a%20b/books/%C3%A4%2Fc | | GetBook {"name":"shelves/a b/books/ä%2Fc"} | decoded, but for slashes
         GET    | /v1/books/a%2Fb                | | GetBook {"name":"a/b"}      | one segment is decoded
@@ -86,11 +82,7 @@ final class CallReaderTest {
     }
 
     @ParameterizedTest(name = "{0} {1} {2}: {3} {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         GET  | /v1/books/a?colour=RED             | | query:colour   | is not a field of the method
         GET  | /v1/books/a?page.x=1               | | query:page.x   | is not a field of the method
         GET  | /v1/books/a?name=b                 | | query:name     | is already set by the path

@@ -11,11 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Mistakes in policies that speak gRPC for clients. */
 final class GrpcMistakesTest {
     @ParameterizedTest(name = "{0}: {1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         transcode: {}                                                  | transcode.descriptors    | is missing
         transcode: { descriptors: "file:a.pb" }                        | transcode.services       | is missing
         transcode: { descriptors: "file:a.pb", services: [] }          | transcode.services       | is missing
@@ -40,10 +36,7 @@ final class GrpcMistakesTest {
     }
 
     @ParameterizedTest(name = "{0}, {1}: {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         http/1.1 | web         | "web" calls gRPC, but upstream "up" uses HTTP/1.1
         http/1.1 | json        | "json" calls gRPC, but upstream "up" uses HTTP/1.1
         h2       | json, json2 | "json" and "json2" are both of the kind transcode
@@ -60,8 +53,7 @@ final class GrpcMistakesTest {
     }
 
     private static ParseResult read(String protocol, String policies) {
-        return ConfigReader.read(
-                """
+        return ConfigReader.read("""
                 weir: 1
                 listeners: [{ name: l, address: "127.0.0.1:1" }]
                 upstreams: [{ name: up, protocol: %s, endpoints: ["127.0.0.1:2"] }]
@@ -71,8 +63,6 @@ final class GrpcMistakesTest {
                   - { name: web, grpc-web: {} }
                   - { name: web2, grpc-web: {} }
                 routes: [{ name: r, match: { path: "/**" }, policies: [%s], to: up }]
-                """
-                        .formatted(protocol, policies),
-                "t.yaml");
+                """.formatted(protocol, policies), "t.yaml");
     }
 }

@@ -45,8 +45,7 @@ final class GrpcWebTest {
         return Documents.toAddresses(address)
                 .upstream("protocol: h2, timeouts: { connect: 20s }")
                 .route("policies: " + policies)
-                .more(
-                        """
+                .more("""
                         policies:
                           - { name: web, grpc-web: { max-message: 64KiB } }
                           - { name: pages, cors: { origins: ["https://app.example.com"], methods: [POST], headers: [content-type, x-grpc-web, x-user-agent, grpc-timeout] } }

@@ -72,11 +72,7 @@ final class MessageJsonTest {
     }
 
     @ParameterizedTest(name = "{0} is {1}: {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         {"int32_field": 1}                     | {"int32Field":1}                       | by its own name
         {"otherName": "a"}                     | {"otherName":"a"}                      | by the name that it has in JSON
         {"renamed": "a"}                       | {"otherName":"a"}                      | ... or its own
@@ -139,11 +135,7 @@ final class MessageJsonTest {
     }
 
     @ParameterizedTest(name = "{0}: {1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         []                                   | ``                  | is not an object
         {"colour": "RED"}                    | /colour             | is not a field of weir.test.Everything
         {"nested": {"x~/y": 1}}              | /nested/x~0~1y      | is not a field of weir.test.Everything

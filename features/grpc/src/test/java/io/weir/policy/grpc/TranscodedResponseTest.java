@@ -132,10 +132,7 @@ final class TranscodedResponseTest {
     }
 
     @ParameterizedTest(name = "{0} {1}: {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         200 | content-type: text/html            | The response is not gRPC: HTTP status 200
         200 |                                    | The response is not gRPC: HTTP status 200
         200 | content-type: application/grpc-web | The response is not gRPC: HTTP status 200
@@ -156,10 +153,7 @@ final class TranscodedResponseTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         compressed  | A message is compressed, which was not requested
         flagged     | The response has malformed frames
         web         | A message is compressed, which was not requested
@@ -245,10 +239,7 @@ final class TranscodedResponseTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         grpc-status: 5  | 404
         grpc-status: 14 | 503
         grpc-status: 99 | 500

@@ -77,11 +77,7 @@ final class TranscodingTest {
     }
 
     @ParameterizedTest(name = "{0} {1}: {3}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         GET /v1/shelves/1/books/2                    |                | {"title":"shelves/1/books/2 0"} | by its path
         GET /v1/books/a%2Fb?page.pageSize=7          |                | {"title":"a/b 7"}               | with a query
         POST /v1/books:get                           | {"name":"a","page":{"page_size":"3"}} | {"title":"a 3"} | with a body
@@ -144,11 +140,7 @@ final class TranscodingTest {
     }
 
     @ParameterizedTest(name = "{0} {1}: {2} {3}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         GET /v2                        |                  | 404 | no-operation           | No matching operation
         PUT /v1/echo                   | {}               | 405 | method-not-allowed     | Method not allowed
         GET /v1/books/a?x=1            |                  | 400 | invalid-parameters     | query:x

@@ -125,9 +125,7 @@ final class WebResponseTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         'A',      one character
         'AA=A',   padding in the middle
         '====',   padding alone
@@ -142,10 +140,7 @@ final class WebResponseTest {
     }
 
     @ParameterizedTest(name = "{0}: {4}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         application/grpc-web              | true  | false | application/grpc       | nothing is said of messages
         application/grpc-web+proto        | true  | false | application/grpc+proto | the usual one
         application/grpc-web-text         | true  | true  | application/grpc       | as text

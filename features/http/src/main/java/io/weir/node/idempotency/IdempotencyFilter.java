@@ -165,8 +165,9 @@ final class IdempotencyFilter implements Filter {
         Outcome claim() {
             if (dry != null) {
                 dry.note("forwards it only if its key is new, without retries once it is sent");
-                return exchange.await(records.get(owner, key), found -> found.map(this::onFound)
-                        .orElse(Outcome.CONTINUE));
+                return exchange.await(
+                        records.get(owner, key),
+                        found -> found.map(this::onFound).orElse(Outcome.CONTINUE));
             }
             byte[] running = KeyState.withoutResponse(Kind.RUNNING, fingerprint.digest(), 0)
                     .encode();

@@ -102,8 +102,9 @@ public final class ErrorPagesFilter implements Routing.ErrorPages {
     }
 
     private Stream<Page> pages(FilterContext exchange, int status) {
-        return byListener.getOrDefault(exchange.head().listener(), own).stream().filter(page -> page.statuses().stream()
-                .anyMatch(range -> status >= range.from() && status <= range.to()));
+        return byListener.getOrDefault(exchange.head().listener(), own).stream()
+                .filter(page ->
+                        page.statuses().stream().anyMatch(range -> status >= range.from() && status <= range.to()));
     }
 
     /** Null if the client prefers JSON or accepts no page. Named types go first, as API clients often add a wildcard. */
@@ -124,17 +125,16 @@ public final class ErrorPagesFilter implements Routing.ErrorPages {
         return Page.VARIABLE
                 .matcher(page.body())
                 .replaceAll(variable -> {
-                    String value =
-                            switch (variable.group(1)) {
-                                case "status" -> String.valueOf(problem.status());
-                                case "title" -> problem.title();
-                                case "detail" -> problem.detail();
-                                case "problem" -> problem.type();
-                                case "request.id" -> exchange.requestId();
-                                case "request.host" -> parsed ? head.text(head.hostStart(), head.hostEnd()) : "";
-                                case "request.path" -> parsed ? head.forwardedPath() : "";
-                                default -> throw new IllegalStateException("no value for " + variable.group());
-                            };
+                    String value = switch (variable.group(1)) {
+                        case "status" -> String.valueOf(problem.status());
+                        case "title" -> problem.title();
+                        case "detail" -> problem.detail();
+                        case "problem" -> problem.type();
+                        case "request.id" -> exchange.requestId();
+                        case "request.host" -> parsed ? head.text(head.hostStart(), head.hostEnd()) : "";
+                        case "request.path" -> parsed ? head.forwardedPath() : "";
+                        default -> throw new IllegalStateException("no value for " + variable.group());
+                    };
                     return Matcher.quoteReplacement(escaped(value, type));
                 })
                 .getBytes(StandardCharsets.UTF_8);

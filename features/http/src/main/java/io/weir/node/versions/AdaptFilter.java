@@ -67,7 +67,10 @@ final class AdaptFilter implements Filter {
     }
 
     /** The adapted request or a problem; {@code body} is set if it changed. */
-    private record Adapted(AdaptedMessage message, byte @Nullable [] body, @Nullable Problem refused) {}
+    private record Adapted(
+            AdaptedMessage message,
+            byte @Nullable [] body,
+            @Nullable Problem refused) {}
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
@@ -172,12 +175,11 @@ final class AdaptFilter implements Filter {
         try {
             version.chain().request(message);
         } catch (AdaptationException e) {
-            Problem refused =
-                    switch (e.cause()) {
-                        case VALUE -> NOT_ADAPTABLE.withDetail(e.reason());
-                        case MEDIA_TYPE -> NOT_JSON;
-                        case JSON_PATCH -> JSON_PATCH;
-                    };
+            Problem refused = switch (e.cause()) {
+                case VALUE -> NOT_ADAPTABLE.withDetail(e.reason());
+                case MEDIA_TYPE -> NOT_JSON;
+                case JSON_PATCH -> JSON_PATCH;
+            };
             return new Adapted(message, null, refused);
         }
         JsonNode body = message.body();

@@ -109,8 +109,10 @@ final class AdaptedResponse implements ResponseTranslation {
             String address = fields.value(name);
             String own = address == null
                     ? null
-                    : LocationRewriter.mapUrls(name.toLowerCase(Locale.ROOT), address, url -> version.naming()
-                            .location(url, host));
+                    : LocationRewriter.mapUrls(
+                            name.toLowerCase(Locale.ROOT),
+                            address,
+                            url -> version.naming().location(url, host));
             if (own != null && !own.equals(address)) {
                 fields.set(name, own);
             }

@@ -150,12 +150,11 @@ public final class ClusterTraffic implements TrafficService {
     }
 
     private static Caller caller(TrafficMessage.Caller caller) {
-        Kind kind =
-                switch (caller.kind()) {
-                    case "consumer" -> Kind.CONSUMER;
-                    case "network" -> Kind.NETWORK;
-                    default -> Kind.OTHER;
-                };
+        Kind kind = switch (caller.kind()) {
+            case "consumer" -> Kind.CONSUMER;
+            case "network" -> Kind.NETWORK;
+            default -> Kind.OTHER;
+        };
         return new Caller(
                 caller.version(),
                 kind,

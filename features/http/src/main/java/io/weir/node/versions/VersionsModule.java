@@ -16,10 +16,12 @@ public final class VersionsModule implements NodeModule {
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
         BoundedWork workers = gateway.bodyWorkers();
         filters.serves(Adaptation.class);
-        filters.optional(Stage.ADAPT, route -> route.version()
-                .filter(RouteDescription.Version::isAdapted)
-                .map(version ->
-                        AdaptedVersion.of(version.api(), version.own(), gateway).filter(workers)));
+        filters.optional(
+                Stage.ADAPT,
+                route -> route.version()
+                        .filter(RouteDescription.Version::isAdapted)
+                        .map(version -> AdaptedVersion.of(version.api(), version.own(), gateway)
+                                .filter(workers)));
     }
 
     @Override

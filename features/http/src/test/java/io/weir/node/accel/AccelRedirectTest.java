@@ -62,8 +62,7 @@ final class AccelRedirectTest {
                 ? redirect(request)
                 : "HTTP/1.1 200 OK\r\nContent-Type: image/png\r\nCache-Control: public\r\nSet-Cookie: store=1\r\n"
                         + "Content-Length: 6\r\n\r\nstored");
-        gateway = TestGateway.start(
-                """
+        gateway = TestGateway.start("""
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:0", protocols: [http/1.1, h2c] }]
                 upstreams:
@@ -85,8 +84,7 @@ final class AccelRedirectTest {
                     files: { root: "%s" }
                   - { name: store, internal: true, match: { path: /store/** }, policies: [pages], to: store }
                   - { name: again, internal: true, match: { path: /again }, policies: [downloads], to: app }
-                """
-                        .formatted(app.address(), store.address(), root));
+                """.formatted(app.address(), store.address(), root));
     }
 
     /** Without a target, it redirects to itself. */

@@ -9,11 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Mistakes in policies about browsers, and about what requests may be. */
 class BrowserMistakesTest {
     @ParameterizedTest(name = "{0}: {1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         # policy                                                       | where              | message contains
         cors: {}                                                       | cors.origins       | is missing
         cors: { origins: [] }                                          | cors.origins       | is empty
@@ -75,11 +71,7 @@ class BrowserMistakesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         cors: { origins: "*" }                                                      | everybody
         cors: { origins: ["https://*.example.com:8443", "http://localhost:3000"] }  | patterns and ports
         cors: { origins: ["http://[::1]:3000", "http://*.localhost", "capacitor://localhost"] } | what developers have

@@ -22,15 +22,11 @@ class CodingMistakesTest {
                   - { name: c, decompress: {} }
                 routes:
                   - { name: one, match: { path: /one }, policies: [%s], to: u }
-                """
-                .formatted(rule, rule.endsWith("{}") ? "a, b, c" : "a");
+                """.formatted(rule, rule.endsWith("{}") ? "a, b, c" : "a");
     }
 
     @ParameterizedTest(name = "{0}: {1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             compress: true                                  | policies[0].compress             | a mapping
             compress: { encodings: [deflate] }              | policies[0].compress.encodings[0] | br, zstd or gzip
             compress: { encodings: [GZIP] }                 | policies[0].compress.encodings[0] | br, zstd or gzip

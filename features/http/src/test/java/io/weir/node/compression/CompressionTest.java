@@ -79,13 +79,11 @@ final class CompressionTest {
 
     @Test
     void aFixedResponseIsCompressedAndSoIsWhatMetricsSee() {
-        String route =
-                """
+        String route = """
                   - { name: fixed, match: { path: /fixed }, policies: [small], respond: { status: 404, content-type: application/json, body: '%s' } }
                   - { name: short, match: { path: /short }, policies: [small], respond: { status: 200, body: short } }
                 policies: [ { name: small, compress: {} } ]
-                """
-                        .formatted(TEXT);
+                """.formatted(TEXT);
         try (TestGateway fixed =
                         TestGateway.single(Documents.to(backend).more(route).toString());
                 WireClient client = fixed.client()) {
@@ -227,11 +225,7 @@ final class CompressionTest {
     }
 
     @ParameterizedTest(name = "after {0}, {1} arrives as {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         "a"   | W/"a~weir"        | "a"
         W/"b" | W/"a~weir", "W/b" | "a", "W/b"
         W/"a" | W/"a"             | W/"a"

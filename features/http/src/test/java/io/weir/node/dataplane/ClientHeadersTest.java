@@ -23,8 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class ClientHeadersTest {
-    private static final String ROUTES =
-            """
+    private static final String ROUTES = """
               - { name: office, match: { path: /office }, policies: [office], to: backend }
               - { name: marked, match: { headers: [X_Mark] }, respond: { status: 418 } }
             policies:
@@ -50,10 +49,7 @@ final class ClientHeadersTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             127.0.0.1 | /office | 203.0.113.9  | 192.0.2.1   | 203.0.113.9, 127.0.0.1 203.0.113.9 -
             127.0.0.1 | /office | 2001:db8::1  | 192.0.2.1   | 2001:db8::1, 127.0.0.1 2001:db8::1 -
             127.0.0.1 | /office | 198.51.100.1 | 203.0.113.9 | 403
@@ -124,10 +120,7 @@ final class ClientHeadersTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             client-address-header: X-Real-IP                       | has no effect without trusted
             trusted: [10.0.0.1], client-address-header: Forwarded  | a header with a plain IP address
             trusted: [10.0.0.1], client-address-header: Host       | a header with a plain IP address

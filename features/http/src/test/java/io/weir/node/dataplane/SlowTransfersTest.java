@@ -156,26 +156,25 @@ final class SlowTransfersTest {
                         Documents.to(backend)
                                 .route("policies: [small]")
                                 .more("policies: [{ name: small, compress: {} }]"))) {
-            stall(gateway, client -> client.send(GET), client -> assertThat(
-                            client.answer().body().length())
-                    .isGreaterThan(SIZE));
+            stall(
+                    gateway,
+                    client -> client.send(GET),
+                    client -> assertThat(client.answer().body().length()).isGreaterThan(SIZE));
         }
     }
 
     @EveryTransport
     void tcpConnection(Transport transport) {
         try (TestBackend backend = TestBackend.playing(connection -> connection.write(BODY));
-                TestGateway gateway = gateway(
-                        transport,
-                        """
+                TestGateway gateway = gateway(transport, """
                         weir: 1
                         listeners: [{ name: public, address: "127.0.0.1:0", tcp: { to: backend } }]
                         upstreams: [{ name: backend, endpoints: ["%s"] }]
-                        """
-                                .formatted(backend.address()))) {
-            stall(gateway, client -> client, client -> assertThat(
-                            client.toTheEnd().equals(BODY))
-                    .isTrue());
+                        """.formatted(backend.address()))) {
+            stall(
+                    gateway,
+                    client -> client,
+                    client -> assertThat(client.toTheEnd().equals(BODY)).isTrue());
         }
     }
 
@@ -218,13 +217,11 @@ final class SlowTransfersTest {
     void pipelinedRequestsWaitUntilTheirResponsesAreRead(Transport transport) {
         int requests = 3000;
         String fixed = "x".repeat(1000);
-        String configuration =
-                """
+        String configuration = """
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:0" }]
                 routes: [{ name: all, match: { path: "/**" }, respond: { status: 200, body: %s } }]
-                """
-                        .formatted(fixed);
+                """.formatted(fixed);
         try (TestGateway gateway = gateway(transport, configuration);
                 WireClient client = new WireClient(gateway.address("public"), RECEIVE_BUFFER)) {
             new Thread(() -> client.send(GET.repeat(requests))).start();

@@ -91,9 +91,7 @@ final class StaticFilesTest {
                   - { name: gone, match: { path: /gone/** }, files: { root: "@ROOT@/missing", fallback: 410 } }
                   - { name: coded, match: { path: /coded/** }, path-rewrite: { strip-prefix: /coded }, policies: [small], files: { root: "@ROOT@", precompressed: true } }
                   - { name: current, match: { path: /current/** }, path-rewrite: { strip-prefix: /current }, files: { root: "@ROOT@/../current" } }
-                """
-                        .replace("@ROOT@", root.toString())
-                        .replace("@APP@", String.valueOf(backend.port())));
+                """.replace("@ROOT@", root.toString()).replace("@APP@", String.valueOf(backend.port())));
     }
 
     @AfterAll
@@ -387,10 +385,11 @@ final class StaticFilesTest {
         assertThat(get("/copy-" + name).field("ETag")).contains(before);
 
         write(name, "b".repeat(size));
-        Await.until(() -> "the new content", () -> get(
-                        "/" + name, "If-None-Match: " + before, "If-Modified-Since: " + MODIFIED)
-                .body()
-                .startsWith("b"));
+        Await.until(
+                () -> "the new content",
+                () -> get("/" + name, "If-None-Match: " + before, "If-Modified-Since: " + MODIFIED)
+                        .body()
+                        .startsWith("b"));
     }
 
     @Test

@@ -239,12 +239,10 @@ final class AddressListTest {
     void policiesAndRevisionsShareAListUntilNoneUsesIt() {
         DataSources sources = new DataSources(folder);
         String document = Documents.to(server)
-                .more(
-                        """
+                .more("""
     - { name: r, match: { path: /r }, policies: [a, b], respond: { body: ok } }
   policies: [{ name: a, address: { deny: ["URL"] } }, { name: b, address: { allow: ["URL"], refresh: 5m } }]
-  """
-                                .replace("URL", "http://" + server.address() + "/list"))
+  """.replace("URL", "http://" + server.address() + "/list"))
                 .toString();
         try (TestGateway gateway = TestGateway.start(
                 ports -> ports.with(DataSources.class, sources).with(HttpCalls.Downloads.class, CALLS), document)) {

@@ -29,20 +29,15 @@ final class AddressPolicyTest {
     private static String document(String policy) {
         return Documents.toAddresses("127.0.0.1:1")
                 .listener("trusted: [127.0.0.1]")
-                .more(
-                        """
+                .more("""
                   - { name: guarded, match: { path: /guarded }, policies: [office], respond: { body: ok } }
                 policies: [{ name: office, address: %s }]
-                """
-                                .formatted(policy))
+                """.formatted(policy))
                 .toString();
     }
 
     @ParameterizedTest(name = "{0} of {1}: {2}, as {3}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             10.1.2.3           | { allow: [10.0.0.0/8], deny: [10.9.0.0/16] } | 200 | it is allowed
             10.9.0.1           | { allow: [10.0.0.0/8], deny: [10.9.0.0/16] } | 403 | what is denied is denied, allowed or not
             11.0.0.1           | { allow: [10.0.0.0/8] }                      | 403 | only what is allowed is

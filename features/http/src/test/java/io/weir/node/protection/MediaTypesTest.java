@@ -19,10 +19,7 @@ final class MediaTypesTest {
     }
 
     @ParameterizedTest(name = "{0} of {1}: {2}, {3}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             application/json                 | application/json   | true  | the same
             Application/JSON                 | application/json   | true  | in any case
             application/json; charset=utf-8  | application/json   | true  | parameters do not matter

@@ -153,10 +153,7 @@ final class RequestLimitsPolicyTest {
     private static final String JSON = "{ content-types: [application/json, \"text/*\"] }";
 
     @ParameterizedTest(name = "{0} {1} with {2}: {3}, {4}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             POST   | Content-Length: 2          | Content-Type: application/json           | 200 | one of them
             POST   | Content-Length: 2          | Content-Type: application/xml            | 415 | another
             PATCH  | Content-Length: 2          | Content-Type: application/xml            | 415 | another
@@ -186,10 +183,7 @@ final class RequestLimitsPolicyTest {
     }
 
     @ParameterizedTest(name = "{0} without a type: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             { content-types: text/csv, require-content-type: false } | 200
             { require-content-type: true }                           | 415
             { body: 100B }                                           | 200

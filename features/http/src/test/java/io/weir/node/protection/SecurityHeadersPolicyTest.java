@@ -33,8 +33,7 @@ final class SecurityHeadersPolicyTest {
     private static String document(TestBackend backend, String policy) {
         return Documents.to(backend)
                 .route("policies: [careful]")
-                .more(
-                        """
+                .more("""
                   - { name: fixed, match: { path: /fixed }, policies: [careful], respond: { body: ok } }
                   - { name: closed, match: { path: /closed }, policies: [careful, nobody], respond: { body: ok } }
                   - { name: own, match: { path: /own }, policies: [careful, said], to: backend }
@@ -42,8 +41,7 @@ final class SecurityHeadersPolicyTest {
                   - { name: careful, security-headers: %s }
                   - { name: nobody, address: { deny: ["0.0.0.0/0"] } }
                   - { name: said, headers: { response: { set: { referrer-policy: origin }, remove: [X-Frame-Options] } } }
-                """
-                                .formatted(policy))
+                """.formatted(policy))
                 .toString();
     }
 
@@ -72,10 +70,7 @@ final class SecurityHeadersPolicyTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             {}                                             | content-security-policy | default-src *; frame-ancestors 'none' | the backend's own stays beside: browsers hold to both
             { content-security-policy: "img-src x" }       | content-security-policy | img-src x; frame-ancestors 'none'     | the policy's replaces it
             { content-security-policy: "frame-ancestors a" } | content-security-policy | frame-ancestors a                   | which may say who frames

@@ -21,8 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class LocationsTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [ { name: public, address: 127.0.0.1:0 } ]
             upstreams: [ { name: shop, endpoints: [ "%1$s" ] }, { name: named, endpoints: [ "%1$s" ], host: app.internal } ]
@@ -55,10 +54,7 @@ final class LocationsTest {
             """;
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             /ver/v2/orders    | /shop/v2/orders/o35          | /ver/v2/orders/o35          | as clients know it
             /ver/v2/orders    | /shop?a=/shop                | /ver?a=/shop                | nothing behind it
             /ver/v2/orders    | /shopping                    | /shopping                   | another path
@@ -120,10 +116,7 @@ final class LocationsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
     /ver/a | Link | </shop/2?a,b>; title="</shop>", </shop/9> | </ver/2?a,b>; title="</shop>", </ver/9>
     /api/v1/a | Link | </shop/v2/baskets/7>; rel=next, <http://o/x> | </api/v1/cart/7>; rel=next, <http://o/x>
     /ver/a | Refresh | 5; URL=/shop/7 | 5; URL=/ver/7

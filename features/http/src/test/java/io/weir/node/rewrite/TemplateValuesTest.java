@@ -17,8 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class TemplateValuesTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0" }]
             upstreams: [{ name: shop, endpoints: ["%s"] }]
@@ -37,10 +36,7 @@ final class TemplateValuesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             Location | /in?next={request.uri}           | /a?x=1&y=2 | /in?next=%2Fa%3Fx%3D1%26y%3D2
             Location | /in?q={path.**}&{request.query}  | /a&b+c?x=1 | /in?q=a%26b%2Bc&x=1
             Location | /new{request.uri}?src=old        | /a?x=1     | /new/a?x=1&src=old

@@ -22,8 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class ProtocolUpgradeTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0" }]
             upstreams: [{ name: backend, endpoints: ["%s"] }]
@@ -71,10 +70,7 @@ final class ProtocolUpgradeTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             /exec  | spdy/3.1      | [spdy/3.1]
             /exec  | h2c, tcp, irc | [tcp]
             /exec  | h2c           | []
@@ -116,10 +112,7 @@ final class ProtocolUpgradeTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             protocols: [tcp, H2C] | past the routes
             protocols: HTTP/2.0   | past the routes
             protocols: TLS/1.2    | past the routes

@@ -18,16 +18,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class AdaptationOnTheWireTest {
-    private static final String HEAD =
-            """
+    private static final String HEAD = """
             weir: 1
             listeners: [ { name: public, address: 127.0.0.1:0 } ]
             upstreams: [ { name: orders, endpoints: [ "%s" ] } ]
             """;
 
     /** The example of the issue. */
-    private static final String ORDERS =
-            """
+    private static final String ORDERS = """
             apis:
               - name: orders
                 path: /orders
@@ -44,8 +42,7 @@ final class AdaptationOnTheWireTest {
                       errors:   [ { rename: { from: /fault, to: /error } }, { status: { 409: 400 } } ]
             """;
 
-    private static final String CHAIN =
-            """
+    private static final String CHAIN = """
             apis:
               - name: orders
                 path: /orders
@@ -200,10 +197,7 @@ final class AdaptationOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             GET     | 200 | 'Content-Type: application/json' | '{"customerId":1}' | 200 | '{"customer":1}'   | an answer
             GET     | 200 | 'Content-Type: application/hal+json; charset=utf-8' | '{"customerId":1}' | 200 | '{"customer":1}' | its type is one of JSON
             GET     | 200 | 'Content-Type: text/plain'       | '{"customerId":1}' | 200 | '{"customerId":1}' | another type passes
@@ -236,10 +230,7 @@ final class AdaptationOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             '{"customer":'                  | 400 | malformed-json         | it ends early
             '{"customer":1,"customer":2}'   | 400 | malformed-json         | a name twice
             '{"a":1e9999999}'               | 400 | json-limits            | a number that nobody could count with

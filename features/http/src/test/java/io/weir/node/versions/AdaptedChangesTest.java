@@ -19,8 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class AdaptedChangesTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [ { name: public, address: 127.0.0.1:0 } ]
             upstreams: [ { name: shop, endpoints: [ "%s" ] } ]
@@ -49,10 +48,7 @@ final class AdaptedChangesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             PATCH | 'Content-Type: application/json'              | '{"stock":5}'          | 200 | '{"stock":5}' | nobody named a channel
             POST  | 'Content-Type: application/json'              | '{"stock":5}'          | 200 | '{"stock":5,"channel":"web"}' | a new one has one
             PATCH | 'Content-Type: application/json'              | '{"firstName":"Eva"}'  | 422 | ''            | half a name
@@ -119,8 +115,7 @@ final class AdaptedChangesTest {
     /** Each version's rules go by the path that its own clients have. */
     @Test
     void rulesAreForTheRequestsThatTheyName() {
-        String chain =
-                """
+        String chain = """
                 weir: 1
                 listeners: [ { name: public, address: 127.0.0.1:0 } ]
                 upstreams: [ { name: shop, endpoints: [ "%s" ] } ]

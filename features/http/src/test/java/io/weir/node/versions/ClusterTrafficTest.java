@@ -63,11 +63,13 @@ class ClusterTrafficTest {
         })) {
             Traffic all = traffic(nodes.get(0));
             assertThat(all.missing()).isEmpty();
-            assertThat(all.nodes()).hasSize(2).allSatisfy(node -> assertThat(node.callers())
-                    .hasSizeGreaterThan(400)
-                    .contains(counted.get(node.since().equals(BEGIN) ? 0 : 1)
-                            .callers()
-                            .get(0)));
+            assertThat(all.nodes())
+                    .hasSize(2)
+                    .allSatisfy(node -> assertThat(node.callers())
+                            .hasSizeGreaterThan(400)
+                            .contains(counted.get(node.since().equals(BEGIN) ? 0 : 1)
+                                    .callers()
+                                    .get(0)));
         }
     }
 

@@ -18,8 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class MediaTypeVersionsTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
         weir: 1
         listeners: [ { name: public, address: 127.0.0.1:0 } ]
         upstreams: [ { name: shop, endpoints: [ "%s" ] } ]
@@ -56,10 +55,7 @@ final class MediaTypeVersionsTest {
     }
 
     @ParameterizedTest(name = "{0} arrives as {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         application/vnd.shop.v2.1+json                                    | application/vnd.shop.v3.beta+json
         application/vnd.shop.v1+json;q=0, application/vnd.shop.v3.beta+json | application/vnd.shop.v3.beta+json
         application/vnd.shop.v2.1+json;q=0.2, application/vnd.shop.v1+json  | application/vnd.shop.v1+json;q=0.2, application/vnd.shop.v1+json
@@ -95,10 +91,7 @@ final class MediaTypeVersionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         200 | application/json; charset=ISO-8859-15   | {"internal":1}         | 502
         200 | application/json, application/json      | {"internal":1}         | 200
         200 | text/plain, application/json; malformed | {"internal":1}         | 200

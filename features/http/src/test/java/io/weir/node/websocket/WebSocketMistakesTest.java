@@ -21,15 +21,11 @@ class WebSocketMistakesTest {
                 routes:
                   - { name: one, match: { path: /one }, policies: [a], to: u }
                   - { name: two, match: { path: /two }, policies: [%s], to: u }
-                """
-                .formatted(rule, rule.equals("{}") ? "a, b" : "b");
+                """.formatted(rule, rule.equals("{}") ? "a, b" : "b");
     }
 
     @ParameterizedTest(name = "{0}: {1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             true                    | policies[0].websocket          | false, or a mapping
             often                   | policies[0].websocket          | false, or a mapping
             [1]                     | policies[0].websocket          | false, or a mapping

@@ -49,9 +49,10 @@ public final class ClusterConcurrency implements HoldService {
                 : List.of(gateway);
         limits.ofRegion = agents.get(agents.size() - 1).limits;
         entries = SharedEntries.startRestrictions(
-                system, HOLDS, texts -> texts.forEach(this::onHold), text -> !Hold.parse(text)
-                        .until()
-                        .isAfter(clock.instant()));
+                system,
+                HOLDS,
+                texts -> texts.forEach(this::onHold),
+                text -> !Hold.parse(text).until().isAfter(clock.instant()));
     }
 
     public ConcurrencyLimits limits() {

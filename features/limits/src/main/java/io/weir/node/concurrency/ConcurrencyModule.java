@@ -31,7 +31,8 @@ public final class ConcurrencyModule implements NodeModule {
         filters.admission(upstream -> ConcurrencyFilter.of(upstream, gateway.service(ConcurrencyLimits.class)));
         Map<String, Filter> shared = new HashMap<>();
         filters.limits(
-                Concurrency.PerKey.class, route -> gateway.policies(route.policies(), Concurrency.PerKey.class).stream()
+                Concurrency.PerKey.class,
+                route -> gateway.policies(route.policies(), Concurrency.PerKey.class).stream()
                         .map(policy -> new RouteLimit(
                                 policy,
                                 Stage.RATE_LIMIT,

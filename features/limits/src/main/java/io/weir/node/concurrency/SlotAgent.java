@@ -128,11 +128,13 @@ final class SlotAgent {
         if (removed) {
             return;
         }
-        ActorRef<SlotMessage> peer = peers.computeIfAbsent(id, unknown -> Members.of(system).all().stream()
-                .filter(member -> Members.id(member).equals(id))
-                .findFirst()
-                .map(member -> wire.on(member.address()))
-                .orElse(null));
+        ActorRef<SlotMessage> peer = peers.computeIfAbsent(
+                id,
+                unknown -> Members.of(system).all().stream()
+                        .filter(member -> Members.id(member).equals(id))
+                        .findFirst()
+                        .map(member -> wire.on(member.address()))
+                        .orElse(null));
         if (peer != null) {
             peer.tell(message);
         }

@@ -129,10 +129,12 @@ final class BatchWriter {
         flag(claim != null);
         if (claim != null) {
             list(claim.members(), this::text);
-            list(claim.partitions(), one -> number(one.partition())
-                    .number(one.incarnation())
-                    .flag(one.report())
-                    .number(one.mode().ordinal()));
+            list(
+                    claim.partitions(),
+                    one -> number(one.partition())
+                            .number(one.incarnation())
+                            .flag(one.report())
+                            .number(one.mode().ordinal()));
         }
         flag(pings.credit()).number(pings.confirmed());
     }
@@ -144,10 +146,12 @@ final class BatchWriter {
         list(pongs.reports(), report -> {
             number(report.partition()).number(report.incarnation());
             flag(report.awake()).number(report.awakeNanos());
-            list(report.held(), held -> key(held.key())
-                    .number(held.leaseId())
-                    .number(held.left())
-                    .number(held.lifeNanos()));
+            list(
+                    report.held(),
+                    held -> key(held.key())
+                            .number(held.leaseId())
+                            .number(held.left())
+                            .number(held.lifeNanos()));
         });
         number(pongs.spent().first()).list(pongs.spent().keys(), this::key);
         flag(pongs.spent().complete());
@@ -179,10 +183,14 @@ final class BatchWriter {
     }
 
     private void bucket(HandoverState.Carried bucket) {
-        key(bucket.key()).real(bucket.tokens()).list(bucket.leases(), lease -> number(lease.leaseId())
-                .text(lease.node())
-                .number(lease.tokens())
-                .number(lease.endsInNanos()));
+        key(bucket.key())
+                .real(bucket.tokens())
+                .list(
+                        bucket.leases(),
+                        lease -> number(lease.leaseId())
+                                .text(lease.node())
+                                .number(lease.tokens())
+                                .number(lease.endsInNanos()));
     }
 
     private BatchWriter key(BucketKey key) {

@@ -131,7 +131,9 @@ public final class ClusterLimits implements Limiters, LimitQuery {
                 this::sharesAwake);
         metrics.gauge("weir.limit.partitions.owned", "Partitions of limits that this node owns", this::partitionsOwned);
         metrics.gauge(
-                "weir.limit.busy.percent", "How busy the thread of the rate limits has been in 10 s", () -> circles()
+                "weir.limit.busy.percent",
+                "How busy the thread of the rate limits has been in 10 s",
+                () -> circles()
                         .mapToLong(
                                 circle -> circle.load.recent(System.nanoTime()).busyPercent())
                         .max()
@@ -141,17 +143,21 @@ public final class ClusterLimits implements Limiters, LimitQuery {
                 "Requests that this node has decided or counted as their owner, over 10 s",
                 "policy",
                 this::ownerRequests);
-        metrics.counter("weir.limit.keys.refused", "Lease requests for new keys that had no room", () -> circles()
-                .mapToLong(circle -> circle.slowCapacity.refusals())
-                .sum());
+        metrics.counter(
+                "weir.limit.keys.refused",
+                "Lease requests for new keys that had no room",
+                () -> circles()
+                        .mapToLong(circle -> circle.slowCapacity.refusals())
+                        .sum());
     }
 
     Map<String, Double> ownerRequests() {
         Map<String, Double> all = new HashMap<>();
-        circles().forEach(circle -> circle.load
-                .recent(System.nanoTime())
-                .perSecond()
-                .forEach((policy, rate) -> all.merge(policy, rate, Double::sum)));
+        circles()
+                .forEach(circle -> circle.load
+                        .recent(System.nanoTime())
+                        .perSecond()
+                        .forEach((policy, rate) -> all.merge(policy, rate, Double::sum)));
         return all;
     }
 

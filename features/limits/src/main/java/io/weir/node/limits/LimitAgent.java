@@ -231,8 +231,9 @@ final class LimitAgent {
         long incarnation = stopped.incarnation();
         List<HandoverState> carries = Stream.concat(
                         stopped.partitions().stream().map(partition -> node.release(partition, incarnation, now)),
-                        stopped.unused().stream().map(partition -> node.first(partition, incarnation, now)
-                                .carry(now)))
+                        stopped.unused().stream()
+                                .map(partition ->
+                                        node.first(partition, incarnation, now).carry(now)))
                 .flatMap(Optional::stream)
                 .filter(HandoverState::fitsInMessage)
                 .toList();

@@ -94,8 +94,9 @@ public final class LimitResource implements AdminExtension {
         CompletionStage<?> done = !resets
                 ? CompletableFuture.completedFuture(true)
                 : limits.limit(policy, bytes, key).thenCompose(old -> {
-                    Optional.ofNullable(old.quota()).ifPresent(quota -> call.attempt()
-                            .changed(List.of("the quota's count was " + quota.used())));
+                    Optional.ofNullable(old.quota())
+                            .ifPresent(
+                                    quota -> call.attempt().changed(List.of("the quota's count was " + quota.used())));
                     return limits.reset(policy, bytes);
                 });
         return done.thenCompose(reset -> limits.limit(policy, bytes, key)).thenCompose(AdminResponses::ok);

@@ -38,12 +38,16 @@ final class LimitShards {
     /** @param agent blocks until the agent and this object exist; other nodes can start an entity before that */
     LimitShards(ActorSystem<?> system, Supplier<AgentMailbox> agent) {
         this.system = system;
-        this.region = Placement.sharded(system, TYPE, member -> Entity.of(
-                        TYPE,
-                        entity -> LimitEntity.create(PartitionRange.parse(entity.getEntityId()), agent.get(), this))
-                .withStopMessage(LimitEntity.STOP)
-                .withAllocationStrategy(new LimitAllocation(member))
-                .withMessageExtractor(new Extractor()));
+        this.region = Placement.sharded(
+                system,
+                TYPE,
+                member -> Entity.of(
+                                TYPE,
+                                entity -> LimitEntity.create(
+                                        PartitionRange.parse(entity.getEntityId()), agent.get(), this))
+                        .withStopMessage(LimitEntity.STOP)
+                        .withAllocationStrategy(new LimitAllocation(member))
+                        .withMessageExtractor(new Extractor()));
     }
 
     /** Drops the message while this node is not a member. */

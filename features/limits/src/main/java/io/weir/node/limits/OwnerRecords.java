@@ -113,8 +113,9 @@ final class OwnerRecords {
                 : last.carries().stream().map(LimitWire::carry).toList();
         ByIncarnation clock = new ByIncarnation(last.number());
         SelfUniqueAddress self = ReplicatedValue.self(system);
-        return all(IntStream.range(0, parts.size()).mapToObj(part -> carry(range, part)
-                .updateMajority(register -> register.withValue(self, parts.get(part), clock))));
+        return all(IntStream.range(0, parts.size())
+                .mapToObj(part -> carry(range, part)
+                        .updateMajority(register -> register.withValue(self, parts.get(part), clock))));
     }
 
     /** Lets each partition continue from the group's last owner, which has stopped. It can be repeated on any node. */

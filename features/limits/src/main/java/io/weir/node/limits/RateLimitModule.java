@@ -70,7 +70,8 @@ public final class RateLimitModule implements NodeModule {
                         keys -> new RateLimitFilter(keys, Objects.requireNonNull(limits.get(policy.name()))));
         // Among like keys, quotas come last, so that requests which a rate denies do not use them.
         filters.limits(
-                Policy.RateLimit.class, route -> gateway.policies(route.policies(), Policy.RateLimit.class).stream()
+                Policy.RateLimit.class,
+                route -> gateway.policies(route.policies(), Policy.RateLimit.class).stream()
                         .sorted(Comparator.comparing(RateLimitModule::hasQuota))
                         .flatMap(policy -> limits(policy, route, () -> whole.apply(policy, route)))
                         .toList());
@@ -169,14 +170,16 @@ public final class RateLimitModule implements NodeModule {
         admin.add(new LimitResource(admin.config(), limits, stored));
         admin.add(new ConsumerLimitsResource(
                 limits, admin.get(ClusterUsage.class), stored, admin.get(ConsumerKeys.class), admin.clock()));
-        admin.changes().addCounts((consumer, config) -> config.policies().stream()
-                .filter(Policy.RateLimit.class::isInstance)
-                .map(Policy.RateLimit.class::cast)
-                .filter(limit -> limit.keys().equals(RequestKey.BY_CONSUMER))
-                .map(limit -> limit.forPlan(consumer.plan().orElse("")))
-                .filter(limit -> limit.allowance().quota().isPresent())
-                .map(limit -> limits.limit(limit, consumer.key().getBytes(StandardCharsets.UTF_8), consumer.name())
-                        .thenApply(RateLimitModule::ofQuota)));
+        admin.changes()
+                .addCounts((consumer, config) -> config.policies().stream()
+                        .filter(Policy.RateLimit.class::isInstance)
+                        .map(Policy.RateLimit.class::cast)
+                        .filter(limit -> limit.keys().equals(RequestKey.BY_CONSUMER))
+                        .map(limit -> limit.forPlan(consumer.plan().orElse("")))
+                        .filter(limit -> limit.allowance().quota().isPresent())
+                        .map(limit -> limits.limit(
+                                        limit, consumer.key().getBytes(StandardCharsets.UTF_8), consumer.name())
+                                .thenApply(RateLimitModule::ofQuota)));
     }
 
     private static List<String> ofQuota(LimitView view) {

@@ -230,9 +230,10 @@ public final class ClusterQuotas {
     }
 
     private CompletionStage<List<Long>> counts(List<QuotaKey> keys) {
-        return read(keys, log::get).thenApply(found -> keys.stream()
-                .map(key -> found.counts.getOrDefault(key.id(), 0L))
-                .toList());
+        return read(keys, log::get)
+                .thenApply(found -> keys.stream()
+                        .map(key -> found.counts.getOrDefault(key.id(), 0L))
+                        .toList());
     }
 
     /** Counts by id, at or after that index. */

@@ -35,8 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("cluster")
 class ConcurrencyOverThreeNodesTest {
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0" }]
             upstreams:
@@ -176,8 +175,10 @@ class ConcurrencyOverThreeNodesTest {
                         .join()
                         .stored())
                 .isTrue();
-        Await.until(() -> "the hold", () -> NODES.stream()
-                .allMatch(node -> node.limits().table("upstream/wide").isOnHold()));
+        Await.until(
+                () -> "the hold",
+                () -> NODES.stream()
+                        .allMatch(node -> node.limits().table("upstream/wide").isOnHold()));
         try (WireClient one = send(1, "/held/1", "");
                 WireClient two = send(2, "/held/2", "");
                 WireClient hasty = send(0, "/hasty", "")) {

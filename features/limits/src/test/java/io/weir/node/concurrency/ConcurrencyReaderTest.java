@@ -13,8 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConcurrencyReaderTest {
-    private static final String VALID =
-            """
+    private static final String VALID = """
             weir: 1
             listeners: [{ name: web, address: "127.0.0.1:8080" }]
             defaults: { plans: [{ name: gold, importance: critical }] }
@@ -26,10 +25,7 @@ class ConcurrencyReaderTest {
             """;
 
     @ParameterizedTest(name = "{1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             concurrency: adaptive | concurrency: 0           | upstreams[0].limits.concurrency | adaptive, or a whole number from 1
             concurrency: adaptive | queue: 5                 | upstreams[0].limits.queue       | no effect without concurrency
             concurrency: adaptive | concurrency: 1, wait: 0  | upstreams[0].limits.wait        | 100ms

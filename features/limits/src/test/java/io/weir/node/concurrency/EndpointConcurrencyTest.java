@@ -50,8 +50,7 @@ class EndpointConcurrencyTest {
     void start(@TempDir Path folder) {
         workers = List.of(worker("a"), worker("b"), worker("c"));
         cluster = InProcessCluster.of(2, folder, system -> nodes.add(new ClusterConcurrency(system)));
-        String document =
-                """
+        String document = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0" }]
             upstreams:
@@ -61,15 +60,14 @@ class EndpointConcurrencyTest {
               - { name: short, endpoints: ["%2$s"], limits: { endpoint-concurrency: 1, queue: 0, wait: 5m } }
               - { name: sticky, endpoints: [%1$s], sticky: { cookie: server }, limits: { endpoint-concurrency: 1, wait: 5m } }
             routes:
-            """
-                                .formatted(
-                                        workers.stream()
-                                                .map(worker -> '"' + worker.address() + '"')
-                                                .collect(Collectors.joining(", ")),
-                                        workers.get(0).address())
-                        + Stream.of("all", "down", "hasty", "short", "sticky")
-                                .map("  - { name: %1$s, match: { path: /%1$s/** }, to: %1$s }\n"::formatted)
-                                .collect(Collectors.joining());
+            """.formatted(
+                                workers.stream()
+                                        .map(worker -> '"' + worker.address() + '"')
+                                        .collect(Collectors.joining(", ")),
+                                workers.get(0).address())
+                + Stream.of("all", "down", "hasty", "short", "sticky")
+                        .map("  - { name: %1$s, match: { path: /%1$s/** }, to: %1$s }\n"::formatted)
+                        .collect(Collectors.joining());
         nodes.forEach(node -> gateways.add(
                 TestGateway.start(ports -> ConcurrencyOverThreeNodesTest.with(ports, node.limits()), document)));
     }
@@ -131,10 +129,13 @@ class EndpointConcurrencyTest {
             List<WireClient> waiting = IntStream.range(0, 12)
                     .mapToObj(i -> send(i % 2, path + "/short", ""))
                     .toList();
-            Await.until(() -> "jobs wait", () -> nodes.stream()
-                    .allMatch(node -> Objects.requireNonNull(node.counts().get("endpoint/" + upstream))
-                                    .queued()
-                            > 0));
+            Await.until(
+                    () -> "jobs wait",
+                    () -> nodes.stream()
+                            .allMatch(
+                                    node -> Objects.requireNonNull(node.counts().get("endpoint/" + upstream))
+                                                    .queued()
+                                            > 0));
             String free = finish(two, path + "/2/long");
             for (WireClient client : waiting) {
                 try (client) {
@@ -198,14 +199,12 @@ class EndpointConcurrencyTest {
     @ParameterizedTest
     @ValueSource(strings = {"replaced", "added", "drained", "unhealthy"})
     void aWaitingRequestFollowsChanges(String change) {
-        String document =
-                """
+        String document = """
     weir: 1
     listeners: [{ name: public, address: "127.0.0.1:0" }]
     upstreams: [{ name: %1$s, endpoints: [%%s], sticky: { cookie: server }, limits: { endpoint-concurrency: 1, wait: 5m } }]
     routes: [{ name: all, to: %1$s }]
-    """
-                        .formatted(change);
+    """.formatted(change);
         String a = '"' + workers.get(0).address() + '"';
         String b = '"' + workers.get(1).address() + '"';
         String path = "/" + change + "/long";
@@ -239,8 +238,7 @@ class EndpointConcurrencyTest {
 
     @Test
     void theLimitOfARemovedUpstreamIsNoLongerReported(@TempDir Path folder) {
-        String document =
-                """
+        String document = """
     weir: 1
     listeners: [{ name: public, address: "127.0.0.1:0" }]
     upstreams: [{ name: %1$s, endpoints: ["%2$s"], limits: { endpoint-concurrency: 1, wait: 5m } }]

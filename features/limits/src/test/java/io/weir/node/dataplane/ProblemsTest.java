@@ -26,8 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class ProblemsTest {
-    private static final String ROUTES =
-            """
+    private static final String ROUTES = """
               - { name: orders, match: { path: "/orders", methods: [GET, DELETE] }, respond: { body: ok } }
               - { name: limited, match: { path: "/limited" }, policies: [limit], respond: { body: ok } }
             policies:
@@ -85,8 +84,11 @@ final class ProblemsTest {
                 assertThat(response.field("Connection")).contains("close");
                 assertThat(client.isAtItsEnd()).isTrue();
             }
-            Await.until(() -> "recorded: " + gateway.ended(), () -> gateway.ended().stream()
-                    .anyMatch(ended -> ended.requestId().equals(id) && expected.endsWith("" + ended.problem())));
+            Await.until(
+                    () -> "recorded: " + gateway.ended(),
+                    () -> gateway.ended().stream()
+                            .anyMatch(
+                                    ended -> ended.requestId().equals(id) && expected.endsWith("" + ended.problem())));
         }
     }
 

@@ -133,11 +133,7 @@ class BodyCostTest {
 
     /** A {@code ;} separates events. Each response has 1000 tokens of input and 50 of output. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
     model-tokens | {'usage': {'prompt_tokens': 1000, 'completion_tokens': 50, 'total_tokens': 1050, 'prompt_tokens_details': {'cached_tokens': 900}}}
     model-tokens | {'usage': null}; {'choices': [], 'usage': {'prompt_tokens': 1000, 'completion_tokens': 50, 'total_tokens': 1050}}; [DONE]
     model-tokens | {'usage': {'input_tokens': 1000, 'output_tokens': 50, 'total_tokens': 1050}}

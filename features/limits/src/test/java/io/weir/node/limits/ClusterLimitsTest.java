@@ -285,8 +285,9 @@ class ClusterLimitsTest {
     }
 
     private static void awaitOwner(List<ClusterLimits> nodes, String key, Policy.RateLimit policy) {
-        Await.until(() -> "an owner of " + key, () -> !owner(nodes.get(0), key, policy)
-                .isEmpty());
+        Await.until(
+                () -> "an owner of " + key,
+                () -> !owner(nodes.get(0), key, policy).isEmpty());
     }
 
     private static int members(InProcessCluster cluster) {

@@ -262,9 +262,12 @@ final class LimitPoliciesOverThreeNodesTest {
                     nodes.use("kept", "key: header:X-A, quota: { requests: 300, per: day, credit: 10% }");
             nodes.limits.forEach(node -> node.keepCredit(List.of(policy)));
             List<HeldCredit.Part> full = List.of(new HeldCredit.Part("quota", "kept", 10.0 / 300, 10.0 / 300));
-            Await.until(() -> "credit without a request", () -> IntStream.range(0, 3)
-                    .allMatch(node ->
-                            HeldCredit.of(nodes.cluster.system(node)).list().equals(full)));
+            Await.until(
+                    () -> "credit without a request",
+                    () -> IntStream.range(0, 3)
+                            .allMatch(node -> HeldCredit.of(nodes.cluster.system(node))
+                                    .list()
+                                    .equals(full)));
             assertThat(holdings(nodes))
                     .as("for today and tomorrow")
                     .hasSize(3)

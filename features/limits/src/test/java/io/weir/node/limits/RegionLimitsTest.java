@@ -25,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
 class RegionLimitsTest {
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             weir: 1
             defaults: { scope: region }
             upstreams: [{ name: u, endpoints: ["127.0.0.1:1"], limits: { concurrency: 1, queue: 0, wait: 1m } }]

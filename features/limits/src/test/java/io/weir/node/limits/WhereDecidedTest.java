@@ -19,11 +19,7 @@ final class WhereDecidedTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             rate: 600/m                      |  1 |   9 | 600 | locally, because this node owns all keys.
             rate: 100/s                      | 20 | 128 |  75 | locally, on credit, while this node has steady traffic.
             rate: 10/s, burst: 20            |  4 |   9 |  20 | on credit, while this node has steady traffic.
@@ -43,11 +39,7 @@ final class WhereDecidedTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             requests: 3000              | 3 | false |      0 | locally, from this node's counts and its credit.
             requests: 2999              | 3 | false |      0 | log: credit on 3 nodes needs a quota of at least 3000, or the field credit.
             requests: 1000000           | 5 | true  | 989999 | locally, from rounded counts and credit, while this node has steady traffic.

@@ -96,12 +96,16 @@ class ClusterStateTest {
         result(nodes.get(1).of(policy).reserve("k", 1, 1_000, Instant.MAX))
                 .orElseThrow()
                 .settle(1);
-        Await.until(() -> "a third of the credit", () -> HeldCredit.of(cluster.system(1))
-                .list()
-                .contains(new HeldCredit.Part("budget", "standing", 0.03, 0.03)));
+        Await.until(
+                () -> "a third of the credit",
+                () -> HeldCredit.of(cluster.system(1))
+                        .list()
+                        .contains(new HeldCredit.Part("budget", "standing", 0.03, 0.03)));
 
-        Await.until(() -> "all the rest", () -> result(nodes.get(0).of(policy).reserve("k", 999, 1_000, Instant.MAX))
-                .isPresent());
+        Await.until(
+                () -> "all the rest",
+                () -> result(nodes.get(0).of(policy).reserve("k", 999, 1_000, Instant.MAX))
+                        .isPresent());
     }
 
     private Instant inAnHour() {

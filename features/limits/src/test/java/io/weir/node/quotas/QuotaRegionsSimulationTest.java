@@ -392,8 +392,10 @@ final class QuotaRegionsSimulationTest {
 
         /** Schedules the requests of the next second. */
         void send(Predicate<Node> where, int perNode, LongSupplier keys) {
-            nodes.stream().filter(where).forEach(node -> random.longs(perNode, 0, 1_000 * MS)
-                    .forEach(nanos -> node.after(nanos, () -> node.request(keys.getAsLong()))));
+            nodes.stream()
+                    .filter(where)
+                    .forEach(node -> random.longs(perNode, 0, 1_000 * MS)
+                            .forEach(nanos -> node.after(nanos, () -> node.request(keys.getAsLong()))));
         }
 
         void join() {
@@ -437,8 +439,8 @@ final class QuotaRegionsSimulationTest {
         void configure(long nextLimit, double nextCredit) {
             limit = nextLimit;
             credit = nextCredit;
-            nodes.forEach(
-                    node -> links.send(node.region, () -> node.after(random.nextLong(2_000 * MS), node::configure)));
+            nodes.forEach(node ->
+                    links.send(node.region, () -> node.after(random.nextLong(2_000 * MS), node::configure)));
         }
 
         void changeMembers() {

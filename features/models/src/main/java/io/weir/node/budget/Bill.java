@@ -38,7 +38,10 @@ final class Bill {
     long writtenLimit;
 
     /** @param cost null if the amount is the cost */
-    private record Hold(ClusterState.Reservation reservation, long amount, @Nullable Function<Usage, Charge> cost) {}
+    private record Hold(
+            ClusterState.Reservation reservation,
+            long amount,
+            @Nullable Function<Usage, Charge> cost) {}
 
     /** @param subject the model, or the tool as in {@link Spending} */
     Bill(CoreContext exchange, BudgetCounters counters, @Nullable ModelRequest request, String subject) {

@@ -27,9 +27,10 @@ record BudgetDirectory(ConfigService config, StoredConsumers stored) {
 
     /** A stored consumer replaces a configured one of its name. */
     Optional<Consumer> consumer(String name) {
-        return stored.find(name).or(() -> live().consumers().stream()
-                .filter(one -> one.name().equals(name))
-                .findFirst());
+        return stored.find(name)
+                .or(() -> live().consumers().stream()
+                        .filter(one -> one.name().equals(name))
+                        .findFirst());
     }
 
     /** The plan of the consumer in a key, if there is such a consumer. */

@@ -50,12 +50,11 @@ record BudgetKey(String id, String text, String plan) {
         List<byte[]> parts = new ArrayList<>(keys.size());
         StringJoiner text = new StringJoiner(",");
         for (RequestKey key : keys) {
-            String value =
-                    switch (key.kind()) {
-                        case CONSUMER -> consumer.name();
-                        case GROUP, METADATA -> KeyReader.team(key, consumer);
-                        default -> null;
-                    };
+            String value = switch (key.kind()) {
+                case CONSUMER -> consumer.name();
+                case GROUP, METADATA -> KeyReader.team(key, consumer);
+                default -> null;
+            };
             if (value == null) {
                 return Optional.empty();
             }

@@ -103,11 +103,16 @@ record BudgetList(BudgetDirectory directory, Budgets budgets, BudgetStatus statu
                         policy.amounts().containsKey(key.text())
                                 || !key.text().isEmpty() && !policy.keys().contains(RequestKey.CONSUMER)));
         for (ConsumerPlan consumer : consumers) {
-            directory.policies(consumer.plan()).forEach(policy -> BudgetKey.ofConsumer(policy.keys(), consumer)
-                    .ifPresent(key -> add.accept(policy, key)));
+            directory
+                    .policies(consumer.plan())
+                    .forEach(policy ->
+                            BudgetKey.ofConsumer(policy.keys(), consumer).ifPresent(key -> add.accept(policy, key)));
         }
-        directory.policies().forEach(policy -> namedKeys(policy)
-                .forEach(text -> add.accept(policy, BudgetKey.of(text.getBytes(StandardCharsets.UTF_8), text, ""))));
+        directory
+                .policies()
+                .forEach(policy -> namedKeys(policy)
+                        .forEach(text ->
+                                add.accept(policy, BudgetKey.of(text.getBytes(StandardCharsets.UTF_8), text, ""))));
         return entries.values().stream()
                 .filter(entry -> wanted.test(entry.policy.name()))
                 .toList();

@@ -142,9 +142,10 @@ public final class BudgetModule implements NodeModule {
         if (route.policies().contains(Plan.POLICY)) {
             // The budgets of plans apply where a route has prices.
             for (Plan plan : gateway.configuration().plans()) {
-                BudgetPolicy.of(plan).ifPresent(budget -> terms(budget, ofRoute)
-                        .ifPresent(terms -> limits.add(
-                                ofPlan(plan.name(), budget, () -> new BudgetFilter(budget, terms, route, gateway)))));
+                BudgetPolicy.of(plan)
+                        .ifPresent(budget -> terms(budget, ofRoute)
+                                .ifPresent(terms -> limits.add(ofPlan(
+                                        plan.name(), budget, () -> new BudgetFilter(budget, terms, route, gateway)))));
             }
         }
         return limits;

@@ -106,16 +106,18 @@ final class BudgetStatus {
     }
 
     CompletionStage<List<Finding>> findings() {
-        return ofAllNodes().thenApply(notices -> Stream.concat(
-                        notices.usedUp.stream()
-                                .collect(Collectors.groupingBy(
-                                        one -> one.budget.policy(), TreeMap::new, Collectors.toList()))
-                                .values()
-                                .stream()
-                                .map(this::finding),
-                        notices.warnings.stream()
-                                .map(one -> new Finding(Finding.WARNING, "model", one.model(), one.text(), "", "")))
-                .toList());
+        return ofAllNodes()
+                .thenApply(notices -> Stream.concat(
+                                notices.usedUp.stream()
+                                        .collect(Collectors.groupingBy(
+                                                one -> one.budget.policy(), TreeMap::new, Collectors.toList()))
+                                        .values()
+                                        .stream()
+                                        .map(this::finding),
+                                notices.warnings.stream()
+                                        .map(one ->
+                                                new Finding(Finding.WARNING, "model", one.model(), one.text(), "", "")))
+                        .toList());
     }
 
     /** It is critical if it stops everybody. */

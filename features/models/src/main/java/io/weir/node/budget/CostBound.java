@@ -27,8 +27,7 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded, bool
 
     private static final int TOOL_TOKENS = 1024;
 
-    private static final Set<String> PLAIN_FIELDS = words(
-            """
+    private static final Set<String> PLAIN_FIELDS = words("""
             cache_control dimensions echo encoding_format frequency_penalty function_call functions include input instructions logit_bias
             logprobs messages metadata min_p model n best_of output_config output_format parallel_tool_calls presence_penalty
             prompt_cache_key prompt_cache_options prompt_cache_retention reasoning reasoning_effort repetition_penalty response_format
@@ -53,8 +52,7 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded, bool
     private static final Set<String> TOOL_FIELDS = words(
             "tools functions response_format output_config output_format text generationConfig generation_config");
 
-    private static final Set<String> PLAIN_PARTS = words(
-            """
+    private static final Set<String> PLAIN_PARTS = words("""
             text input_text output_text refusal message function_call function_call_output custom_tool_call custom_tool_call_output
             tool_use tool_result thinking redacted_thinking search_result apply_patch_call apply_patch_call_output
             local_shell_call local_shell_call_output shell_call shell_call_output local tool_reference
@@ -62,8 +60,7 @@ record CostBound(ModelRequest request, long amount, List<String> unbounded, bool
             thought functionCall functionResponse function_response""");
 
     /** Input whose tokens are not in the body, but within the model's context. */
-    private static final Set<String> HIDDEN_INPUT = words(
-            """
+    private static final Set<String> HIDDEN_INPUT = words("""
             image image_url input_image images file file_url input_file document reasoning item_reference previous_response_id
             conversation thread compaction cachedContent cached_content inlineData inline_data fileData file_data thoughtSignature
             thought_signature""");

@@ -178,9 +178,14 @@ final class PriceReader {
     static Map<String, Long> amounts(
             MappingReader fields, String field, String expected, BiFunction<String, ConfigLocation, String> check) {
         Map<String, Long> amounts = new HashMap<>();
-        fields.typedPairs(field, expected, ValueTypes.MONEY, (name, text, place) -> Money.parse(text)
-                .ifPresentOrElse(amount -> amounts.put(check.apply(name, place), amount), () -> fields.mistakes()
-                        .add(place, "is not an amount", Money.EXPECTED)));
+        fields.typedPairs(
+                field,
+                expected,
+                ValueTypes.MONEY,
+                (name, text, place) -> Money.parse(text)
+                        .ifPresentOrElse(
+                                amount -> amounts.put(check.apply(name, place), amount),
+                                () -> fields.mistakes().add(place, "is not an amount", Money.EXPECTED)));
         return Map.copyOf(amounts);
     }
 

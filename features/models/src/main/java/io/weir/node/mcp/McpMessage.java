@@ -34,7 +34,11 @@ import org.jspecify.annotations.Nullable;
  * @param problem null if the message is valid
  */
 record McpMessage(
-        @Nullable JsonNode id, String method, @Nullable String name, boolean claimsAnswer, @Nullable Problem problem) {
+        @Nullable JsonNode id,
+        String method,
+        @Nullable String name,
+        boolean claimsAnswer,
+        @Nullable Problem problem) {
     static final String CALL = "tools/call";
     static final String LIST = "tools/list";
     static final Problem INVALID = Problem.of(400, "mcp-request", "Invalid MCP request");

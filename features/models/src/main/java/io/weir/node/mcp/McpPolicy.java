@@ -47,9 +47,10 @@ public record McpPolicy(
                         .value(
                                 "resource",
                                 ValueTypes.URL.parsedBy(
-                                        text -> ServerUrls.secure(text).filter(url -> PLAIN_PATH
-                                                .matcher(url.getRawPath())
-                                                .matches()),
+                                        text -> ServerUrls.secure(text)
+                                                .filter(url -> PLAIN_PATH
+                                                        .matcher(url.getRawPath())
+                                                        .matches()),
                                         ServerUrls.SECURE + ", whose path has only letters, digits and -._~")),
                 fields.about(
                                 "Where clients log in.",

@@ -66,8 +66,9 @@ public record ModelsPolicy(
 
     /** The first provider of {@code *}, if it has a path of its own. That is then also where it lists its models. */
     Optional<Provider> movedCatchAll() {
-        return routes.values().getOrDefault("*", List.of()).stream().findFirst().filter(provider -> provider.basePath()
-                .isPresent());
+        return routes.values().getOrDefault("*", List.of()).stream()
+                .findFirst()
+                .filter(provider -> provider.basePath().isPresent());
     }
 
     /** The models that the policy names. The caller may not be allowed all of them. */

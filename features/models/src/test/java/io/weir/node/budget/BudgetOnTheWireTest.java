@@ -47,8 +47,7 @@ class BudgetOnTheWireTest {
     private static final String ASK = "{'model':'m','max_tokens':100}";
     private static final long RESERVED = 1198;
     private static final String USAGE = "{'usage':{'prompt_tokens':20,'completion_tokens':50}}";
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0" }]
             upstreams: [{ name: a, endpoints: ["%s"] }, { name: b, endpoints: ["%s"] }]
@@ -115,16 +114,13 @@ class BudgetOnTheWireTest {
     private void awaitCharged(long amount) {
         Supplier<ClusterState.Sum> sum =
                 () -> state.sum("r", Instant.MAX).toCompletableFuture().join();
-        Await.until(() -> amount + " charged, not " + sum.get(), () -> sum.get()
-                .equals(new ClusterState.Sum(amount, amount, 0)));
+        Await.until(
+                () -> amount + " charged, not " + sum.get(),
+                () -> sum.get().equals(new ClusterState.Sum(amount, amount, 0)));
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             /chat/completions | {'usage':{'prompt_tokens':20,'completion_tokens':5,'prompt_tokens_details':{'cached_tokens':10}}}      | 65
             /chat/completions | {'usage':{'prompt_tokens':20,'completion_tokens':5,'total_tokens':30}}                                | 120
             /chat/completions | data: {'usage':null}~data: {'choices':[],'usage':{'prompt_tokens':20,'completion_tokens':5}}~          | 70
@@ -181,11 +177,7 @@ class BudgetOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             application/json  | data: {}~data: {'choices':[],'usage':{'prompt_tokens':20,'completion_tokens':5}}~ | data: {}~ | 70
             text/plain        | data: {}~data: {'error':'busy'}~ | data: {}~data: {'error':'busy'}~ | 1215
             text/event-stream | data: null~data: [DONE]~ | {'usage':{'prompt_tokens':20,'completion_tokens':50}} | 2255
@@ -362,11 +354,7 @@ class BudgetOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     {'model':'m'}                   | 4096 | 1
                     {'model':'m'}                   | 4095 | 0
                     {'model':'m','max_tokens':4096} | 4096 | 0
@@ -466,11 +454,7 @@ class BudgetOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             200 | 200 | : wait~data: {'type':'message_start','message':{'usage':{'input_tokens':9}}}~data: {'type':'error','error':{'type':'overloaded_error'}}~
             200 | 200 | data: {'error':{'type':'invalid_request_error','code':'rate_limit_exceeded'}}~
             200 | 200 | data:~data: {'error':{'type':'invalid_request_error','code':'server_is_overloaded'}}~
@@ -638,10 +622,7 @@ class BudgetOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             balance: 0.01,   | balance: 0.0000001,   | at most 12 digits before the point and 6 after it
             balance: 0.01,   | balance: 1, per: day, | cannot be combined with amount, per and zone
             cached-input     | cached                | cached-input

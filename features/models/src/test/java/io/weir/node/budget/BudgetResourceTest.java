@@ -28,8 +28,7 @@ import org.junit.jupiter.api.Test;
 /** The results of {@code /v1/budgets}, of top-ups, and of the budgets' part in the status. */
 @Tag("wire")
 class BudgetResourceTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             defaults: { currency: CHF }
             upstreams: [{ name: a, endpoints: ["127.0.0.1:1"] }]

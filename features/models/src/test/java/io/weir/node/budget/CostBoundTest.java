@@ -56,11 +56,7 @@ class CostBoundTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             CHAT       | { 'model' : 'm' }                                       | 50  | { 'model' : 'm','max_completion_tokens':50 }
             CHAT       | {'max_completion_tokens': null ,'model':'m','n':3}      | 150 | {'max_completion_tokens': 50 ,'model':'m','n':3}
             CHAT       | {'model':'m','max_tokens':9,'max_completion_tokens':7}  | 9   | {'model':'m','max_tokens':9,'max_completion_tokens':7}
@@ -83,11 +79,7 @@ class CostBoundTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             CHAT      | 'messages':[{'role':'user','content':[{'type':'text','text':'a'}]}],'modalities':['text']   |                      |
             CHAT      | 'tools':[{'type':'function','function':{'parameters':{'type':'object'}}}]                  |                      |
             CHAT      | 'messages':[{'role':'user','content':[{'type':'image_url','image_url':{'url':'x'}}]}]      | image_url            |
@@ -175,11 +167,7 @@ class CostBoundTest {
 
     /** The body has 100 bytes, so that the input is 228 tokens, and the output 10. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             'user':''                  |                                                              | 328
             'user':''                  | long-context: [{ above: 227, input: 2, cache-write: 2, output: 20 }] | 656
             'user':''                  | long-context: [{ above: 228, input: 2, output: 20 }]         | 328
@@ -230,11 +218,7 @@ class CostBoundTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             IMAGE         | 'n':2,'quality':'hd'  | per-image: { 'hd/*': 0.12, '*': 0.04 }       | 240000 | true
             IMAGE         | 'n':1                 | per-image: { '*': 0.25 }, input: 5, output: 40 | 250095 | false
             IMAGE         | 'n':1                 | per-image: { '*': 0.25 }, input: 5, output: 40, max-input: 1000 | 250095 | false
@@ -304,11 +288,7 @@ class CostBoundTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             GEMINI | 'contents':[]                                                  | 30
             GEMINI | 'contents':[],'generationConfig':{'responseModalities':[]}     | 30
             GEMINI | 'contents':[],'generationConfig':{'responseModalities':['TEXT']} | 2

@@ -27,8 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Each customer may send 5 requests, and all together 20. The budgets cover 5 requests too. */
 @Tag("wire")
 class SharedLimitsTest {
-    private static final String CONFIG =
-            """
+    private static final String CONFIG = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0" }]
             upstreams: [{ name: a, endpoints: ["%s"] }, { name: b, endpoints: ["%1$s"] }]
@@ -101,10 +100,7 @@ class SharedLimitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             route               | rate: 5/h
             team                | rate: 5/h
             address             | rate: 5/h

@@ -21,8 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class UsageShapesTest {
     /** Token by token: input 3 millionths, cached 0.3, written 3.75 or 6, audio 40, image 10; output 15, audio 80, image 40. */
-    private static final BudgetPolicy TERMS = Terms.of(
-            """
+    private static final BudgetPolicy TERMS = Terms.of("""
             free-usage: [harmless_units], prices: { big: { input: 30, output: 150 }, bare: { input: 3, output: 15 },
               m: { input: 3, cached-input: 0.3, output: 15, audio-input: 40, audio-output: 80, image-input: 10, image-output: 40,
                 long-context: [{ above: 200000, input: 6, cached-input: 0.6, output: 22.5 }],
@@ -53,11 +52,7 @@ class UsageShapesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             OpenAI, cache and reasoning | CHAT | 3420 | {'usage':{'prompt_tokens':1000,'completion_tokens':100,'total_tokens':1100,'prompt_tokens_details':{'cached_tokens':400,'audio_tokens':0},'completion_tokens_details':{'reasoning_tokens':60,'rejected_prediction_tokens':5}},'service_tier':'default'}
             OpenAI, priority | CHAT | 9000 | {'service_tier':'priority','usage':{'prompt_tokens':1000,'completion_tokens':100}}
             OpenAI, flex in a stream | CHAT | 2250 | {'service_tier':'flex','choices':[{'delta':{'content':'a'}}],'usage':null}~{'choices':[],'usage':{'prompt_tokens':1000,'completion_tokens':100}}~[DONE]~
@@ -134,11 +129,7 @@ class UsageShapesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             'video_seconds':2.5                                                     | unknown field video_seconds
             'server_tool_use':{'web_search_requests':1}                             | unknown field server_tool_use.web_search_requests
             'extra':[{'units':'3'}]                                                 | unknown field extra.units
@@ -157,11 +148,7 @@ class UsageShapesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             true  | {'type':'error','error':{'type':'overloaded_error'}}~
             true  | {'type':'message_start','message':{'usage':{'input_tokens':9}}}~{'type':'ping'}~{'type':'error','error':{}}~
             true  | {'type':'response.created','response':{'error':null}}~{'type':'error','code':'server_error','message':'a'}~
@@ -188,11 +175,7 @@ class UsageShapesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             false | {'type':'response.created','response':{'usage':{'output_tokens':0}}}~{'type':'response.output_text.delta'}~
             true  | {'type':'response.created','response':{'usage':{}}}~{'type':'response.completed','response':{'usage':{'output_tokens':5}}}~
             false | {'choices':[{'text':'a'}],'usage':{'completion_tokens':1}}~{'choices':[{'text':'b'}]}~[DONE]~

@@ -18,11 +18,7 @@ class McpMessageTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             'id':1,'method':'tools/call','params':{'arguments':{'name':'x','Name':[]},'name':'a'} | tools/call | a  | true
             'params':{'n\\u0061me':'\\u0061'},'method':'tools\\/call','id':'x'                    | tools/call | a  | true
             'method':'tools/call','params':{'name':'a'}                                           | tools/call | a  | false
@@ -39,11 +35,7 @@ class McpMessageTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             'method':'ping','method':'tools/call'                           | twice
             'method':'tools/call','params':{'name':'a','n\\u0061me':'b'}    | twice
             'method':'ping'}{'method':'tools/call'                          | Line 1

@@ -47,8 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("wire")
 class McpTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0" }]
             upstreams: [{ name: server, endpoints: ["%s"] }]
@@ -205,10 +204,7 @@ class McpTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             POST | application/json                 | Mcp-Name: get-other               | 400 | -32020
             POST | application/json                 | Mcp_Name: get-other               | 400 | -32020
             POST | application/json                 | Mcp-Name: get;Mcp-Name: get       | 400 | -32020
@@ -290,10 +286,12 @@ class McpTest {
                 .mapToObj(i -> "{'name':'" + (i % 2 == 0 ? "get" : "set") + i + "','title':'" + "x".repeat(600) + "'}")
                 .collect(Collectors.joining(","));
         respond(EVENTS, quoted("data: {'result':{'tools':[" + tools + "]}}\n\n").repeat(2));
-        assertThat(post(LIST).body().split("\n\n", 0)).hasSize(2).allSatisfy(event -> assertThat(
-                        json(event.substring("data: ".length())).findValuesAsText("name"))
-                .hasSize(100)
-                .allMatch(name -> name.startsWith("get")));
+        assertThat(post(LIST).body().split("\n\n", 0))
+                .hasSize(2)
+                .allSatisfy(event -> assertThat(
+                                json(event.substring("data: ".length())).findValuesAsText("name"))
+                        .hasSize(100)
+                        .allMatch(name -> name.startsWith("get")));
     }
 
     @Test
@@ -358,8 +356,7 @@ class McpTest {
                         "exp",
                         Instant.now().getEpochSecond() + 600)));
         token.sign(new MACSigner(secret));
-        String document =
-                """
+        String document = """
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:0" }]
                 upstreams: [{ name: server, endpoints: ["%s"] }]
@@ -395,8 +392,7 @@ class McpTest {
 
     @Test
     void takesTheLoginFromTheOtherPolicies() {
-        String document =
-                """
+        String document = """
                 weir: 1
                 defaults: { authorize: deny }
                 listeners: [{ name: public, address: "127.0.0.1:0" }]
@@ -432,11 +428,7 @@ class McpTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             authorize: { cel: "mcp.tool == 'a'" }                              | p      | an mcp policy as well
             rate-limit: { key: [address, mcp-tool], rate: 1/s }                | p      | an mcp policy as well
             concurrency: { key: "mcp-method:ping", max: 1 }                    | p      | an mcp policy as well
@@ -447,8 +439,7 @@ class McpTest {
             mcp: { resource: "https://a.example/a?b" }                         | p      | without user, fragment or query
             """)
     void rejectsConfigurationsThatCannotWork(String policy, String names, String message) {
-        String document =
-                """
+        String document = """
                 weir: 1
                 upstreams: [{ name: u, endpoints: [] }]
                 policies: [{ name: mcp, mcp: {} }, { name: p, %s }]

@@ -28,8 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 class QuestionsTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0" }]
             upstreams: [{ name: server, endpoints: ["%s"] }]

@@ -22,8 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 class ModelAccessTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             defaults: { currency: EUR }
             listeners: [{ name: public, address: "127.0.0.1:0" }]
@@ -82,10 +81,7 @@ class ModelAccessTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             providers, prices | ann | cheap
             providers, prices | bob | cheap dear vendor/1
             providers, prices | cy  | cheap dear vendor/2
@@ -147,11 +143,7 @@ class ModelAccessTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             403 | 'models':['cheap','dear']
             403 | 'fallbacks':[{'model':'dear'}]
             403 | 'fallbacks':[{'cheap':['dear']}]

@@ -120,8 +120,10 @@ final class BillReader {
             }
         }
         for (Ledger.Head earlier : ledger.closed().subMap(first, tariff.month()).values()) {
-            names.read(Ledger.TABLE, earlier.lines(), (key, row) -> of.apply(key)
-                    .billed(earlier.bill().month(), Ledger.linesOf(row)));
+            names.read(
+                    Ledger.TABLE,
+                    earlier.lines(),
+                    (key, row) -> of.apply(key).billed(earlier.bill().month(), Ledger.linesOf(row)));
         }
         return all;
     }

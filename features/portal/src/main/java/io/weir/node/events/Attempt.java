@@ -33,12 +33,11 @@ record Attempt(Kind kind, String problem, long notBeforeMillis) {
         if (reply.status() / 100 == 2) {
             return new Attempt(Kind.ACCEPTED, "", 0);
         }
-        Kind kind =
-                switch (reply.status()) {
-                    case 410 -> Kind.GONE;
-                    case 429, 502, 503, 504 -> Kind.UNAVAILABLE;
-                    default -> Kind.REJECTED;
-                };
+        Kind kind = switch (reply.status()) {
+            case 410 -> Kind.GONE;
+            case 429, 502, 503, 504 -> Kind.UNAVAILABLE;
+            default -> Kind.REJECTED;
+        };
         long seconds = reply.fields().getOrDefault("retry-after", List.of()).stream()
                 .mapToLong(value -> seconds(value.strip(), nowMillis / 1000))
                 .max()

@@ -118,9 +118,10 @@ public final class ClusterEvents {
         Instant next = consumers.announce(snapshot.document().consumers(), now);
         more |= feed.advance(receivers, now);
         queues.keySet().retainAll(receivers.stream().map(Webhook::name).toList());
-        receivers.stream().filter(receiver -> receiver.url().isPresent()).forEach(receiver -> queues.computeIfAbsent(
-                        receiver.name(), this::queue)
-                .wake());
+        receivers.stream()
+                .filter(receiver -> receiver.url().isPresent())
+                .forEach(receiver ->
+                        queues.computeIfAbsent(receiver.name(), this::queue).wake());
         if (cleanedRevision != snapshot.revision()) {
             ReceiverQueue.forgetOthers(log, receivers);
             cleanedRevision = snapshot.revision();
@@ -134,16 +135,20 @@ public final class ClusterEvents {
 
     private LeaderLoop queue(String name) {
         ReceiverQueue queue = new ReceiverQueue(name, log, sender, clock);
-        return new LeaderLoop(system, clock, "webhooks", () -> receivers().stream()
-                .filter(receiver ->
-                        receiver.name().equals(name) && receiver.url().isPresent())
-                .findFirst()
-                .map(queue::deliver)
-                .orElseGet(() -> {
-                    cleanedRevision = 0; // its last batch may have been written back
-                    feeding.wake();
-                    return Instant.MAX;
-                }));
+        return new LeaderLoop(
+                system,
+                clock,
+                "webhooks",
+                () -> receivers().stream()
+                        .filter(receiver ->
+                                receiver.name().equals(name) && receiver.url().isPresent())
+                        .findFirst()
+                        .map(queue::deliver)
+                        .orElseGet(() -> {
+                            cleanedRevision = 0; // its last batch may have been written back
+                            feeding.wake();
+                            return Instant.MAX;
+                        }));
     }
 
     public EventReports reports() {

@@ -107,11 +107,13 @@ final class EventControl implements EventReports {
     private CompletionStage<List<Delivery>> waiting(Webhook receiver) {
         String table = Delivery.table(receiver.name());
         return log.scan(table, Delivery.FIRST_RETRY, MAX_LISTED)
-                .thenCombine(log.scan(table, new byte[1], MAX_LISTED), (failed, first) -> Stream.concat(
-                                failed.stream().map(Delivery::of),
-                                first.stream().map(Delivery::of).filter(delivery -> delivery.dueMillis() == 0))
-                        .limit(MAX_LISTED)
-                        .toList());
+                .thenCombine(
+                        log.scan(table, new byte[1], MAX_LISTED),
+                        (failed, first) -> Stream.concat(
+                                        failed.stream().map(Delivery::of),
+                                        first.stream().map(Delivery::of).filter(delivery -> delivery.dueMillis() == 0))
+                                .limit(MAX_LISTED)
+                                .toList());
     }
 
     @Override

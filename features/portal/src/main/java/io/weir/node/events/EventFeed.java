@@ -105,14 +105,18 @@ final class EventFeed {
 
     /** @param after 0 for the oldest that are kept */
     CompletionStage<EventsReport> page(long after, int limit) {
-        return log.log().scan(TABLE, key(after + 1), limit).thenCompose(rows -> log.log()
-                .get(TABLE, List.of(HEAD))
-                .thenApply(head -> new EventsReport(
-                        rows.stream()
-                                .<Object>map(row -> Event.parse(row.value()))
-                                .toList(),
-                        Long.toString(rows.isEmpty() ? after : cursor(rows.get(rows.size() - 1))),
-                        after > 0 && after < Row.columns(head.rows().get(0).value(), 2)[1])));
+        return log.log()
+                .scan(TABLE, key(after + 1), limit)
+                .thenCompose(rows -> log.log()
+                        .get(TABLE, List.of(HEAD))
+                        .thenApply(head -> new EventsReport(
+                                rows.stream()
+                                        .<Object>map(row -> Event.parse(row.value()))
+                                        .toList(),
+                                Long.toString(rows.isEmpty() ? after : cursor(rows.get(rows.size() - 1))),
+                                after > 0
+                                        && after
+                                                < Row.columns(head.rows().get(0).value(), 2)[1])));
     }
 
     /** @param before 0 for the newest of all */

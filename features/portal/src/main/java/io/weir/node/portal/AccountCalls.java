@@ -63,17 +63,21 @@ final class AccountCalls {
                         .put("perSecond", plan.allowance().ratePerSecond())
                         .put("burst", plan.allowance().burst());
             }
-            plan.allowance().quota().ifPresent(quota -> json.putObject("quota")
-                    .put("requests", quota.requests())
-                    .put("per", EnumNames.of(quota.per())));
-            plan.price().ifPresent(price -> json.putObject("price")
-                    .put("fixed", Money.text(price.fixed()))
-                    .put("included", price.included())
-                    .put("unit", Money.text(price.unit()))
-                    .put("per", price.per()));
-            plan.budget().ifPresent(budget -> json.putObject("budget")
-                    .put("amount", Money.text(budget.amount()))
-                    .put("per", EnumNames.of(budget.period().per())));
+            plan.allowance()
+                    .quota()
+                    .ifPresent(quota -> json.putObject("quota")
+                            .put("requests", quota.requests())
+                            .put("per", EnumNames.of(quota.per())));
+            plan.price()
+                    .ifPresent(price -> json.putObject("price")
+                            .put("fixed", Money.text(price.fixed()))
+                            .put("included", price.included())
+                            .put("unit", Money.text(price.unit()))
+                            .put("per", price.per()));
+            plan.budget()
+                    .ifPresent(budget -> json.putObject("budget")
+                            .put("amount", Money.text(budget.amount()))
+                            .put("per", EnumNames.of(budget.period().per())));
         });
         return json;
     }

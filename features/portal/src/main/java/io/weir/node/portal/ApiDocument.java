@@ -126,10 +126,11 @@ final class ApiDocument {
                 .forEach(put);
         BiConsumer<String, List<FieldMatch>> required = (in, fields) -> fields.forEach(field -> {
             ObjectNode parameter = parameter(field.name(), in);
-            field.value().ifPresent(value -> parameter
-                    .withObjectProperty("schema")
-                    .putArray("enum")
-                    .add(value));
+            field.value()
+                    .ifPresent(value -> parameter
+                            .withObjectProperty("schema")
+                            .putArray("enum")
+                            .add(value));
             if (!source.has("openapi")) {
                 parameter.setAll((ObjectNode) parameter.remove("schema"));
             }
@@ -176,8 +177,8 @@ final class ApiDocument {
                             .put("type", schemas.typeText(Schemas.of(parameter)))
                             .put("description", parameter.path("description").asText()));
             Optional<Map.Entry<String, JsonNode>> body = body(operation);
-            body.ifPresent(
-                    content -> schemas.fields(content.getValue().path("schema")).forEach(field -> parameters
+            body.ifPresent(content -> schemas.fields(content.getValue().path("schema"))
+                    .forEach(field -> parameters
                             .addObject()
                             .put("name", field.name())
                             .put("in", "body")
@@ -319,8 +320,9 @@ final class ApiDocument {
                 .put("type", "apiKey")
                 .put("in", EnumNames.of(sent.place()))
                 .put("name", sent.name());
-        sent.scheme().ifPresent(word -> scheme.put("description", "The value begins with \"" + word + " \".")
-                .put("x-prefix", word + " "));
+        sent.scheme()
+                .ifPresent(word -> scheme.put("description", "The value begins with \"" + word + " \".")
+                        .put("x-prefix", word + " "));
         return scheme;
     }
 }

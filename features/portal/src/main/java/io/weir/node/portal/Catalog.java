@@ -156,9 +156,11 @@ final class Catalog {
 
     private Map<String, Set<String>> plansBy(Function<Plan, List<String>> opened) {
         Map<String, Set<String>> plans = new HashMap<>();
-        configuration.plans().forEach(plan -> opened.apply(plan)
-                .forEach(name ->
-                        plans.computeIfAbsent(name, any -> new HashSet<>()).add(plan.name())));
+        configuration
+                .plans()
+                .forEach(plan -> opened.apply(plan)
+                        .forEach(name -> plans.computeIfAbsent(name, any -> new HashSet<>())
+                                .add(plan.name())));
         return plans;
     }
 

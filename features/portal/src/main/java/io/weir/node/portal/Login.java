@@ -36,12 +36,11 @@ record Login(
      */
     static Optional<Login> of(Identity identity, String sessionIssuer, PortalPolicy portal) {
         Map<String, Object> claims = identity.claims();
-        String issuer =
-                switch (identity.method()) {
-                    case "oidc" -> sessionIssuer;
-                    case "jwt", "introspection" -> text(claims, "iss");
-                    default -> "";
-                };
+        String issuer = switch (identity.method()) {
+            case "oidc" -> sessionIssuer;
+            case "jwt", "introspection" -> text(claims, "iss");
+            default -> "";
+        };
         String subject = text(claims, "sub");
         // With a token that was issued to a customer's consumer, each account could open the next one.
         if (!isId(issuer) || !isId(subject) || Consumer.hasSignedUp(subject)) {

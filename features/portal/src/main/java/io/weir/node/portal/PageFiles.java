@@ -58,9 +58,11 @@ final class PageFiles {
 
     /** Blocks. */
     static Reply load(String path) {
-        return LOADED.computeIfAbsent(path, any -> read(OTHERS.getOrDefault(path, path.substring(1)), PAGE_POLICY)
-                .compressed()
-                .cacheable());
+        return LOADED.computeIfAbsent(
+                path,
+                any -> read(OTHERS.getOrDefault(path, path.substring(1)), PAGE_POLICY)
+                        .compressed()
+                        .cacheable());
     }
 
     /** The frame of the API reference, which can send requests to these origins only. Blocks. */

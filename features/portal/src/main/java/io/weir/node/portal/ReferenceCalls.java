@@ -56,14 +56,18 @@ final class ReferenceCalls {
 
     /** With what the page needs beside the OpenAPI files. */
     Reply outlines(Call call, String plan) {
-        return list(call, plan, "outlines", document -> document.outline(origins(call))
-                .put(
-                        "cors",
-                        CorsAdvice.of(
-                                        document.entries(),
-                                        origins(call),
-                                        call.site().origin())
-                                .orElse(null)));
+        return list(
+                call,
+                plan,
+                "outlines",
+                document -> document.outline(origins(call))
+                        .put(
+                                "cors",
+                                CorsAdvice.of(
+                                                document.entries(),
+                                                origins(call),
+                                                call.site().origin())
+                                        .orElse(null)));
     }
 
     private Reply list(Call call, String plan, String kind, Function<ApiDocument, ObjectNode> view) {
@@ -79,8 +83,9 @@ final class ReferenceCalls {
 
     Reply openApi(Call call, String plan, int index) {
         ApiDocument document = document(call, plan, index);
-        return kept.get(List.of(document, call.site()), key -> Reply.json(200, document.download(origins(call)))
-                .compressed());
+        return kept.get(
+                List.of(document, call.site()),
+                key -> Reply.json(200, document.download(origins(call))).compressed());
     }
 
     Reply frame(Call call, String plan, int index) {

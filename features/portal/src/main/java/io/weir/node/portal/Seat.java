@@ -48,8 +48,9 @@ record Seat(Account account, Team team, Team.Member me, boolean exists, boolean 
 
     private static Optional<Seat> joined(Login login, String name, PortalRows rows) {
         Team team = name.isEmpty() ? Team.NONE : Team.read(rows.team(name));
-        return team.find(login.id()).flatMap(me -> stored(name, rows)
-                .map(account -> new Seat(account, team, me.updatedBy(login), true, true)));
+        return team.find(login.id())
+                .flatMap(me ->
+                        stored(name, rows).map(account -> new Seat(account, team, me.updatedBy(login), true, true)));
     }
 
     private static Seat inCompany(Login login, PortalRows rows) {

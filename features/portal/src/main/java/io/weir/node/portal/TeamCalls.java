@@ -38,13 +38,15 @@ final class TeamCalls {
     Reply show(Seat seat) {
         ObjectNode json = Reply.object().put("name", seat.account().fact(Account.COMPANY));
         ArrayNode members = json.putArray("members");
-        seat.team().members().forEach(member -> members.addObject()
-                .put("id", member.id())
-                .put("name", member.name())
-                .put("email", member.email())
-                .put("role", Team.role(member.owner()))
-                .put("byClaim", member.byClaim())
-                .put("you", member.id().equals(seat.me().id())));
+        seat.team()
+                .members()
+                .forEach(member -> members.addObject()
+                        .put("id", member.id())
+                        .put("name", member.name())
+                        .put("email", member.email())
+                        .put("role", Team.role(member.owner()))
+                        .put("byClaim", member.byClaim())
+                        .put("you", member.id().equals(seat.me().id())));
         ArrayNode invitations = json.putArray("invitations");
         if (seat.me().owner()) {
             seat.team().open(accounts.now()).forEach(invitation -> invitations.add(view(invitation)));

@@ -67,11 +67,12 @@ final class UsageCalls {
         return done.thenCompose(before -> services.reports.history(consumer, from))
                 .thenApply(history -> {
                     ArrayNode days = json.putArray("days");
-                    history.days().forEach((day, counts) -> days.addObject()
-                            .put("day", day.toString())
-                            .put("requests", counts.requests())
-                            .put("denied", counts.denied())
-                            .put("errors", counts.errors()));
+                    history.days()
+                            .forEach((day, counts) -> days.addObject()
+                                    .put("day", day.toString())
+                                    .put("requests", counts.requests())
+                                    .put("denied", counts.denied())
+                                    .put("errors", counts.errors()));
                     ObjectNode lastUsed = json.putObject("lastUsed");
                     for (ApiKey key : account.consumer().apiKeys()) {
                         DailyUsage.KeyUse use = history.keys().get(key.id());
@@ -95,16 +96,18 @@ final class UsageCalls {
                         .put("month", statement.month().toString())
                         .put("closed", statement.closed())
                         .putArray("lines");
-                statement.lines().forEach(line -> lines.addObject()
-                        .put("plan", line.plan())
-                        .put("corrects", line.corrects())
-                        .put("days", line.days())
-                        .put("units", line.units())
-                        .put("included", line.included())
-                        .put("fixed", line.fixed())
-                        .put("usage", line.usage())
-                        .put("amount", line.amount())
-                        .put("currency", line.currency()));
+                statement
+                        .lines()
+                        .forEach(line -> lines.addObject()
+                                .put("plan", line.plan())
+                                .put("corrects", line.corrects())
+                                .put("days", line.days())
+                                .put("units", line.units())
+                                .put("included", line.included())
+                                .put("fixed", line.fixed())
+                                .put("usage", line.usage())
+                                .put("amount", line.amount())
+                                .put("currency", line.currency()));
             }
             return Reply.json(200, json);
         });

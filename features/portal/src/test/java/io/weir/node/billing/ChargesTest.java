@@ -30,8 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ChargesTest {
     private static final YearMonth APRIL = YearMonth.of(2027, 4);
     private static final YearMonth MAY = APRIL.plusMonths(1);
-    private static final String PLANS =
-            """
+    private static final String PLANS = """
             - { name: free, routes: r }
             - { name: metered, routes: r, price: { unit: 0.50, per: 1000 } }
             - { name: gold, routes: r, price: { fixed: 60, included: 3000, unit: 0.01 } }
@@ -44,18 +43,14 @@ class ChargesTest {
     private RevokedDays revoked = RevokedDays.NONE;
 
     static GatewayConfig config(String currency, String plans) {
-        return ConfigReader.read(
-                        """
+        return ConfigReader.read("""
                 weir: 1
                 defaults: { currency: %s }
                 policies: [{ name: k, authenticate: { any-of: [{ api-key: { header: K } }] } }]
                 routes: [{ name: r, match: { path: / }, policies: [k], respond: { status: 200 } }]
                 plans:
                 %s
-                """
-                                .formatted(currency, plans),
-                        "test.yaml")
-                .orThrow();
+                """.formatted(currency, plans), "test.yaml").orThrow();
     }
 
     private void change(LocalDate day, String next) {
@@ -94,15 +89,16 @@ class ChargesTest {
     }
 
     private static Stream<String> texts(List<Bill.Line> lines) {
-        return lines.stream().map(line -> "%s %dd %d/%d %s+%s=%s"
-                .formatted(
-                        line.plan(),
-                        line.days(),
-                        line.units(),
-                        line.included(),
-                        line.fixed(),
-                        line.usage(),
-                        line.amount()));
+        return lines.stream()
+                .map(line -> "%s %dd %d/%d %s+%s=%s"
+                        .formatted(
+                                line.plan(),
+                                line.days(),
+                                line.units(),
+                                line.included(),
+                                line.fixed(),
+                                line.usage(),
+                                line.amount()));
     }
 
     @Test

@@ -79,8 +79,7 @@ class ClusterBillsTest {
     /** More than two blocks. */
     private static final int MANY = 4_100;
 
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             defaults: { currency: EUR }
             webhooks: [{ name: list, events: bill.* }]
@@ -153,9 +152,11 @@ class ClusterBillsTest {
             List<ConsumerStore.Valid> all = Stream.of(lines)
                     .map(json -> store.validate(ConsumerJson.read(Ledger.key(json.replace('\'', '"')))))
                     .toList();
-            await(store.change(1, edits -> all.stream()
-                    .map(valid -> edits.put(valid.consumer(), valid.json(), false))
-                    .toList()));
+            await(store.change(
+                    1,
+                    edits -> all.stream()
+                            .map(valid -> edits.put(valid.consumer(), valid.json(), false))
+                            .toList()));
         }
 
         void delete(String name) {
@@ -345,8 +346,9 @@ class ClusterBillsTest {
                         List.of(),
                         List.of()));
         assertThat(node.lines(APRIL)).isEqualTo(april);
-        Await.until(() -> "the other lines are deleted", () -> unfinished.stream()
-                .allMatch(row -> node.log.get(Ledger.TABLE, row.key()).length == 0));
+        Await.until(
+                () -> "the other lines are deleted",
+                () -> unfinished.stream().allMatch(row -> node.log.get(Ledger.TABLE, row.key()).length == 0));
         assertThat(Await.result(
                         none -> "an event",
                         () -> await(node.events.reports().page(0, 10)).events(),

@@ -59,8 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init")
 @Tag("cluster")
 class ClusterEventsTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             webhooks:
               - { name: all, url: "http://localhost/all", secret: "env:SECRET" }
@@ -99,10 +98,11 @@ class ClusterEventsTest {
                     ForkJoinPool.commonPool());
             nodes.add(new Node(snapshots, events, store.observedBy(events.ofConsumers())));
         });
-        IntStream.range(0, 3).forEach(node -> ClusterLog.get(cluster.system(node))
-                .whenCaughtUp()
-                .toCompletableFuture()
-                .join());
+        IntStream.range(0, 3)
+                .forEach(node -> ClusterLog.get(cluster.system(node))
+                        .whenCaughtUp()
+                        .toCompletableFuture()
+                        .join());
         configure("{ name: old, api-keys: [{ sha256: " + Sha256.hex("old") + ", expires: "
                 + Instant.now().plusSeconds(3600).truncatedTo(ChronoUnit.SECONDS) + " }] }");
     }
@@ -249,16 +249,18 @@ class ClusterEventsTest {
     void anotherNodeDeliversWhatHasFailed() {
         down = true;
         store(1, "{'name':'late'}");
-        Await.until(() -> "a stored failure", () -> nodes.get(1)
-                .events
-                .reports()
-                .webhooks()
-                .toCompletableFuture()
-                .join()
-                .webhooks()
-                .get(0)
-                .problem()
-                .contains("500"));
+        Await.until(
+                () -> "a stored failure",
+                () -> nodes.get(1)
+                        .events
+                        .reports()
+                        .webhooks()
+                        .toCompletableFuture()
+                        .join()
+                        .webhooks()
+                        .get(0)
+                        .problem()
+                        .contains("500"));
         silenced = IntStream.range(0, 3)
                 .filter(node -> Members.of(cluster.system(node)).leads())
                 .findFirst()

@@ -17,8 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The 403 for a route of another plan names the right plans and the right portal. */
 @Tag("wire")
 class PlanErrorsTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0" }]
             policies:
@@ -33,10 +32,7 @@ class PlanErrorsTest {
             """;
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             path: /dev/**         | ''                           | gold, deal | plans gold, deal. See the plans at http://api.test:81/dev/#plans
             hosts: [dev.test]     | ''                           | gold       | plan gold. See the plans at http://dev.test:81/#plans
             hosts: ["*.dev.test"] | ''                           | gold       | It is part of the plan gold.

@@ -73,8 +73,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("cluster")
 class PortalTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0" }]
             upstreams: [{ name: u, endpoints: ["BACKEND"] }]
@@ -297,9 +296,11 @@ class PortalTest {
                 .isZero();
 
         call("ann", "PUT plan", "{'plan':'gold'}", 202);
-        operator.update(consumer, stored -> new Account(stored.orElseThrow())
-                        .approve("gold")
-                        .consumer())
+        operator.update(
+                        consumer,
+                        stored -> new Account(stored.orElseThrow())
+                                .approve("gold")
+                                .consumer())
                 .toCompletableFuture()
                 .join();
         assertThat(call("ann", "GET usage", "", 200).at("/quotas/0/left").asInt())
@@ -396,11 +397,7 @@ class PortalTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             PUT plan           | {'plan':'free','consumer':'x'} | 400
             PUT plan           | [                              | 400
             POST keys          | {'name':'<b>'}                 | 400
@@ -469,10 +466,7 @@ class PortalTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             [free, gold]        | [free, golt]         | offers "golt", which is not in plans
             [free, gold]        | []                   | the plans that customers may choose
             policies: [login]   | policies: [keys]     | the portal has no login

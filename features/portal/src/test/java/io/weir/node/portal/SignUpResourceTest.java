@@ -14,19 +14,14 @@ import org.junit.jupiter.api.Test;
 
 @Tag("wire")
 class SignUpResourceTest {
-    private static final String WAITING =
-            """
+    private static final String WAITING = """
             {"plan":"free","metadata":{"portal":{"issuer":"i","subject":"s","email":"a@example.com","requested":"gold"}}}""";
 
     @Test
     void anOperatorDecidesOnWhatTheyHaveSeen() throws Exception {
         FakeNode node = new FakeNode();
         try (AdminClient admin = AdminClient.of(node)) {
-            node.live = new ConfigService.Live(
-                    13,
-                    "",
-                    Configuration.of(
-                            """
+            node.live = new ConfigService.Live(13, "", Configuration.of("""
                     weir: 1
                     policies: [{ name: k, authenticate: { any-of: [{ api-key: { header: K } }] } }]
                     routes: [{ name: r, match: { path: / }, policies: [k], respond: { status: 200 } }]

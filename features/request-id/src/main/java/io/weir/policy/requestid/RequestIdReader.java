@@ -96,7 +96,8 @@ final class RequestIdReader {
     private static Optional<String> header(String text) {
         return text.equalsIgnoreCase(RequestIdPolicy.HEADER)
                 ? Optional.of(text)
-                : HeaderEditTarget.addableHeader(text).filter(name -> FREE.matcher(name.toLowerCase(Locale.ROOT))
-                        .matches());
+                : HeaderEditTarget.addableHeader(text)
+                        .filter(name ->
+                                FREE.matcher(name.toLowerCase(Locale.ROOT)).matches());
     }
 }

@@ -24,10 +24,7 @@ class RequestIdMistakesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             headers: { request: { set: { x-trace: a } } }                                         | other
             headers: { response: { remove: [X-Trace] } }                                          | other
             rewrite: { request: { headers: { rename: { X-A: X-Trace } } } }                       | other
@@ -37,16 +34,14 @@ class RequestIdMistakesTest {
             """)
     void rejectsAHeaderThatSomethingElseWrites(String other, String where) {
         String policies = where.equals("nothing") ? "[id]" : "[id, other]";
-        String mistakes = all(
-                """
+        String mistakes = all("""
                 weir: 1
                 upstreams: [{ name: u, endpoints: [a:1] }]
                 policies:
                   - { name: id, request-id: { header: X-Trace } }
                   - { name: other, %s }
                 routes: [{ name: r, match: { path: / }, policies: %s, to: u }]
-                """
-                        .formatted(other, policies));
+                """.formatted(other, policies));
         if (where.equals("fine")) {
             assertThat(mistakes).isEmpty();
         } else {
@@ -56,15 +51,12 @@ class RequestIdMistakesTest {
 
     @Test
     void rejectsAHeaderThatTheRouteItselfWrites() {
-        assertThat(
-                        all(
-                                """
+        assertThat(all("""
                         weir: 1
                         upstreams: [{ name: u, endpoints: [a:1] }]
                         policies: [{ name: id, request-id: { header: X-Trace } }]
                         routes: [{ name: r, match: { path: / }, policies: [id], to: u, request-headers: { add: { X-Trace: a } } }]
-                        """))
-                .contains("writes X-Trace");
+                        """)).contains("writes X-Trace");
     }
 
     private static String mistakes(String policy) {

@@ -19,8 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("wire")
 class RequestIdPolicyTest {
     private static TestGateway gateway(TestBackend backend, String policy) {
-        return TestGateway.start(
-                """
+        return TestGateway.start("""
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:0" }]
                 upstreams: [{ name: backend, endpoints: ["%s"] }]
@@ -30,15 +29,11 @@ class RequestIdPolicyTest {
                 routes:
                   - { name: r, match: { path: "/r/**" }, policies: [id], to: backend }
                   - { name: denied, match: { path: "/denied/**" }, policies: [nobody, id], to: backend }
-                """
-                        .formatted(backend.address(), policy));
+                """.formatted(backend.address(), policy));
     }
 
     @ParameterizedTest(name = "{0} with {1}: {2} has {3}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             { header: X-Correlation-Id }               | X-Correlation-Id: abc | X-Correlation-Id | abc
             { header: X-Correlation-Id }               | x-correlation-id: abc | X-Correlation-Id | abc
             { header: X-Correlation-Id }               | X-Request-Id: abc     | X-Correlation-Id | [0-9a-f]{32}

@@ -83,31 +83,28 @@ final class AlertText {
         Condition when = rule.when();
         String name = when.scope() == Scope.ALL ? "" : when.subject();
         String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
-        String page =
-                switch (when.scope()) {
-                    case ROUTE -> "routes/" + encoded;
-                    case API -> "routes?q=" + encoded + "%2F";
-                    case UPSTREAM -> "upstreams/" + encoded;
-                    case CONSUMER ->
-                        (when.signal() == Signal.SPEND || when.signal() == Signal.TOKENS
-                                        ? "spending?consumer="
-                                        : "consumers/")
-                                + encoded;
-                    case MODEL -> "spending?model=" + encoded;
-                    case POLICY -> "consumers?view=limits&policy=" + encoded;
-                    case CERTIFICATE -> "certificates?q=" + encoded;
-                    case ALL ->
-                        switch (when.signal()) {
-                            case LIMITED -> "consumers?view=limits";
-                            case UNHEALTHY -> "upstreams";
-                            case EXPIRY -> "certificates";
-                            case P50, P90, P95, P99 -> "usage?sort=p99";
-                            case SPEND, TOKENS -> "spending";
-                            case REQUESTS -> "usage";
-                            case STORAGE -> "nodes";
-                            case ERRORS, CLIENT_ERRORS, BURN, BUDGET -> "errors";
-                        };
+        String page = switch (when.scope()) {
+            case ROUTE -> "routes/" + encoded;
+            case API -> "routes?q=" + encoded + "%2F";
+            case UPSTREAM -> "upstreams/" + encoded;
+            case CONSUMER ->
+                (when.signal() == Signal.SPEND || when.signal() == Signal.TOKENS ? "spending?consumer=" : "consumers/")
+                        + encoded;
+            case MODEL -> "spending?model=" + encoded;
+            case POLICY -> "consumers?view=limits&policy=" + encoded;
+            case CERTIFICATE -> "certificates?q=" + encoded;
+            case ALL ->
+                switch (when.signal()) {
+                    case LIMITED -> "consumers?view=limits";
+                    case UNHEALTHY -> "upstreams";
+                    case EXPIRY -> "certificates";
+                    case P50, P90, P95, P99 -> "usage?sort=p99";
+                    case SPEND, TOKENS -> "spending";
+                    case REQUESTS -> "usage";
+                    case STORAGE -> "nodes";
+                    case ERRORS, CLIENT_ERRORS, BURN, BUDGET -> "errors";
                 };
+        };
         return new AlertsReport.Subject(EnumNames.of(when.scope()), name, "#/" + page);
     }
 }

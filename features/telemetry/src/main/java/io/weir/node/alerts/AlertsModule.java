@@ -72,11 +72,13 @@ public final class AlertsModule implements NodeModule {
         // the last.
         node.get(ConfigControl.class).onActivate(alerts.start());
         node.membership().onEnd(alerts::close);
-        node.handOver("errors", () -> node.clock()
-                .completeOnTimeout(
-                        errors.handOver().thenCombine(alerts.handOver(), (missing, done) -> true),
-                        false,
-                        Duration.ofSeconds(4)));
+        node.handOver(
+                "errors",
+                () -> node.clock()
+                        .completeOnTimeout(
+                                errors.handOver().thenCombine(alerts.handOver(), (missing, done) -> true),
+                                false,
+                                Duration.ofSeconds(4)));
     }
 
     @Override

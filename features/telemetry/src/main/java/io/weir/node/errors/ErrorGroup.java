@@ -442,8 +442,9 @@ record ErrorGroup(
 
     private static Map<String, Share> sharesOf(List<ErrorGroup> groups) {
         Map<String, Share> all = new TreeMap<>();
-        groups.forEach(group -> group.tallies.values().forEach(tally -> tally.consumers()
-                .forEach((name, share) -> all.merge(name, share, Share::plus))));
+        groups.forEach(group -> group.tallies
+                .values()
+                .forEach(tally -> tally.consumers().forEach((name, share) -> all.merge(name, share, Share::plus))));
         return all;
     }
 

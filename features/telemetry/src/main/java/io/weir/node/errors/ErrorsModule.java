@@ -51,8 +51,11 @@ public final class ErrorsModule implements NodeModule {
     public void addAdmin(AdminParts admin) {
         ClusterErrors errors = admin.get(ClusterErrors.class);
         admin.add(new ErrorResource(errors, admin.get(NameCheck.class), admin.clock()));
-        admin.status().add("errors", () -> errors.list(FAILURES)
-                .thenApply(
-                        report -> ErrorFindings.ofErrors(report, admin.clock().instant())));
+        admin.status()
+                .add(
+                        "errors",
+                        () -> errors.list(FAILURES)
+                                .thenApply(report -> ErrorFindings.ofErrors(
+                                        report, admin.clock().instant())));
     }
 }

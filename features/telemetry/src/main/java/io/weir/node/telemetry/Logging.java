@@ -57,9 +57,13 @@ public final class Logging extends ContextAwareBase implements Configurator {
     }
 
     private static OutputStream inBackground(LoggerContext loggers) {
-        BackgroundOutput output = new BackgroundOutput(System.err, MAX_QUEUED_BYTES, count -> loggers.getLogger(
-                        Logging.class)
-                .warn("{} events are missing from this log, because standard error was not read in time", count));
+        BackgroundOutput output = new BackgroundOutput(
+                System.err,
+                MAX_QUEUED_BYTES,
+                count -> loggers.getLogger(Logging.class)
+                        .warn(
+                                "{} events are missing from this log, because standard error was not read in time",
+                                count));
         output.start();
         background = output;
         Runtime.getRuntime().addShutdownHook(new Thread(Logging::flush, "weir-node-log-flush"));

@@ -156,24 +156,30 @@ public final class Telemetry implements TrafficRecorder.Factory, ExchangeObserve
 
     /** Registers the gauges of what the data plane holds. Call once. */
     public void watchResources(Supplier<NodeResources> resources) {
-        gauge("weir.network.buffers.bytes", "Network buffers in use", () -> resources
-                .get()
-                .bufferBytes());
-        gauge("weir.network.buffers.max.bytes", "The budget for network buffers", () -> resources
-                .get()
-                .maxBufferBytes());
-        gauge("weir.sockets", "Connections to clients and endpoints", () -> resources
-                .get()
-                .sockets());
-        gauge("weir.sockets.max", "Connections that the node can hold", () -> resources
-                .get()
-                .maxSockets());
-        gauge("weir.requests.in.progress", "Requests in progress, including WebSockets", () -> resources
-                .get()
-                .requests());
-        gauge("weir.requests.in.progress.max", "Requests that the node can hold", () -> resources
-                .get()
-                .maxRequests());
+        gauge(
+                "weir.network.buffers.bytes",
+                "Network buffers in use",
+                () -> resources.get().bufferBytes());
+        gauge(
+                "weir.network.buffers.max.bytes",
+                "The budget for network buffers",
+                () -> resources.get().maxBufferBytes());
+        gauge(
+                "weir.sockets",
+                "Connections to clients and endpoints",
+                () -> resources.get().sockets());
+        gauge(
+                "weir.sockets.max",
+                "Connections that the node can hold",
+                () -> resources.get().maxSockets());
+        gauge(
+                "weir.requests.in.progress",
+                "Requests in progress, including WebSockets",
+                () -> resources.get().requests());
+        gauge(
+                "weir.requests.in.progress.max",
+                "Requests that the node can hold",
+                () -> resources.get().maxRequests());
     }
 
     /** Registers the cache metrics. Call once. */

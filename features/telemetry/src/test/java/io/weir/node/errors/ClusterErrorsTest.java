@@ -351,12 +351,13 @@ class ClusterErrorsTest {
         Instant from = Instant.ofEpochMilli(now.addAndGet(60_000));
         groups(a);
         fail(a, "later", 1);
-        assertThat(Stream.of("earlier", "later").filter(name -> !b.list(new ClusterErrors.Query(
-                                Set.of(), Set.of(), "", "", name, from, from.plusSeconds(60), 10))
-                        .toCompletableFuture()
-                        .join()
-                        .groups()
-                        .isEmpty()))
+        assertThat(Stream.of("earlier", "later")
+                        .filter(name -> !b.list(new ClusterErrors.Query(
+                                        Set.of(), Set.of(), "", "", name, from, from.plusSeconds(60), 10))
+                                .toCompletableFuture()
+                                .join()
+                                .groups()
+                                .isEmpty()))
                 .containsExactly("later");
         ErrorsReport.Group group = groups(a).get(0);
         assertThat(group.consumers())
@@ -373,10 +374,11 @@ class ClusterErrorsTest {
             denied.deniedBy(policy);
             a.forLoop().accept(denied);
         }
-        assertThat(Stream.of("plan", "plan/free").map(name -> a.limited(name, Duration.ofMinutes(1))
-                        .toCompletableFuture()
-                        .join()
-                        .count()))
+        assertThat(Stream.of("plan", "plan/free")
+                        .map(name -> a.limited(name, Duration.ofMinutes(1))
+                                .toCompletableFuture()
+                                .join()
+                                .count()))
                 .containsExactly(3L, 1L);
     }
 
@@ -389,14 +391,16 @@ class ClusterErrorsTest {
             now.addAndGet(60_000);
         }
         List<Instant> ends = List.of(start.minusSeconds(60), start, start.plusSeconds(61), start.plusSeconds(600));
-        assertThat(Stream.of(0, 1, 2).map(i -> a
-                        .list(new ClusterErrors.Query(Set.of(), Set.of(), "", "", "", ends.get(i), ends.get(i + 1), 10))
-                        .toCompletableFuture()
-                        .join()
-                        .groups()
-                        .stream()
-                        .map(Group::countInPeriod)
-                        .toList()))
+        assertThat(Stream.of(0, 1, 2)
+                        .map(i -> a
+                                .list(new ClusterErrors.Query(
+                                        Set.of(), Set.of(), "", "", "", ends.get(i), ends.get(i + 1), 10))
+                                .toCompletableFuture()
+                                .join()
+                                .groups()
+                                .stream()
+                                .map(Group::countInPeriod)
+                                .toList()))
                 .containsExactly(List.of(), List.of(1L), List.of(2L));
     }
 }

@@ -73,14 +73,12 @@ class ErrorResourceTest {
                     }
                     connection.socket().close();
                 });
-                TestGateway gateway = TestGateway.single(
-                        """
+                TestGateway gateway = TestGateway.single("""
                         weir: 1
                         listeners: [{ name: public, address: "127.0.0.1:0" }]
                         upstreams: [{ name: backend, endpoints: ["%s"] }]
                         routes: [{ name: orders, match: { path: /orders/** }, to: backend }]
-                        """
-                                .formatted(backend.address()))) {
+                        """.formatted(backend.address()))) {
             gateway.observe(errors.forLoop());
             for (String path : List.of(
                     "/orders/fail?key=s3cret",

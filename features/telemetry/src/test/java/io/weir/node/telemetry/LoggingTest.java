@@ -52,9 +52,7 @@ class LoggingTest {
 
     @Test
     void anOperatorsOwnConfigurationStays(@TempDir Path folder) throws Exception {
-        Path own = Files.writeString(
-                folder.resolve("own.xml"),
-                """
+        Path own = Files.writeString(folder.resolve("own.xml"), """
                 <configuration>
                   <appender name="own" class="ch.qos.logback.core.ConsoleAppender">
                     <target>System.err</target><encoder><pattern>own %level%n%nopex</pattern></encoder>

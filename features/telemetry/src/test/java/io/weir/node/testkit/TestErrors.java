@@ -52,17 +52,14 @@ public final class TestErrors {
 
     /** The rule "high" in a configuration with the route "orders", the upstream "backend" and the limit "tight". */
     public static ParseResult parse(String when, String to) {
-        return ConfigReader.read(
-                """
+        return ConfigReader.read("""
                 weir: 1
                 alerts: [{ name: high, when: "%s", to: %s }]
                 listeners: [{ name: public, address: "127.0.0.1:8080" }]
                 upstreams: [{ name: backend, endpoints: ["127.0.0.1:9001"] }]
                 policies: [{ name: tight, rate-limit: { key: address, rate: 1/s } }]
                 routes: [{ name: orders, match: { path: /** }, to: backend }]
-                """
-                        .formatted(when, to),
-                "weir.yaml");
+                """.formatted(when, to), "weir.yaml");
     }
 
     public static Alert rule(String when, String to) {

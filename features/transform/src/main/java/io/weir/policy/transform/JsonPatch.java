@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 /** An atomic JSON Patch (RFC 6902). Copied values count against the size limit, which bounds repeated copying. */
 final class JsonPatch implements TreeEdit {
     /** @param value bound for one exchange; null if the operation has none */
-    record Operation(Op op, JsonPointer path, @Nullable JsonPointer from, @Nullable JsonNode value) {}
+    record Operation(
+            Op op,
+            JsonPointer path,
+            @Nullable JsonPointer from,
+            @Nullable JsonNode value) {}
 
     private final List<Operation> operations;
     private final boolean skipped;

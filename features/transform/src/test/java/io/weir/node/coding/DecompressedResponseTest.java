@@ -127,8 +127,7 @@ final class DecompressedResponseTest {
                                 + new String(packed, StandardCharsets.ISO_8859_1));
                 TestGateway converting = TestGateway.single(Documents.to(other)
                         .route("policies: [xml, small]")
-                        .more(
-                                """
+                        .more("""
                                 policies:
                                   - { name: xml, transform: { response: { offer: [application/json, application/xml] } } }
                                   - { name: small, compress: {} }

@@ -15,8 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class AdaptationWithFormatsTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [ { name: public, address: 127.0.0.1:0 } ]
             upstreams: [ { name: orders, endpoints: [ "%s" ] } ]

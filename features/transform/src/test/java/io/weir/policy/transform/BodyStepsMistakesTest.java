@@ -11,11 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Mistakes in what is done to bodies. */
 final class BodyStepsMistakesTest {
     @ParameterizedTest(name = "{0}: {1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         []                                              | body                | is empty
         {}                                              | body                | is a mapping
         [{}]                                            | body[0]             | exactly one edit
@@ -56,11 +52,7 @@ final class BodyStepsMistakesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         [{ merge: { a: null } }]
         [{ merge: {} }]
         [{ patch: [{ op: test, path: /a, value: null }] }]
@@ -86,14 +78,11 @@ final class BodyStepsMistakesTest {
     }
 
     private static ParseResult read(String policies, String body) {
-        return ConfigReader.read(
-                """
+        return ConfigReader.read("""
                 weir: 1
                 upstreams: [{ name: up, endpoints: ["127.0.0.1:1"] }]
                 routes: [{ name: r, match: { path: "/a/{id}" }, policies: %s, to: up }]
                 policies: [{ name: x, transform: { request: { body: %s } } }, { name: store, cache: {} }]
-                """
-                        .formatted(policies, body),
-                "t.yaml");
+                """.formatted(policies, body), "t.yaml");
     }
 }

@@ -21,8 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class EditsOnTheWireTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
               - { name: in, match: { path: "/in/{id}" }, policies: [keys, in], to: backend }
               - { name: strict, match: { path: /strict }, policies: [strict], to: backend }
               - { name: skipping, match: { path: /skipping }, policies: [skipping], to: backend }
@@ -54,8 +53,7 @@ final class EditsOnTheWireTest {
                 transform: { request: { accept: [application/xml], body: [ { merge: { added: "1" } } ] } }
             consumers:
               - { name: acme, api-keys: [{ sha256: %s }] }
-            """
-                    .formatted(Hashes.sha256("key"));
+            """.formatted(Hashes.sha256("key"));
 
     private final TestBackend backend = TestBackend.answering(request -> {
         String target = request.target();
@@ -100,11 +98,7 @@ final class EditsOnTheWireTest {
     }
 
     @ParameterizedTest(name = "{4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         /in/7     | application/json  | {"a":1,"list":1}        | 422 uneditable-body        | a patch that fails
         /in/7     | application/json  | [1]                     | 422 uneditable-body        | another kind of body
         /in/7     | application/json  | {"a":1,"list":[]        | 400 malformed-body         | no JSON
@@ -122,11 +116,7 @@ final class EditsOnTheWireTest {
     }
 
     @ParameterizedTest(name = "{4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         /in/7     | image/png         | a=1                     | a=1                        | a file passes untouched
         /skipping | application/json  | {"v":1}                 | {"v":2}                    | the test holds
         /skipping | application/json  | {"v": 3}                | {"v": 3}                   | it does not, and nothing is done

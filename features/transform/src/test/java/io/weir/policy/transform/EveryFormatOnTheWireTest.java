@@ -132,11 +132,7 @@ final class EveryFormatOnTheWireTest {
     }
 
     @ParameterizedTest(name = "{0}: {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         application/cbor                  | \u009b\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff | 400 | is truncated   | a huge length
         application/msgpack               | \u00dd\u00ff\u00ff\u00ff\u00ff                         | 400 | is truncated   | a huge array
         application/yaml                  | a: &b [*b]                                             | 400 | anchor         | an alias to itself
@@ -218,11 +214,7 @@ final class EveryFormatOnTheWireTest {
     }
 
     @ParameterizedTest(name = "{0}: {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         {"a":      | 502 | the first line is broken, so a status can tell
         ``         | 200 | no line: an empty array
         """)

@@ -145,10 +145,7 @@ final class FormatsOnTheWireTest {
     }
 
     @ParameterizedTest(name = "{0}: {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         application/xml                          | application/xml; charset=utf-8 | the only one
         */*                                      | application/json               | anything: the first on offer
         application/*;q=0.5, application/xml     | application/xml; charset=utf-8 | a better one
@@ -164,10 +161,7 @@ final class FormatsOnTheWireTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         text/html                  | not on offer
         application/json;q=0       | not wanted
         application/json;q=.0      | a weight of zero in any form
@@ -183,11 +177,7 @@ final class FormatsOnTheWireTest {
     }
 
     @ParameterizedTest(name = "{0} {1}: {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         text/csv            | a                    | 415 | unsupported-media-type | not taken
         x                   | a                    | 415 | unsupported-media-type | no type
         application/xml     | <a>                  | 400 | malformed-body         | no end
@@ -219,10 +209,7 @@ final class FormatsOnTheWireTest {
     }
 
     @ParameterizedTest(name = "{0}: {4}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         /problem | 409 | application/problem+xml        | <problem xmlns="urn:ietf:rfc:7807"><title>No</title><status>409</status><lines><i>1</i><i>2</i></lines></problem> | a backend's problem
         /text    | 200 | text/plain                     | plain                               | no known format
         /bad     | 502 | application/problem+json       | urn:weir:problem:bad-answer         | broken JSON

@@ -19,11 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** RFC 7396: its appendix, and a plain reading of its pseudocode over maps. */
 final class MergePatchTest {
     @ParameterizedTest(name = "{0} with {1}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         {"a":"b"}         | {"a":"c"}           | {"a":"c"}
         {"a":"b"}         | {"b":"c"}           | {"a":"b","b":"c"}
         {"a":"b"}         | {"a":null}          | {}

@@ -90,11 +90,7 @@ final class SoapOnTheWireTest {
     }
 
     @ParameterizedTest(name = "{0}: {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         1.1 | <e:Fault><faultcode>e:Client.Item</faultcode><faultstring>No such item</faultstring><detail><d>7</d></detail></e:Fault> | 400 | {"code":"Client","detail":{"d":7}} | the client's
         1.1 | <e:Fault><faultcode>e:Server</faultcode><faultstring>No such item</faultstring></e:Fault>                               | 502 | {"code":"Server"}                  | the server's
         1.2 | <e:Fault><e:Code><e:Value>e:Sender</e:Value></e:Code><e:Reason><e:Text xml:lang="en">No such item</e:Text></e:Reason></e:Fault>   | 400 | {"code":"Sender"}   | the sender's
@@ -115,11 +111,7 @@ final class SoapOnTheWireTest {
     }
 
     @ParameterizedTest(name = "{3}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         <a/>                                                                   | text/xml | 502 | no envelope
         <e:Envelope xmlns:e="http://www.w3.org/2003/05/soap-envelope"><e:Body/></e:Envelope> | text/xml | 502 | another version
         <e:Envelope xmlns:e="http://schemas.xmlsoap.org/soap/envelope/"><e:Body><b/></e:Body></e:Envelope> | text/xml | 502 | another answer
@@ -223,11 +215,7 @@ final class SoapOnTheWireTest {
     }
 
     @ParameterizedTest(name = "{2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         <e:Body><Other xmlns="urn:shop"/></e:Body>        | soap:Client         | another operation
         <e:Body><GetPrice xmlns="urn:other"/></e:Body>    | soap:Client         | another namespace
         <e:Body><a/><b/></e:Body>                         | soap:Client         | two elements

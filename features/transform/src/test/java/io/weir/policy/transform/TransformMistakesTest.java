@@ -11,11 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Mistakes in policies that convert bodies. */
 final class TransformMistakesTest {
     @ParameterizedTest(name = "{0}: {1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         transform: []                                                         | transform                   | is a list
         transform: {}                                                         | transform                   | transforms nothing
         transform: { request: { accept: [image/png] } }                       | transform.request.accept[0] | "image/png"
@@ -50,10 +46,7 @@ final class TransformMistakesTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         policies: [a, b], to: up       | are both of the kind transform
         policies: [a, json], to: up    | cannot transform gRPC calls
         policies: [a], respond: 204    | has nothing to transform

@@ -26,8 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class UnchangedOnTheWireTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
           - { name: steps, match: { path: /steps }, policies: [steps], to: backend }
           - { name: formats, match: { path: /formats }, policies: [formats], to: backend }
           - { name: requests, match: { path: /requests }, policies: [requests], to: backend }
@@ -141,10 +140,7 @@ final class UnchangedOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         image/svg+xml    | <svg><rect/><circle/><rect/><internal/></svg>
         image/svg+xml    | <svg><text>Tea <tspan>time</tspan></text></svg>
         application/xml  | <a><b/> <!-- c --> <d/><b/></a>
@@ -164,11 +160,7 @@ final class UnchangedOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         /steps    | x-www-form-urlencoded | tag=a&internal=1&b=%2c+&tag=b&c | tag=a&b=%2c+&tag=b&c
         /steps    | x-www-form-urlencoded | d[0]=x&d[1]=y&e[]=1&internal[a]=1 | d[0]=x&d[1]=y&e[]=1
         /adds     | x-www-form-urlencoded | source=x&o[old]=1&o[a]=1&o[a]=2 | source=%3Dgw&o[a]=1&o[a]=2
@@ -242,10 +234,7 @@ final class UnchangedOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         /steps   | application/json     | 0-0/7         | 206 | 0-0/7         | [{}]
         /steps   | application/json     | items 0-0/7   | 206 | items 0-0/7   | [{}]
         /steps   | application/json     |               | 206 |               | [{}]

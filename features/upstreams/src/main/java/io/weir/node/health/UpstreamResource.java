@@ -105,13 +105,11 @@ public final class UpstreamResource implements AdminExtension {
 
     CompletionStage<HttpResponse> drain(AdminRequest call) {
         call.allowQuery(SESSIONS);
-        DrainMode drain =
-                switch (call.query(SESSIONS).orElse("stay")) {
-                    case "stay" -> DrainMode.SESSIONS_STAY;
-                    case "move" -> DrainMode.SESSIONS_MOVE;
-                    default ->
-                        throw AdminException.badRequest(SESSIONS, "The value is neither stay nor move.", "stay, move");
-                };
+        DrainMode drain = switch (call.query(SESSIONS).orElse("stay")) {
+            case "stay" -> DrainMode.SESSIONS_STAY;
+            case "move" -> DrainMode.SESSIONS_MOVE;
+            default -> throw AdminException.badRequest(SESSIONS, "The value is neither stay nor move.", "stay, move");
+        };
         return set(call, drain);
     }
 

@@ -224,12 +224,11 @@ final class WatchedEndpoint {
 
     /** @param outlier null unless this node judges outliers */
     Report report(@Nullable Outlier outlier) {
-        Probed probed =
-                switch (history.state()) {
-                    case UNKNOWN -> Probed.UNKNOWN;
-                    case UP -> Probed.UP;
-                    case DOWN -> Probed.DOWN;
-                };
+        Probed probed = switch (history.state()) {
+            case UNKNOWN -> Probed.UNKNOWN;
+            case UP -> Probed.UP;
+            case DOWN -> Probed.DOWN;
+        };
         return new Report(probed, probed == Probed.DOWN ? history.reason() : "", ejected, outlier);
     }
 }

@@ -210,12 +210,11 @@ public final class ClusterRollouts {
 
     private RolloutsReport.Rollout report(Rollout rollout, Counts counts) {
         Verdict verdict = Verdict.of(rollout, counts.baseline(), counts.canary(), clock.millis());
-        String intent =
-                switch (verdict.action()) {
-                    case WAIT -> "";
-                    case ADVANCE -> "going on: ";
-                    case ROLL_BACK -> "rolling back: ";
-                };
+        String intent = switch (verdict.action()) {
+            case WAIT -> "";
+            case ADVANCE -> "going on: ";
+            case ROLL_BACK -> "rolling back: ";
+        };
         return new RolloutsReport.Rollout(
                 rollout.route(),
                 rollout.from(),

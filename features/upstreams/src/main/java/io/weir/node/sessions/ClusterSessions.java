@@ -157,12 +157,14 @@ public final class ClusterSessions implements SessionService, SessionQuery {
 
     private Wire<PartitionEnvelope> sharded(IntFunction<Behavior<SessionPartitionCommand>> partition) {
         Services.subscribe(system, SessionAgent.KEY, found -> agents = SessionNodes.of(found, Members.of(system)));
-        return Placement.sharded(system, TYPE, member -> Entity.of(
-                        TYPE, context -> partition.apply(Integer.parseInt(context.getEntityId())))
-                .withStopMessage(SessionPartition.STOP)
-                .withMessageExtractor(new PartitionExtractor<>(
-                        PartitionEnvelope::partition,
-                        envelope -> new SessionPartitionCommand.Wire(envelope.message()))));
+        return Placement.sharded(
+                system,
+                TYPE,
+                member -> Entity.of(TYPE, context -> partition.apply(Integer.parseInt(context.getEntityId())))
+                        .withStopMessage(SessionPartition.STOP)
+                        .withMessageExtractor(new PartitionExtractor<>(
+                                PartitionEnvelope::partition,
+                                envelope -> new SessionPartitionCommand.Wire(envelope.message()))));
     }
 
     /** Sessions keep their endpoints when regions take effect, and when they cease to. */

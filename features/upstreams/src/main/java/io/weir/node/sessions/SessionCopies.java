@@ -263,19 +263,22 @@ final class SessionCopies {
         lookups.keySet().retainAll(reachable);
         Queue<Reply> replies = new ConcurrentLinkedQueue<>();
         CompletableFuture<Void> enough = new CompletableFuture<>();
-        calls.gather(reachable, core -> deadlines.timed(lookUp(core, request)).thenApply(reply -> {
-                    replies.add(reply);
-                    if (replies.size() * 2 > cores.size()) {
-                        if (newest(replies).isPresent()) {
-                            enough.complete(null);
-                        }
-                        calls.clock()
-                                .completeOnTimeout(enough, null, roundTrip().plusMillis(STRAGGLER_MILLIS));
-                    } else if (reply.copy() != null) {
-                        calls.clock().completeOnTimeout(enough, null, Duration.ofMillis(MAJORITY_MILLIS));
-                    }
-                    return reply;
-                }))
+        calls.gather(
+                        reachable,
+                        core -> deadlines.timed(lookUp(core, request)).thenApply(reply -> {
+                            replies.add(reply);
+                            if (replies.size() * 2 > cores.size()) {
+                                if (newest(replies).isPresent()) {
+                                    enough.complete(null);
+                                }
+                                calls.clock()
+                                        .completeOnTimeout(
+                                                enough, null, roundTrip().plusMillis(STRAGGLER_MILLIS));
+                            } else if (reply.copy() != null) {
+                                calls.clock().completeOnTimeout(enough, null, Duration.ofMillis(MAJORITY_MILLIS));
+                            }
+                            return reply;
+                        }))
                 .thenRun(() -> enough.complete(null));
         return enough.thenCompose(done -> {
             boolean hasMajority = replies.size() * 2 > cores.size();

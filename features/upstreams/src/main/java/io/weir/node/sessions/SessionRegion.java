@@ -54,9 +54,12 @@ final class SessionRegion {
     /** Returns what supplies the actor that passes messages to the owners of their partitions. Call once. */
     Supplier<ActorRef<PartitionEnvelope>> start(IntFunction<Behavior<SessionPartitionCommand>> partition) {
         Wire<Object> hosts = Wire.host(system, OWNER, Behaviors.setup(context -> host(partition)));
-        Wire<PartitionEnvelope> proxy = Wire.open(system, OWNER + "-proxy", envelope -> ranked.stream()
-                .findFirst()
-                .ifPresent(owner -> hosts.on(owner.address()).tell(envelope)));
+        Wire<PartitionEnvelope> proxy = Wire.open(
+                system,
+                OWNER + "-proxy",
+                envelope -> ranked.stream()
+                        .findFirst()
+                        .ifPresent(owner -> hosts.on(owner.address()).tell(envelope)));
         Members.onChange(system, () -> {
             Members view = Members.of(system);
             ranked = view.isRemoved() ? List.of() : reachable(view);

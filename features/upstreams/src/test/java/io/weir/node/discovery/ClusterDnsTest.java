@@ -99,8 +99,9 @@ class ClusterDnsTest {
     }
 
     private static void awaitReached(List<Node> nodes, String... backends) {
-        Await.until(() -> "requests reach " + List.of(backends), () -> nodes.stream()
-                .allMatch(node -> node.reached().equals(Set.of(backends))));
+        Await.until(
+                () -> "requests reach " + List.of(backends),
+                () -> nodes.stream().allMatch(node -> node.reached().equals(Set.of(backends))));
     }
 
     @Test
@@ -121,9 +122,11 @@ class ClusterDnsTest {
             awaitReached(all, "127.0.0.2");
 
             b.server.serve("app.test. 3600 A 127.0.0.3");
-            Await.until(() -> "a look-up", () -> b.dns.lastLookup("app.test")
-                    .filter(last -> last.error().isEmpty())
-                    .isPresent());
+            Await.until(
+                    () -> "a look-up",
+                    () -> b.dns.lastLookup("app.test")
+                            .filter(last -> last.error().isEmpty())
+                            .isPresent());
             assertThat(b.reached()).as("the publisher's addresses count").containsExactly("127.0.0.2");
 
             a.server.fail();

@@ -76,17 +76,21 @@ class ClusterHealthTest {
                     .drain("orders", "127.0.0.1:3", DrainMode.SESSIONS_MOVE)
                     .toCompletableFuture()
                     .join();
-            Await.until(() -> "all nodes drain", () -> nodes.stream()
-                    .allMatch(node -> node.status("127.0.0.1:3").draining()
-                            && node.status("127.0.0.1:3").movesSessions()));
+            Await.until(
+                    () -> "all nodes drain",
+                    () -> nodes.stream()
+                            .allMatch(node -> node.status("127.0.0.1:3").draining()
+                                    && node.status("127.0.0.1:3").movesSessions()));
             nodes.get(2)
                     .health
                     .drain("orders", "127.0.0.1:3", DrainMode.SESSIONS_STAY)
                     .toCompletableFuture()
                     .join();
-            Await.until(() -> "all nodes keep sessions there", () -> nodes.stream()
-                    .allMatch(node -> node.status("127.0.0.1:3").draining()
-                            && !node.status("127.0.0.1:3").movesSessions()));
+            Await.until(
+                    () -> "all nodes keep sessions there",
+                    () -> nodes.stream()
+                            .allMatch(node -> node.status("127.0.0.1:3").draining()
+                                    && !node.status("127.0.0.1:3").movesSessions()));
 
             assertThat(nodes).allSatisfy(node -> assertThat(node.returned).containsExactly("127.0.0.1:3"));
 
@@ -112,8 +116,10 @@ class ClusterHealthTest {
         outliers = Optional.of(new Health.Outliers(5, 3, 20, Duration.ofSeconds(2), Duration.ofMinutes(1), 50));
         try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
             List<Node> nodes = List.of(new Node(cluster, 0), new Node(cluster, 1), new Node(cluster, 2));
-            Await.until(() -> "endpoints", () -> nodes.stream()
-                    .allMatch(node -> node.status("127.0.0.1:3").hasPassed()));
+            Await.until(
+                    () -> "endpoints",
+                    () -> nodes.stream()
+                            .allMatch(node -> node.status("127.0.0.1:3").hasPassed()));
             nodes.forEach(node -> node.serve(12, 12)); // too few for one node
             awaitReason(nodes, "outlier: 100% errors, the others have 0%; ejected for 2 s");
 
@@ -299,8 +305,9 @@ class ClusterHealthTest {
     }
 
     private static void awaitUsable(List<Node> nodes, Set<String> endpoints) {
-        Await.until(() -> "usable on every node: " + endpoints, () -> nodes.stream()
-                .allMatch(node -> node.usable().equals(endpoints)));
+        Await.until(
+                () -> "usable on every node: " + endpoints,
+                () -> nodes.stream().allMatch(node -> node.usable().equals(endpoints)));
     }
 
     private final class Node {

@@ -82,8 +82,9 @@ final class FailoverTest {
             gateway.change(Documents.toAddresses("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3")
                     .upstream(slowly)
                     .toString());
-            Await.until(() -> "only the third: " + reasons.get(), () -> reasons.get()
-                    .equals(List.of(List.of(), List.of(), starting)));
+            Await.until(
+                    () -> "only the third: " + reasons.get(),
+                    () -> reasons.get().equals(List.of(List.of(), List.of(), starting)));
 
             health.drain("backend", "127.0.0.1:1", DrainMode.SESSIONS_STAY)
                     .toCompletableFuture()
@@ -94,8 +95,9 @@ final class FailoverTest {
             health.drain("backend", "127.0.0.1:1", DrainMode.NO)
                     .toCompletableFuture()
                     .join();
-            Await.until(() -> "the first too: " + reasons.get(), () -> reasons.get()
-                    .equals(List.of(starting, List.of(), starting)));
+            Await.until(
+                    () -> "the first too: " + reasons.get(),
+                    () -> reasons.get().equals(List.of(starting, List.of(), starting)));
         }
     }
 
@@ -113,8 +115,9 @@ final class FailoverTest {
                         TestGateway.single(Documents.to(old).upstream(health).toString());
                 WireClient client = gateway.client()) {
             monitor(cluster, gateway);
-            Await.until(() -> "the first has passed", () -> !gateway.endpoint("backend", 0)
-                    .isNew());
+            Await.until(
+                    () -> "the first has passed",
+                    () -> !gateway.endpoint("backend", 0).isNew());
             for (int round = 0; round < 2; round++) {
                 gateway.change(Documents.to(old, one, two).upstream(health).toString());
                 Await.until(() -> "two of three are down, which is no panic", () -> {
@@ -163,10 +166,12 @@ final class FailoverTest {
             addresses.add(Address.of("127.0.0.2"));
             snapshots.refreshEndpoints();
 
-            Await.until(() -> "only the second is new: " + health.endpoints(), () -> health.endpoints().stream()
-                    .map(HealthService.EndpointHealth::reasons)
-                    .toList()
-                    .equals(List.of(List.of(), List.of("new: no probe has passed yet"))));
+            Await.until(
+                    () -> "only the second is new: " + health.endpoints(),
+                    () -> health.endpoints().stream()
+                            .map(HealthService.EndpointHealth::reasons)
+                            .toList()
+                            .equals(List.of(List.of(), List.of("new: no probe has passed yet"))));
         }
     }
 
@@ -176,8 +181,7 @@ final class FailoverTest {
                 TestBackend one = database("127.0.0.1");
                 TestBackend two = database("127.0.0.2");
                 TestBackend api = patroni();
-                TestGateway gateway = TestGateway.start(
-                        """
+                TestGateway gateway = TestGateway.start("""
                     weir: 1
                     listeners: [{ name: public, address: "127.0.0.1:0", tcp: { to: db } }]
                     upstreams:
@@ -185,8 +189,7 @@ final class FailoverTest {
                         endpoints: ["127.0.0.1:%d", "127.0.0.2:%d"]
                         balance: first
                         health: { active: { path: /primary, port: %d, interval: 500ms }, close-connections: true }
-                    """
-                                .formatted(one.port(), two.port(), api.port()))) {
+                    """.formatted(one.port(), two.port(), api.port()))) {
             monitor(cluster, gateway);
             awaitHealthy(gateway, true, false);
             try (WireClient pooled = gateway.client()) {

@@ -60,11 +60,13 @@ class ClusterSessionsTest {
             cluster.kill(2);
             for (int i = 0; i < SESSIONS; i++) {
                 if (i == SESSIONS / 4) {
-                    Await.until(() -> "also unused sessions in the list", () -> nodes.get(0)
-                            .sessions("u", 0)
-                            .handle((view, failure) -> failure == null && view.count() == SESSIONS)
-                            .toCompletableFuture()
-                            .join());
+                    Await.until(
+                            () -> "also unused sessions in the list",
+                            () -> nodes.get(0)
+                                    .sessions("u", 0)
+                                    .handle((view, failure) -> failure == null && view.count() == SESSIONS)
+                                    .toCompletableFuture()
+                                    .join());
                 }
                 assertThat(assign(nodes.get(0), "k" + i, "c:1", null))
                         .as("k%d after a node died", i)
@@ -232,9 +234,12 @@ class ClusterSessionsTest {
             ClusterSessions late = ClusterSessions.start(system, ClusterCalls.start(system), upstream -> 600_000, file);
             Await.until(() -> "it has joined", () -> Members.of(system).count() == 2);
             CompletableFuture<SessionNodes> itself = new CompletableFuture<>();
-            Services.subscribe(system, SessionAgent.KEY, found -> found.stream()
-                    .filter(agent -> agent.path().address().hasLocalScope())
-                    .forEach(agent -> itself.complete(new SessionNodes(List.of(agent), List.of()))));
+            Services.subscribe(
+                    system,
+                    SessionAgent.KEY,
+                    found -> found.stream()
+                            .filter(agent -> agent.path().address().hasLocalScope())
+                            .forEach(agent -> itself.complete(new SessionNodes(List.of(agent), List.of()))));
 
             assertThat(new SessionArbiter(system, itself::join, deadlines())
                             .choose(new SessionMessage.Session("u", "k", "second:1", 600_000))

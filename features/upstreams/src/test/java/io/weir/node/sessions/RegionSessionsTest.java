@@ -46,14 +46,18 @@ class RegionSessionsTest {
             assertThat(assign(near.get(3), "k", "eu:1", null)).isEqualTo("eu:1");
             assertThat(assign(near.get(2), "k", "eu:2", null)).isEqualTo("eu:1");
             assertThat(assign(near.get(2), "k", "eu:2", "eu:1")).isEqualTo("eu:2");
-            Await.until(() -> "a session in each region", () -> nodes.get(0)
-                    .sessions("u", 0)
-                    .handle((view, failure) -> failure == null && view.count() == 2)
-                    .toCompletableFuture()
-                    .join());
+            Await.until(
+                    () -> "a session in each region",
+                    () -> nodes.get(0)
+                            .sessions("u", 0)
+                            .handle((view, failure) -> failure == null && view.count() == 2)
+                            .toCompletableFuture()
+                            .join());
 
-            Await.until(() -> "a session from before the regions", () -> assign(nodes.get(2), "old", "eu:7", null)
-                    .equals(nodes.get(2).cached("u", "old")));
+            Await.until(
+                    () -> "a session from before the regions",
+                    () -> assign(nodes.get(2), "old", "eu:7", null)
+                            .equals(nodes.get(2).cached("u", "old")));
             assertThat(assign(near.get(3), "old", "eu:1", null)).isEqualTo("eu:7");
 
             cluster.kill(2);

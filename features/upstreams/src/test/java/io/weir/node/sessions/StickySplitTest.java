@@ -22,14 +22,12 @@ final class StickySplitTest {
         try (TestBackend a = TestBackend.saying("a");
                 TestBackend b = TestBackend.saying("b");
                 TestBackend c = TestBackend.saying("c")) {
-            String config =
-                    """
+            String config = """
                     weir: 1
                     listeners: [{ name: public, address: "127.0.0.1:0" }]
                     upstreams: [{ name: a, endpoints: [%s] }, { name: b, endpoints: [%s] }, { name: c, endpoints: [%s] }]
                     routes: [{ name: r, split-by: "query:user", to: [TO] }]
-                    """
-                            .formatted(a.address(), b.address(), c.address());
+                    """.formatted(a.address(), b.address(), c.address());
             String few = "{ upstream: a, weight: 45 }, { upstream: b, weight: 45 }, { upstream: c, weight: 10 }";
             String half = "{ upstream: c, weight: 2 }, { upstream: b, weight: 1 }, { upstream: a, weight: 1 }";
             String none = "{ upstream: c, weight: 0 }, { upstream: a, weight: 1 }, { upstream: b, weight: 1 }";
@@ -65,8 +63,7 @@ final class StickySplitTest {
 
     @Test
     void rejectsKeysThatTheRouteDoesNotHave() {
-        String config =
-                """
+        String config = """
                 weir: 1
                 upstreams: [{ name: a, endpoints: [10.0.0.1:80] }]
                 routes:

@@ -117,8 +117,9 @@ final class CombinedSchemas {
                 && (schema.path("nullable").asBoolean()
                         || schema.path("x-nullable").asBoolean()
                         || SchemaTypes.isNullable(schema)
-                        || schema.path("type").valueStream().anyMatch(type -> type.asText()
-                                .equals("null")));
+                        || schema.path("type")
+                                .valueStream()
+                                .anyMatch(type -> type.asText().equals("null")));
     }
 
     /** Takes back {@link #allowNullAsAbsent} where one part declares a member and another one requires it. Idempotent. */
@@ -193,7 +194,11 @@ final class CombinedSchemas {
     }
 
     /** @param kinds the values that it allows for the discriminator's property; null for any */
-    private record Branch(Set<String> members, Set<String> required, boolean closed, @Nullable Set<JsonNode> kinds) {
+    private record Branch(
+            Set<String> members,
+            Set<String> required,
+            boolean closed,
+            @Nullable Set<JsonNode> kinds) {
         boolean accepts(Branch other) {
             return (kinds == null || other.kinds != null && !Collections.disjoint(kinds, other.kinds))
                     && other.members.containsAll(required)

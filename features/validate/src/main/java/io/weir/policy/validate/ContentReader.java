@@ -39,7 +39,11 @@ final class ContentReader {
      *
      * @param schema its pointer; null if such bodies are not inspected
      */
-    private record MediaKind(String type, Map<String, String> parameters, Form form, @Nullable String schema) {}
+    private record MediaKind(
+            String type,
+            Map<String, String> parameters,
+            Form form,
+            @Nullable String schema) {}
 
     private enum Form {
         JSON,
@@ -384,7 +388,10 @@ final class ContentReader {
          * @param type {@code type/subtype}, {@code type/*} or {@code *}{@code /*}
          * @param check null if such bodies are not inspected
          */
-        record Kind(String type, Map<String, String> parameters, @Nullable BodyCheck check) {
+        record Kind(
+                String type,
+                Map<String, String> parameters,
+                @Nullable BodyCheck check) {
             /** Grows with the number of its parameters; 0 if one of them was not sent. */
             private int fit(Map<String, String> sent) {
                 return sent.entrySet().containsAll(parameters.entrySet()) ? 1 + parameters.size() : 0;

@@ -44,11 +44,7 @@ final class BodySchemaTest {
 
     /** A sample of each keyword; the library has the whole test suite of JSON Schema behind it. */
     @ParameterizedTest(name = "{0} of {1}: {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             # schema                                            | good            | wrong           | where
             {"type":"integer"}                                  | 1.0             | 1.5             | ``
             {"type":"integer"}                                  | 12345678901234567890 | "1"        | ``
@@ -112,11 +108,7 @@ final class BodySchemaTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {"type":"strong"}                                       | #/type: is not valid JSON Schema
             {"properties":{"a":{"minimum":"1"}}}                    | #/properties/a/minimum: is not valid JSON Schema
             {"items":[{}]}                                          | #/items: is not valid JSON Schema
@@ -185,8 +177,7 @@ final class BodySchemaTest {
     /** Each level doubles the work: 2^60 of it, were there no bound. */
     @Test
     void aBodyThatMakesASchemaExplodeIsGivenUp() throws Exception {
-        BodySchema schema = schema(
-                """
+        BodySchema schema = schema("""
                 {"properties":{"c":{"anyOf":[{"$ref":"#"},{"allOf":[{"$ref":"#"}]}]},"n":{"type":"null"}},"unevaluatedProperties":false}
                 """);
         String deep = "{\"c\":".repeat(60) + "{\"n\":1}" + "}".repeat(60);
@@ -198,8 +189,7 @@ final class BodySchemaTest {
     /** As deep as a document may allow, on a stack as loops and workers have it, by a schema with many levels for each of it. */
     @Test
     void theDeepestBodyFitsOnTheStack() throws Exception {
-        BodySchema schema = schema(
-                """
+        BodySchema schema = schema("""
                 {"allOf":[{"if":true,"then":{"anyOf":[{"not":{"not":{"properties":{"c":{"$ref":"#"}},"additionalProperties":false}}}]}}]}
                 """);
         JsonNode deep = json("{\"c\":".repeat(199) + "{}" + "}".repeat(199));
@@ -238,8 +228,7 @@ final class BodySchemaTest {
     void noBodyMakesASchemaFail() throws Exception {
         long seed = Seeds.orReplayed(1);
         Random random = new Random(seed);
-        BodySchema schema = schema(
-                """
+        BodySchema schema = schema("""
                 {"anyOf":[{"type":"array","prefixItems":[{"type":"number","multipleOf":0.01}],"items":{"$ref":"#"},"uniqueItems":true},
                  {"type":"object","properties":{"m0":{"$ref":"#"},"m1":{"enum":[1,null,[]]}},"unevaluatedProperties":{"$ref":"#"}},
                  {"type":"string","pattern":"^.?$"},{"type":["number","null","boolean"]}],"not":{"contains":{"const":{}}}}

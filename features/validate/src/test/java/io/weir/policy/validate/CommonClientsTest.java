@@ -19,8 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class CommonClientsTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
           - { name: json, match: { path: /json }, policies: [json], to: backend }
           - { name: api, match: { path: "/api/**" }, policies: [api], to: backend }
         policies:
@@ -82,10 +81,7 @@ final class CommonClientsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         /api/cities | x-www-form-urlencoded; charset=ISO-8859-1 | city=Bonn        | 200
         /api/cities | x-www-form-urlencoded; charset=ISO-8859-1 | city=K%F6ln      | 200
         /api/cities | x-www-form-urlencoded; charset=ISO-8859-1 | city=K%C3%B6ln   | 422

@@ -40,11 +40,7 @@ final class ContractReaderTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             { openapi: 2.0.0, paths: { /a: {} } }                               | #/openapi: is not OpenAPI 3.0 to 3.2
             { openapi: 3.1.0 }                                                  | #/paths: describes no path
             { openapi: 3.1.0, paths: { "/{a": { get: {} } } }                   | has an unmatched brace
@@ -74,11 +70,7 @@ final class ContractReaderTest {
     }
 
     @ParameterizedTest(name = "{0} of {1}: {2}, {3}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             { type: string, nullable: true }                                  | null          | true  | nullable
             { type: string }                                                  | null          | false | not nullable
             { nullable: true, minimum: 1 }                                    | 0             | false | without a type it means nothing

@@ -17,8 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What cannot be checked is passed on with a warning, and the rest is still checked. */
 final class DescriptionsAsWrittenTest {
-    private static final String SCHEMAS =
-            """
+    private static final String SCHEMAS = """
             definitions:
               Text: { type: string }
               Id: { type: integer, readOnly: true }
@@ -56,11 +55,7 @@ final class DescriptionsAsWrittenTest {
     }
 
     @ParameterizedTest(name = "{0} {1}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             3.0.3 | { enum: [18:00, yes, 0x10], example: 18:00 }                         | "18:00"    | true       | ``
             3.0.3 | { maximum: 1.7976931348623157E+308, minimum: .5 }                    | 1          | 0.25       | ``
             3.0.3 | { <<: { type: string, maxLength: 1 }, maxLength: 2 }                 | "ab"       | 1          | ``
@@ -110,11 +105,7 @@ final class DescriptionsAsWrittenTest {
     }
 
     @ParameterizedTest(name = "{1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             3.0.3 | requestBody: { content: { application/xml: { schema: { type: object } } } }     | application/xml  | <a/> | true  | describes application/xml
             3.0.3 | requestBody: { content: { application/xml: { schema: { type: object } } } }     | application/json | {}   | false | describes application/xml
             3.0.3 | requestBody: { content: { "*/*": { schema: { type: object } } } }               | application/json | 1    | false | only for application/json
@@ -145,11 +136,7 @@ final class DescriptionsAsWrittenTest {
     }
 
     @ParameterizedTest(name = "{1}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             3.0.3 | { name: a, in: query, schema: { type: array, nullable: true, items: { type: integer } } } | ``
             3.1.0 | { name: a, in: query, schema: { anyOf: [{ type: array, items: { type: integer } }, { type: "null" }] } } | ``
             3.0.3 | { name: a, in: query, schema: { nullable: true, oneOf: [{ type: integer }] } }  | ``
@@ -173,11 +160,7 @@ final class DescriptionsAsWrittenTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             servers: [{ url: "{s}://{h}/{v}", variables: { v: { default: v1 } } }], paths: { /a: { get: {} } } | /v1/a | ``
             servers: [{ url: v1 }], paths: { a: { get: {} } }                        | /v1/a  | ``
             servers: [{ url: a.example/v1 }], paths: { "/a#b": { get: {} } }         | /v1/a  | ``
@@ -206,9 +189,10 @@ final class DescriptionsAsWrittenTest {
                         faults)
                 .find("/a"));
 
-        assertThat(List.of("QUERY", "COPY")).allSatisfy(method -> assertThat(
-                        Objects.requireNonNull(match.operation(method)).parameters())
-                .hasSize(1));
+        assertThat(List.of("QUERY", "COPY"))
+                .allSatisfy(method -> assertThat(
+                                Objects.requireNonNull(match.operation(method)).parameters())
+                        .hasSize(1));
         assertThat(match.operation("MOVE")).isNull();
         assertThat(match.allow()).isEqualTo("PUT, COPY, QUERY");
         assertWarning("");

@@ -21,12 +21,7 @@ final class JsonTextTest {
     private static final JsonLimits SMALL = new JsonLimits(3, 3, 3, 5, 4, false);
 
     @ParameterizedTest(name = "{0}: {1} at {2}, {3}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            nullValues = "-",
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', nullValues = "-", textBlock = """
             {"a": [1, 2, 3]}               | -              |        | it is within all limits
             "text"                         | -              |        | any value is a text
             ` [ ] `                        | -              |        | white space around it

@@ -23,8 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Requests that a gateway lets pass by an OpenAPI description, and those that it does not. */
 @Tag("wire")
 final class OpenApiPolicyTest {
-    private static final String API =
-            """
+    private static final String API = """
             openapi: 3.1.0
             info: { title: Orders, version: "1" }
             servers: [{ url: "https://api.example.com/v1/" }]
@@ -96,14 +95,11 @@ final class OpenApiPolicyTest {
     @BeforeAll
     static void start() throws IOException {
         Path api = Files.writeString(folder.resolve("api.yaml"), API);
-        gateway = TestGateway.single(Documents.toAddresses("127.0.0.1:1")
-                .more(
-                        """
+        gateway = TestGateway.single(
+                Documents.toAddresses("127.0.0.1:1").more("""
                   - { name: v1, match: { path: "/v1/**" }, policies: [api], respond: { body: ok } }
                 policies: [{ name: api, validate: { openapi: "file:%s", unchecked: [multipart/form-data] } }]
-                """
-                                .formatted(api))
-                .toString());
+                """.formatted(api)).toString());
     }
 
     @AfterAll
@@ -121,11 +117,7 @@ final class OpenApiPolicyTest {
     }
 
     @ParameterizedTest(name = "{0} {1} {2}: {3} {4}, {5}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             GET    | /v1/orders                    | ``               | 200 | ``                     | it is described
             HEAD   | /v1/orders                    | ``               | 200 | ``                     | HEAD goes where GET does
             GET    | /v1/order                     | ``               | 404 | no-operation           | no such path
@@ -197,11 +189,7 @@ final class OpenApiPolicyTest {
     }
 
     @ParameterizedTest(name = "{0}, {1}: {2} {3}, {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             Content-Type: application/json             | {"id":1,"parent":{"id":2}}   | 200 | ``                     | good
             Content-Type: application/json             | {"id":1,"parent":{"id":"2"}} | 422 | invalid-body           | wrong within
             Content-Type: application/json             | {"id":                       | 400 | malformed-json         | no JSON
@@ -222,11 +210,7 @@ final class OpenApiPolicyTest {
     }
 
     @ParameterizedTest(name = "{0}: {1} {2}, {3}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             count=1&text=a+b&agreed=true&tag=x&tag=%C3%A9 | 200 | ``           | good
             count=01                                      | 422 | "/count"     | no number
             count=0                                       | 422 | "/count"     | too small

@@ -13,11 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Mistakes in policies that validate, and what their contracts are read as. */
 final class ValidateMistakesTest {
     @ParameterizedTest(name = "{0}: {1} {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         {}                                                 |                     | validates nothing
         { max-body: 1MiB }                                 |                     | validates nothing
         { json: { max-depth: 0 } }                         | .json.max-depth     | "0"
@@ -57,15 +53,14 @@ final class ValidateMistakesTest {
                 + " 2026-01-01] } } }]\n";
         Validation policy = (Validation)
                 ConfigReader.read(text, "t.yaml").orThrow().policies().get(0);
-        assertThat(policy.contract()).hasValueSatisfying(contract -> assertThat(((Validation.Schema) contract).source())
-                .isEqualTo(new JsonSource.Inline("{\"enum\":[1,\"1\",1.5,true,\"true\",null,\"x\",\"2026-01-01\"]}")));
+        assertThat(policy.contract())
+                .hasValueSatisfying(contract -> assertThat(((Validation.Schema) contract).source())
+                        .isEqualTo(new JsonSource.Inline(
+                                "{\"enum\":[1,\"1\",1.5,true,\"true\",null,\"x\",\"2026-01-01\"]}")));
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         {"a": [1, "1", null]}  | {"a":[1,"1",null]}        | JSON is read as JSON
         a: [1, '1', ~]         | {"a":[1,"1",null]}        | YAML as what it means
         """)
@@ -74,10 +69,7 @@ final class ValidateMistakesTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         {"a": 1, "a": 2}  | c.yaml:1:10: a: appears twice
         {"a": 1           | c.yaml:1:
         - a               | c.yaml:1:1: is a list (expected a mapping)

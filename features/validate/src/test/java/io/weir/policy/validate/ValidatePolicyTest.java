@@ -35,14 +35,10 @@ final class ValidatePolicyTest {
     Path folder;
 
     private static String document(String policy) {
-        return Documents.toAddresses("127.0.0.1:1")
-                .more(
-                        """
+        return Documents.toAddresses("127.0.0.1:1").more("""
                   - { name: orders, match: { path: /orders }, policies: [order], respond: { body: ok } }
                 policies: [{ name: order, validate: %s }]
-                """
-                                .formatted(policy))
-                .toString();
+                """.formatted(policy)).toString();
     }
 
     private static String head(String framing) {
@@ -55,11 +51,7 @@ final class ValidatePolicyTest {
     }
 
     @ParameterizedTest(name = "{0} {1}: {2}, {4}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             Content-Type: application/json                    | {"id": 1}     | 200 | ``                     | good
             Content-Type: application/order+json              | {"id": 1}     | 200 | ``                     | JSON by its suffix
             Content-Type: Application/JSON; charset="UTF-8"   | {"id": 1}     | 200 | ``                     | its only encoding

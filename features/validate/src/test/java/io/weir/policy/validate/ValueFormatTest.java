@@ -34,11 +34,7 @@ final class ValueFormatTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             date          | "2026-12-23" ~ "2024-02-29" | "2026-13-45" ~ "2026-02-29" ~ "26-1-1" ~ "2026-12-23T" ~ ""
             time          | "23:59:60Z" ~ "12:00:00.123+01:00" | "24:00:00Z" ~ "12:00:00" ~ "12:00Z" ~ "12:60:00Z" ~ "12:00:00+24:00"
             date-time     | "2026-12-23T12:00:00Z" ~ "2026-12-23t12:00:00.1-05:30" | "soon" ~ "2026-12-23 12:00:00Z" ~ "2026-12-23" ~ "2026-12-23T12:00:00" ~ "2026-02-30T12:00:00Z"
@@ -74,15 +70,13 @@ final class ValueFormatTest {
 
     @Test
     void parametersAndBodiesOfADescriptionAreHeldToThem() {
-        String api =
-                """
+        String api = """
                 openapi: 3.0.3
                 paths:
                   /orders:
                     get: { parameters: [ { name: since, in: query, schema: { type: string, format: date } }, { name: n, in: query, schema: { type: integer, format: int32 } } ] }
                     post: { requestBody: { content: { application/json: { schema: { properties: { email: { type: string, format: email } } } } } } }
-                """
-                        .indent(8);
+                """.indent(8);
         String document = Documents.toAddresses("127.0.0.1:1")
                 .more("  - { name: v1, match: { path: \"/v1/**\" }, policies: [api], respond: { body: ok } }\n"
                         + "policies:\n"

@@ -57,12 +57,11 @@ final class Exclusions {
     private void hide(RuleSet.Rule rule, String target) {
         String collection = target.split(":", 2)[0];
         String name = target.substring(collection.length());
-        List<String> views =
-                switch (collection) {
-                    case "ARGS" -> List.of("ARGS", "ARGS_GET", "ARGS_POST");
-                    case "ARGS_NAMES" -> List.of("ARGS_NAMES", "ARGS_GET_NAMES", "ARGS_POST_NAMES");
-                    default -> List.of(collection);
-                };
+        List<String> views = switch (collection) {
+            case "ARGS" -> List.of("ARGS", "ARGS_GET", "ARGS_POST");
+            case "ARGS_NAMES" -> List.of("ARGS_NAMES", "ARGS_GET_NAMES", "ARGS_POST_NAMES");
+            default -> List.of(collection);
+        };
         for (String view : views) {
             if (rule.variables().stream()
                     .anyMatch(variable ->

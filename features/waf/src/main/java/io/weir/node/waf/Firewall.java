@@ -80,8 +80,9 @@ final class Firewall implements AutoCloseable {
     }
 
     private static Map<String, Long> totals(Map<String, LongAdder> counters) {
-        return counters.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue()
-                .sum()));
+        return counters.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().sum()));
     }
 
     /** Keeps the warnings about a policy's rules for the response to the change, which has no access to their files. */

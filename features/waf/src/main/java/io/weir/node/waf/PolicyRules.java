@@ -16,15 +16,13 @@ final class PolicyRules {
     private static final int CODED_BODY = 2_100_000_002;
 
     private static final Pattern WITHOUT_BODY = Pattern.compile("(?i)ctl:'?requestBodyAccess=off");
-    private static final String BODY_DEFAULTS =
-            """
+    private static final String BODY_DEFAULTS = """
             SecRequestBodyAccess On
             SecResponseBodyAccess On
             SecRequestBodyJsonDepthLimit 512
             """;
 
-    private static final String FIRST =
-            """
+    private static final String FIRST = """
             SecRuleEngine On
             SecRule REQUEST_HEADERS:Content-Type "@rx (?i)^[^;,]*[/+]xml\\b" "id:2100000011,phase:1,t:none,nolog,pass,ctl:requestBodyProcessor=XML"
             SecRule REQUEST_HEADERS:Content-Type "@rx (?i)^[^;,]*[/+]json\\s*(?:[;,]|$)" "id:2100000012,phase:1,t:none,nolog,pass,ctl:requestBodyProcessor=JSON"
@@ -32,8 +30,7 @@ final class PolicyRules {
             """;
 
     /** A body that the engine cannot read may still be read by the backend. These come last, so that they hide no other match. */
-    private static final String LAST =
-            """
+    private static final String LAST = """
             SecRule &REQUEST_HEADERS:Content-Type "@gt 1" "id:2100000003,phase:2,t:none,log,deny,status:400,msg:'The body has several types'"
             SecRule REQUEST_HEADERS:Content-Encoding "@unconditionalMatch" "id:2100000002,phase:2,t:none,log,deny,status:415,msg:'The body cannot be decompressed'"
             SecRule REQBODY_ERROR|MULTIPART_STRICT_ERROR "@gt 0" "id:2100000001,phase:2,t:none,log,deny,status:400,msg:'The body cannot be parsed'"
@@ -110,8 +107,9 @@ final class PolicyRules {
     private static String variables(int id, WafPolicy.Tuning tuning) {
         List<String> values = new ArrayList<>();
         // The first two are the names of version 3, and the others those of version 4.
-        tuning.paranoia().ifPresent(level -> Stream.of("", "executing_", "blocking_", "detection_")
-                .forEach(kind -> values.add(kind + "paranoia_level=" + level)));
+        tuning.paranoia()
+                .ifPresent(level -> Stream.of("", "executing_", "blocking_", "detection_")
+                        .forEach(kind -> values.add(kind + "paranoia_level=" + level)));
         tuning.threshold().ifPresent(score -> values.add("inbound_anomaly_score_threshold=" + score));
         if (!tuning.methods().isEmpty()) {
             values.add("allowed_methods=" + String.join(" ", tuning.methods()));

@@ -26,13 +26,12 @@ final class Requests {
     /** @param cut whether {@code body} is only the start */
     static Transaction copy(CoreContext exchange, byte[] body, boolean cut) {
         RequestHead head = exchange.head();
-        String version =
-                switch (exchange.protocol()) {
-                    case "http/1.0" -> "1.0";
-                    case "http/1.1" -> "1.1";
-                    case "h3" -> "3.0";
-                    default -> "2.0";
-                };
+        String version = switch (exchange.protocol()) {
+            case "http/1.0" -> "1.0";
+            case "http/1.1" -> "1.1";
+            case "h3" -> "3.0";
+            default -> "2.0";
+        };
         List<Message.Header> headers = headers(exchange);
         if (body.length == 0 && exchange.body().length() != 0) {
             headers.removeIf(header -> header.is("Content-Encoding")); // of a body that passes unread

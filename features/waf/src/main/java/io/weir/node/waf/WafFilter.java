@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class WafFilter implements Filter, CoreContext.RecordObserver {
     private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
     private static final HeaderName ACCEPT = HeaderName.of("accept");
-    private static final String PAGE =
-            """
+    private static final String PAGE = """
             <!DOCTYPE html>
             <html lang="en">
             <head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><title>Request denied</title></head>

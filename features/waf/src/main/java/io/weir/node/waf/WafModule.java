@@ -139,8 +139,9 @@ public final class WafModule implements NodeModule {
                         all.parts().stream()
                                 // The Core Rule Set 3 has it in exclusions that are switched off.
                                 .filter(part -> !part.isOfCoreRuleSet()
-                                        && policy.rules().stream().noneMatch(inline -> inline.strip()
-                                                .equals(part.text().strip())))
+                                        && policy.rules().stream()
+                                                .noneMatch(inline -> inline.strip()
+                                                        .equals(part.text().strip())))
                                 .flatMap(part -> PolicyRules.bodyExemption(part.text()).stream()
                                         .map(text -> "policy " + policy.name() + ": " + part.name() + ": " + text))
                                 .forEach(warnings::add);

@@ -33,9 +33,7 @@ final class EngineFailuresTest {
                 "function main() io.open('%s/stalled', 'w'):close() while true do end end".formatted(folder));
         Files.writeString(folder.resolve("words"), "evil\n");
         Files.writeString(folder.resolve("main.conf"), "# the rules\nInclude more-*.conf\n");
-        Files.writeString(
-                folder.resolve("more-1.conf"),
-                """
+        Files.writeString(folder.resolve("more-1.conf"), """
                 SecAuditEngine On
                 SecAuditLog /dev/stdout
                 SecRule ARGS:stall "@rx ." "id:1,phase:1,pass,exec:stall.lua"
@@ -85,8 +83,9 @@ final class EngineFailuresTest {
             }
 
             waf.gateway.change(waf.document(""));
-            Await.until(() -> "the engine ends with its last policy", () -> engines()
-                    .isEmpty());
+            Await.until(
+                    () -> "the engine ends with its last policy",
+                    () -> engines().isEmpty());
         }
     }
 

@@ -38,8 +38,7 @@ final class WafOnTheWireTest {
     private static final String GZIP = JSON + "\r\nContent-Encoding: gzip";
     private static final String ATTACK = "{\"q\":\"" + INJECTION + "\"}";
 
-    private final WafGateway waf = new WafGateway(
-            """
+    private final WafGateway waf = new WafGateway("""
             block workers: 1, max-body: 1KiB
             detect mode: detect, max-body: 1KiB
             partial oversize: partial, max-body: 1KiB
@@ -71,10 +70,7 @@ final class WafOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             GET /block?q=shoes | 200
             DELETE /block/1 | 200
             PROPFIND /block | 403
@@ -146,10 +142,7 @@ final class WafOnTheWireTest {
 
     /** The first rule of the chain 931130 matches each URL, and the second one those of other hosts. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             931130 | a=https://other.example/&b=https://third.example/&c=https://example.com/ | ARGS:a ARGS:b
             933120 | a=auto_prepend_file%3D1&b=allow_url_fopen%3D1&c=allow_url_include | ARGS:a ARGS:b
             932200 | a=cat+/e?c/x&b=plain | ARGS:a

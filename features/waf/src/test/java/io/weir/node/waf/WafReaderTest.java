@@ -12,11 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class WafReaderTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             rules: [] | is empty
             rules: [core-ruleset] | not a directive
             rules: ['Include other.conf'] | not a directive

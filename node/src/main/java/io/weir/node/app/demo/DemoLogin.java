@@ -29,8 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class DemoLogin {
     static final String PATH = "/demo-login";
     private static final int MAX_PENDING = 1000;
-    private static final String FORM =
-            """
+    private static final String FORM = """
             <!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
             <meta name="color-scheme" content="light dark"><title>Demo login</title>
             <main><h1>Demo login</h1><p>This stands in for your identity provider. It accepts any name, without a password.</p>

@@ -66,14 +66,13 @@ public record Admission(
         if (state.equals("open") || isRepeated() && !invitation.ended() && now.toEpochMilli() < invitation.expires()) {
             return Optional.empty();
         }
-        String cause =
-                switch (state) {
-                    case "used" ->
-                        "the token has been used"
-                                + (invitation.nodes() > 1 ? " by all of its " + invitation.nodes() + " nodes" : "");
-                    case "ended" -> "the token has ended, because the cluster has replaced its authority";
-                    default -> "the token has expired at " + time(invitation.expires());
-                };
+        String cause = switch (state) {
+            case "used" ->
+                "the token has been used"
+                        + (invitation.nodes() > 1 ? " by all of its " + invitation.nodes() + " nodes" : "");
+            case "ended" -> "the token has ended, because the cluster has replaced its authority";
+            default -> "the token has expired at " + time(invitation.expires());
+        };
         return reject("token-" + state, cause + NEW_TOKEN);
     }
 

@@ -53,8 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("wire")
 class ExtAuthzTest {
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:0", protocols: [http/1.1, h2c] }]
             upstreams:
@@ -397,8 +396,7 @@ class ExtAuthzTest {
 
     @Test
     void aCheckThatLeadsBackToItsOwnRouteEndsAtTheEleventhPass() {
-        String document =
-                """
+        String document = """
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:0", protocols: [http/1.1, h2c] }]
                 upstreams: [{ name: self, protocol: h2, endpoints: [%s] }]

@@ -22,23 +22,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 class AcmeEndToEndTest {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String PLAIN =
-            """
+    private static final String PLAIN = """
             weir: 1
             listeners:
               - { name: public, address: "127.0.0.1:@PORT@" }
             routes:
               - { name: note, match: { path: /note }, respond: { status: 200, body: hello } }
             """;
-    private static final String SECURE = PLAIN.replace(
-            "routes:",
-            """
+    private static final String SECURE = PLAIN.replace("routes:", """
               - { name: secure, address: "127.0.0.1:@TLS@", tls: { certificates: [shop] } }
             certificates:
               - { name: shop, acme: { directory: "@ACME@", hosts: [shop.example.com], trust: "file:acme-ca.pem" } }
-            routes:"""
-                    .indent(0)
-                    .stripTrailing());
+            routes:""".indent(0).stripTrailing());
 
     @TempDir
     private Path folder;
@@ -54,8 +49,9 @@ class AcmeEndToEndTest {
                     () -> order(cluster).path("state").asText().equals("held"));
             Await.until(() -> "it is shown", () -> shows(cluster, pebble));
             X509Certificate issued = shown(cluster, pebble);
-            Await.until(() -> "the order is counted", () -> cluster.get(0, "/metrics")
-                    .contains("weir_acme_orders_total{outcome=\"issued\"} 1.0"));
+            Await.until(
+                    () -> "the order is counted",
+                    () -> cluster.get(0, "/metrics").contains("weir_acme_orders_total{outcome=\"issued\"} 1.0"));
             cluster.node(0).kill();
             cluster.startAll();
             assertThat(shown(cluster, pebble)).isEqualTo(issued);

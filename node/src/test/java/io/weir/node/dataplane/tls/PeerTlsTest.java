@@ -35,8 +35,7 @@ class PeerTlsTest {
                 upstreams: [ { name: origin, endpoints: [ "%s" ] } ]
                 policies: [ { name: cache, cache: {} } ]
                 routes: [ { name: all, match: { path: /** }, policies: [ cache ], to: origin } ]
-                """
-                .formatted(backend.address());
+                """.formatted(backend.address());
     }
 
     private Path ours() {

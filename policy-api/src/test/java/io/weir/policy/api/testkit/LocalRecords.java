@@ -20,7 +20,12 @@ final class LocalRecords {
 
     /** @param claim null once it is complete */
     @SuppressWarnings("ArrayRecordComponent")
-    private record Entry(byte[] value, long bytes, Instant written, Instant until, @Nullable Object claim) {}
+    private record Entry(
+            byte[] value,
+            long bytes,
+            Instant written,
+            Instant until,
+            @Nullable Object claim) {}
 
     LocalRecords(InstantSource clock) {
         this.clock = clock;

@@ -36,15 +36,12 @@ public final class PolicyTester {
         if (PolicyKind.providers().stream().noneMatch(module.getClass()::isInstance)) {
             PolicyKind.register(module);
         }
-        ParseResult read = ConfigReader.read(
-                """
+        ParseResult read = ConfigReader.read("""
                 weir: 1
                 policies: [{ name: tested, %s }]
                 upstreams: [{ name: backend, endpoints: ["127.0.0.1:1"] }]
                 routes: [{ name: all, policies: [tested], to: backend }]
-                """
-                        .formatted(policy),
-                "test.yaml");
+                """.formatted(policy), "test.yaml");
         GatewayConfig configuration = read.document()
                 .orElseThrow(() -> new IllegalArgumentException(read.mistakes().toString()));
         Setup setup = new Setup(configuration);
@@ -75,10 +72,12 @@ public final class PolicyTester {
 
         @Override
         public <P extends Policy> void perRoute(Stage stage, Class<P> type, BiFunction<P, RouteRules, Filter> factory) {
-            anyRoute(stage, rules -> configuration.policies().stream()
-                    .filter(type::isInstance)
-                    .findFirst()
-                    .map(policy -> factory.apply(type.cast(policy), rules)));
+            anyRoute(
+                    stage,
+                    rules -> configuration.policies().stream()
+                            .filter(type::isInstance)
+                            .findFirst()
+                            .map(policy -> factory.apply(type.cast(policy), rules)));
         }
 
         @Override

@@ -19,10 +19,7 @@ final class ByteRangesTest {
     }
 
     @ParameterizedTest(name = "{0} of {1}: {2}; {3}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             bytes=0-0             | 10   | 0-1           | the first byte
             bytes=2-              | 10   | 2-10          | up to the end
             bytes=2-99            | 10   | 2-10          | more than there is

@@ -13,11 +13,7 @@ final class MarkedTagsTest {
     private static final String RULES = "abcdefgh";
 
     @ParameterizedTest(name = "{0} becomes {1}, and {2} with a changed body")
-    @CsvSource(
-            quoteCharacter = '`',
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(quoteCharacter = '`', delimiter = '|', textBlock = """
         "x"       | "x~abcdefgh"           | W/"x~abcdefgh"
         W/"x"     | W/"x~w~abcdefgh"       | W/"x~w~abcdefgh"
         x         | x~abcdefgh             | x~abcdefgh

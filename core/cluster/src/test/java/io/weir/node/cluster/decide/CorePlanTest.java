@@ -24,10 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CorePlanTest {
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     3 | a b c x:stable                                  | none
                     3 | a b x:stable                                    | x
                     3 | a b x:recent                                    | none
@@ -68,10 +65,7 @@ class CorePlanTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     a:stopping b c x:stable               | false
                     a:stopping b c:away                   | false
                     a:stopping b c:away x:recent          | true
@@ -85,10 +79,7 @@ class CorePlanTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     a b c x:stable      | false
                     a b c:away          | false
                     a                   | false
@@ -100,10 +91,7 @@ class CorePlanTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     a b c d                          | none
                     eu-a eu-b eu-c eu-d              | none
                     eu-a eu-b us-a                   | none
@@ -120,10 +108,7 @@ class CorePlanTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     a x:stable                     | none    | false | false
                     a:new x:starting               | none    | false | false
                     a x:seed y:returning           | none    | true  | false

@@ -75,13 +75,11 @@ class OutboundStreamsTest {
         return ActorSystem.create(
                 Behaviors.empty(),
                 "peer",
-                ConfigFactory.parseString(
-                                """
+                ConfigFactory.parseString("""
                         pekko.loglevel = OFF
                         pekko.actor.provider = remote
                         pekko.remote.artery { canonical { hostname = "127.0.0.1", port = %d }, bind.port = %d }
-                        """
-                                        .formatted(announced, bound))
+                        """.formatted(announced, bound))
                         .withFallback(ConfigFactory.defaultReference()));
     }
 

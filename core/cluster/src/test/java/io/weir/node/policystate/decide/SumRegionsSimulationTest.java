@@ -133,8 +133,10 @@ class SumRegionsSimulationTest {
 
         void load(Predicate<Node> where, int perSecondAndNode, int seconds, long amount) {
             for (int second = 0; second < seconds; second++) {
-                nodes.stream().filter(where).forEach(node -> random.longs(perSecondAndNode, 0, 1_000 * MS)
-                        .forEach(nanos -> node.after(nanos, () -> node.request(amount))));
+                nodes.stream()
+                        .filter(where)
+                        .forEach(node -> random.longs(perSecondAndNode, 0, 1_000 * MS)
+                                .forEach(nanos -> node.after(nanos, () -> node.request(amount))));
                 pass(1);
             }
             pass(13);
@@ -171,8 +173,8 @@ class SumRegionsSimulationTest {
                 }
             }
             write.recalls()
-                    .forEach(key -> nodes.forEach(
-                            node -> links.send(node.region, () -> node.after(0, () -> node.ledger.onRecall(key)))));
+                    .forEach(key -> nodes.forEach(node ->
+                            links.send(node.region, () -> node.after(0, () -> node.ledger.onRecall(key)))));
             List<Long> after = write.claims().stream()
                     .map(claim -> counts.getOrDefault(claim.count(), 0L))
                     .toList();

@@ -58,10 +58,16 @@ public final class CertificateTable<C> {
         }
         all.sort(java.util.Comparator.comparingInt(Candidate::order));
         for (Candidate<C> one : all) {
-            one.names.names().exact().forEach(name -> exact.computeIfAbsent(name, any -> new ArrayList<>())
-                    .add(one));
-            one.names.names().wildcards().forEach(name -> bySuffix.computeIfAbsent(name, any -> new ArrayList<>())
-                    .add(one));
+            one.names
+                    .names()
+                    .exact()
+                    .forEach(name -> exact.computeIfAbsent(name, any -> new ArrayList<>())
+                            .add(one));
+            one.names
+                    .names()
+                    .wildcards()
+                    .forEach(name -> bySuffix.computeIfAbsent(name, any -> new ArrayList<>())
+                            .add(one));
         }
         this.standard = standard == null ? List.of() : group(all, standard, description.names(standard));
     }

@@ -20,15 +20,12 @@ public final class QpackWriter {
     private static final byte[] ACCEPT = Octets.ascii("sec-websocket-accept");
 
     /** The response headers in the static table (RFC 9204, Appendix A). */
-    private static final List<Name> TABLE = Stream.of(
-                    """
+    private static final List<Name> TABLE =
+            Stream.of("""
             age=2 content-disposition=3 content-length=4 date=6 etag=7 last-modified=10 link=11 location=12 set-cookie=14
             accept-ranges=32 access-control-allow-headers=33 access-control-allow-origin=35 cache-control=36
             content-encoding=42 content-type=44 strict-transport-security=56 vary=59 x-content-type-options=61 alt-svc=83
-            content-security-policy=85 server=92 x-frame-options=97"""
-                            .split("\\s", -1))
-            .map(Name::new)
-            .toList();
+            content-security-policy=85 server=92 x-frame-options=97""".split("\\s", -1)).map(Name::new).toList();
 
     private static final Name[][] BY_LENGTH = IntStream.range(0, 32)
             .mapToObj(length ->

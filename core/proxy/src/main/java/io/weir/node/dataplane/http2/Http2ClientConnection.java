@@ -324,8 +324,12 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
             closing = true;
             flow().close(); // nothing may be sent after this
             lifetime.setDeadline(flushNanos);
-            LingeringClose.begin(context(), tls, LingeringClose.NANOS, LingeringClose.NANOS, nanos -> loop.timer()
-                    .set(lifetime, nanos));
+            LingeringClose.begin(
+                    context(),
+                    tls,
+                    LingeringClose.NANOS,
+                    LingeringClose.NANOS,
+                    nanos -> loop.timer().set(lifetime, nanos));
             loop.events().execute(wire::closeStreams);
         }
     }

@@ -132,19 +132,13 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
 
     /** Closes gracefully if no data was lost, and resets otherwise. */
     void end(TcpCloseReason how) {
-        boolean whole =
-                switch (how) {
-                    case CLOSED, BAD_START -> true;
-                    case IDLE -> outputEnded; // a FIN would look like a normal end of stream
-                    case STOPPED -> unsent() == 0;
-                    case CLIENT_RESET,
-                            BACKEND_RESET,
-                            CONNECT_FAILED,
-                            OVERLOADED,
-                            NO_ENDPOINT,
-                            NO_UPSTREAM,
-                            CREDENTIAL_ENDED -> false;
-                };
+        boolean whole = switch (how) {
+            case CLOSED, BAD_START -> true;
+            case IDLE -> outputEnded; // a FIN would look like a normal end of stream
+            case STOPPED -> unsent() == 0;
+            case CLIENT_RESET, BACKEND_RESET, CONNECT_FAILED, OVERLOADED, NO_ENDPOINT, NO_UPSTREAM, CREDENTIAL_ENDED ->
+                false;
+        };
         if (gone) {
             return;
         }

@@ -251,13 +251,12 @@ final class PathInterpretation {
         StringBuilder text = new StringBuilder(end - start);
         int escapeEnd = start;
         for (int i = start; i < end; i++) {
-            byte b =
-                    switch (form[i]) {
-                        case OPEN -> '{';
-                        case CLOSE -> '}';
-                        case STAR -> '*';
-                        default -> form[i];
-                    };
+            byte b = switch (form[i]) {
+                case OPEN -> '{';
+                case CLOSE -> '}';
+                case STAR -> '*';
+                default -> form[i];
+            };
             escapeEnd = b == '%' ? i + 3 : escapeEnd;
             if (Octets.isPath(b)) {
                 text.append(i < escapeEnd ? Character.toUpperCase((char) b) : (char) b);

@@ -210,7 +210,8 @@ public final class RouteTable {
      * @param route the non-negative match result; ignored if there are versions
      * @param versions selects the route by requested version; null to always use {@code route}
      */
-    public record RouteSpec(Match match, int route, @Nullable VersionSelector versions) {
+    public record RouteSpec(
+            Match match, int route, @Nullable VersionSelector versions) {
         public static RouteSpec of(Match match, int route) {
             return new RouteSpec(match, route, null);
         }

@@ -78,9 +78,10 @@ public final class SentPathGuards {
                 asSent.keySet().stream().map(routes::get).distinct().toList();
         for (RouteSpec spec : own.isEmpty() ? List.<RouteSpec>of() : specs) {
             Match match = spec.match();
-            PathGuards.routesOf(spec).filter(asSent::containsKey).forEach(route -> matches.computeIfAbsent(
-                            route, any -> new ArrayList<>())
-                    .add(match));
+            PathGuards.routesOf(spec)
+                    .filter(asSent::containsKey)
+                    .forEach(route -> matches.computeIfAbsent(route, any -> new ArrayList<>())
+                            .add(match));
             if (PathGuards.routesOf(spec)
                     .anyMatch(route -> !own.stream().allMatch(routes.get(route)::isNoStricterThan))) {
                 RouteSpec anyPath = new RouteSpec(match.withPlainPath("/**"), spec.route(), spec.versions());

@@ -49,13 +49,12 @@ public final class VersionSelector {
     }
 
     int choose(RequestHead head) {
-        int chosen =
-                switch (by) {
-                    case HEADER -> byHeader(head);
-                    case QUERY -> byQuery(head);
-                    case MEDIA_TYPE -> byMediaType(head);
-                    case PATH -> throw new IllegalStateException("a version in the path is matched as a path");
-                };
+        int chosen = switch (by) {
+            case HEADER -> byHeader(head);
+            case QUERY -> byQuery(head);
+            case MEDIA_TYPE -> byMediaType(head);
+            case PATH -> throw new IllegalStateException("a version in the path is matched as a path");
+        };
         // A preflight lists header names but not values, so the first version handles it.
         return chosen == RouteTable.NONE && head instanceof Preflight ? firstRoute : chosen;
     }

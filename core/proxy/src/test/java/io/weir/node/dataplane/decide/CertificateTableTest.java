@@ -73,11 +73,7 @@ class CertificateTableTest {
     }
 
     @ParameterizedTest(name = "{0} by {1}: {3}")
-    @CsvSource(
-            delimiter = '|',
-            nullValues = "-",
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', nullValues = "-", textBlock = """
             a.example      | ECDSA_P256 RSA | ec      | ECDSA before RSA, whatever the order
             a.example      | RSA            | rsa     | RSA for who knows nothing else
             a.example      | ED25519        | ec      | none fits: the first, and the handshake fails
@@ -98,11 +94,7 @@ class CertificateTableTest {
     }
 
     @ParameterizedTest(name = "{0}: {2}")
-    @CsvSource(
-            delimiter = '|',
-            nullValues = "-",
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', nullValues = "-", textBlock = """
             a.example      | rsa | the name itself
             x.a.example    | rsa | a wildcard
             y.x.a.example  | -   | a wildcard is for one label

@@ -8,10 +8,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RedirectTargetTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             /files/a.txt             | /files/a.txt
             /files/a%20b.txt?v=1&w=/ | /files/a%20b.txt?v=1&w=/
             /files/a b#1.txt         | /files/a%20b%231.txt

@@ -76,8 +76,9 @@ final class BodyDeadlineTest {
             client.request("POST", "/", false);
             ByteBuf collected = Unpooled.wrappedBuffer(new byte[window]);
             for (int part = 1; part <= 2; part++) {
-                probe.await("a writable backend", exchange -> ExchangeProbe.forwarder(exchange)
-                        .isBackendWritable());
+                probe.await(
+                        "a writable backend",
+                        exchange -> ExchangeProbe.forwarder(exchange).isBackendWritable());
                 long before = probe.deadlineNanos();
 
                 int left = probe.onLoop(exchange -> {

@@ -19,9 +19,7 @@ final class ForwardedChainTest {
             AddressLists.NONE.of(List.of("10.0.0.0/8", "192.168.1.16/28", "fd00::/8", "::1"));
 
     @ParameterizedTest(name = "{0} {1}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             10.0.0.0,       true
             10.255.255.255, true
             11.0.0.0,       false
@@ -52,9 +50,7 @@ final class ForwardedChainTest {
     }
 
     @ParameterizedTest(name = "{0} -> {1}: {2}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             '1.2.3.4',                     1.2.3.4,     one client
             '1.2.3.4, 10.0.0.1',           1.2.3.4,     behind one of ours
             '6.6.6.6, 1.2.3.4, 10.0.0.1',  1.2.3.4,     what the client says itself does not count

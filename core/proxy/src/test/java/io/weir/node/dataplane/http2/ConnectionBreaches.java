@@ -245,9 +245,12 @@ final class ConnectionBreaches {
                         "GOAWAY that is too short",
                         FRAME_SIZE_ERROR,
                         frame(Frame.GOAWAY, 0, 0, 0, 0, 0, 0, 0, 0, 0)),
-                connection("6.8", "a second GOAWAY with a higher stream", PROTOCOL_ERROR, client -> client.frame(
-                                Frame.GOAWAY, 0, 0, new byte[8])
-                        .frame(Frame.GOAWAY, 0, 0, Breach.bytes(0, 0, 0, 2, 0, 0, 0, 0))));
+                connection(
+                        "6.8",
+                        "a second GOAWAY with a higher stream",
+                        PROTOCOL_ERROR,
+                        client -> client.frame(Frame.GOAWAY, 0, 0, new byte[8])
+                                .frame(Frame.GOAWAY, 0, 0, Breach.bytes(0, 0, 0, 2, 0, 0, 0, 0))));
     }
 
     private static List<Breach> windows() {

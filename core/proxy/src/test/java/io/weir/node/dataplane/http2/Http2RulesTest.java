@@ -136,10 +136,12 @@ class Http2RulesTest {
                         "a reserved bit before a stream's number",
                         client -> client.frame(Frame.PING, 0, Integer.MIN_VALUE, new byte[8])),
                 borne("4.1", "flags that mean nothing", Breach.frame(Frame.PING, 0xfe, 0, 1, 2, 3, 4, 5, 6, 7, 8)),
-                borne("4.3", "a head in many parts", Breach.inHead(client -> client.frame(
-                                Frame.CONTINUATION, 0, 1, client.block(":scheme", "http"))
-                        .frame(Frame.CONTINUATION, 0, 1, client.block(":path", "/"))
-                        .frame(Frame.CONTINUATION, Frame.END_HEADERS, 1, client.block(":authority", "a")))),
+                borne(
+                        "4.3",
+                        "a head in many parts",
+                        Breach.inHead(client -> client.frame(Frame.CONTINUATION, 0, 1, client.block(":scheme", "http"))
+                                .frame(Frame.CONTINUATION, 0, 1, client.block(":path", "/"))
+                                .frame(Frame.CONTINUATION, Frame.END_HEADERS, 1, client.block(":authority", "a")))),
                 borne(
                         "5.1",
                         "WINDOW_UPDATE after the end of the request",

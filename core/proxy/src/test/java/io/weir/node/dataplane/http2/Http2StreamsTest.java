@@ -50,15 +50,13 @@ class Http2StreamsTest {
 
     private static void allIsOver(TestGateway gateway) {
         Await.until(() -> "all exchanges are over", () -> gateway.inFlight() == 0);
-        Await.until(() -> "all streams are closed: " + gateway.http2(), () -> gateway.http2()
-                .endsWith(" 0 streams"));
+        Await.until(
+                () -> "all streams are closed: " + gateway.http2(),
+                () -> gateway.http2().endsWith(" 0 streams"));
     }
 
     @ParameterizedTest(name = "{2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             HTTP/1.1 200 OK$Content-Length: 3$$abc                                 | abc | a length
             HTTP/1.1 200 OK$Content-Length: 0$$                                    | ''  | nothing
             HTTP/1.1 200 OK$Transfer-Encoding: chunked$$3$abc$2;x=y$de$0$$         | abcde | chunks

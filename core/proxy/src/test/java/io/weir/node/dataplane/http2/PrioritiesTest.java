@@ -24,10 +24,7 @@ class PrioritiesTest {
     private static final int WINDOW = 65_535;
 
     @ParameterizedTest(name = "{2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             u=0            | 0 | the most urgent
             u=7, i         | 7 | the least
             i, u=5         | 5 | behind another member
@@ -126,10 +123,7 @@ class PrioritiesTest {
     }
 
     @ParameterizedTest(name = "{2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             i              | true  | the member alone
             u=7, i         | true  | behind another
             u=7,\ti;x=1    | true  | with a parameter

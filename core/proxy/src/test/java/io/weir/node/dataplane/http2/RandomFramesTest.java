@@ -74,12 +74,11 @@ class RandomFramesTest {
     }
 
     private void step(FrameClient client) {
-        String path =
-                switch (random.nextInt(3)) {
-                    case 0 -> "/large";
-                    case 1 -> "/chunked";
-                    default -> "/";
-                };
+        String path = switch (random.nextInt(3)) {
+            case 0 -> "/large";
+            case 1 -> "/chunked";
+            default -> "/";
+        };
         switch (random.nextInt(14)) {
             case 0, 1, 2 -> client.get(path);
             case 3, 4 -> client.request("POST", path, false, "content-length", "" + random.nextInt(40_000));

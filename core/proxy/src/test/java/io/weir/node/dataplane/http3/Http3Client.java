@@ -260,11 +260,15 @@ final class Http3Client implements AutoCloseable {
 
         private Request write(ByteBuf bytes, boolean last) {
             int length = bytes.readableBytes();
-            channel().eventLoop().execute(() -> channel()
-                    .unsafe()
-                    .write(
-                            new DefaultQuicStreamFrame(bytes, last),
-                            channel().newPromise().addListener(done -> sent.addAndGet(done.isSuccess() ? length : 0))));
+            channel()
+                    .eventLoop()
+                    .execute(() -> channel()
+                            .unsafe()
+                            .write(
+                                    new DefaultQuicStreamFrame(bytes, last),
+                                    channel()
+                                            .newPromise()
+                                            .addListener(done -> sent.addAndGet(done.isSuccess() ? length : 0))));
             return this;
         }
 

@@ -332,9 +332,11 @@ class Http3ConnectionsTest {
                     request.data(" after").end();
 
                     Await.until(() -> "a packet for the new address", relay::isReached);
-                    Await.until(() -> "the whole request", () -> h3.backend.requests().stream()
-                            .anyMatch(one ->
-                                    one.target().equals(target) && one.body().equals("before after")));
+                    Await.until(
+                            () -> "the whole request",
+                            () -> h3.backend.requests().stream()
+                                    .anyMatch(one -> one.target().equals(target)
+                                            && one.body().equals("before after")));
                 }
             }
             assertThat(h3.backend.requests())

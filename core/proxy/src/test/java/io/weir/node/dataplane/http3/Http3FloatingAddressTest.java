@@ -114,8 +114,7 @@ class Http3FloatingAddressTest {
                   - { name: public, address: "%s:0", tls: { certificates: [example-com], protocols: [h3, h2] } }
                 certificates: [{ name: example-com, chain: "file:example.pem", key: "file:example.key" }]
                 routes: [{ name: all, respond: { body: ok } }]
-                """
-                .formatted(host);
+                """.formatted(host);
     }
 
     private static InetSocketAddress at(String host, TestGateway gateway) {

@@ -67,20 +67,26 @@ class Http3RulesTest {
                                 head.getKey(),
                                 request -> request.headers(head.getValue().toArray(String[]::new)))),
                 Stream.of(
-                        row("less DATA than Content-Length", request -> post(request, "content-length", "5")
-                                .data("1234")),
-                        row("more DATA than Content-Length", request -> post(request, "content-length", "5")
-                                .data("123456")),
+                        row(
+                                "less DATA than Content-Length",
+                                request -> post(request, "content-length", "5").data("1234")),
+                        row(
+                                "more DATA than Content-Length",
+                                request -> post(request, "content-length", "5").data("123456")),
                         row("a Content-Length without any DATA", request -> post(request, "content-length", "5")),
-                        row("trailers before Content-Length is reached", request -> post(request, "content-length", "5")
-                                .headers("a", "b")),
-                        row("trailers with a pseudo-header", request -> post(request)
-                                .headers(":path", "/")),
+                        row(
+                                "trailers before Content-Length is reached",
+                                request -> post(request, "content-length", "5").headers("a", "b")),
+                        row(
+                                "trailers with a pseudo-header",
+                                request -> post(request).headers(":path", "/")),
                         row("trailers with Connection", request -> post(request).headers("connection", "close")),
-                        row("trailers with a name in capitals", request -> post(request)
-                                .headers("A", "b")),
-                        row("trailers with a line feed", request -> post(request)
-                                .headers("a", "b\nc: d"))));
+                        row(
+                                "trailers with a name in capitals",
+                                request -> post(request).headers("A", "b")),
+                        row(
+                                "trailers with a line feed",
+                                request -> post(request).headers("a", "b\nc: d"))));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -97,9 +103,7 @@ class Http3RulesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
         DATA before HEADERS,             false, 000161,         H3_FRAME_UNEXPECTED
         SETTINGS on a request stream,    true,  0400,           H3_FRAME_UNEXPECTED
         a frame type of HTTP/2,          true,  0600,           H3_FRAME_UNEXPECTED

@@ -147,8 +147,9 @@ class Http3TlsTest {
             Await.until(() -> "GOAWAY", () -> !kept.goAways().isEmpty());
             try (Http3Client late = h3.client()) {
                 assertThat(late.get("/").status()).isEqualTo(200);
-                Await.until(() -> "GOAWAY after the first request", () -> !late.goAways()
-                        .isEmpty());
+                Await.until(
+                        () -> "GOAWAY after the first request",
+                        () -> !late.goAways().isEmpty());
             }
         }
     }

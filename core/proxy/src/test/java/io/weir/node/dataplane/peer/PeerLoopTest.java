@@ -26,8 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @SuppressWarnings("NullAway.Init")
 class PeerLoopTest {
     private static final String TRANSPORTS = "io.weir.node.testkit.TestGateway#transports";
-    private static final String DOCUMENT =
-            """
+    private static final String DOCUMENT = """
             weir: 1
             listeners: [ { name: public, address: 127.0.0.1:0 } ]
             routes: [ { name: all, match: { path: /** }, respond: { body: ok } } ]

@@ -173,10 +173,7 @@ class ClientCertificatesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             gone.pem    |             | gone.pem    | a trust file that is not there
             empty.pem   |             | not a list of certificates in PEM form | a trust file without certificates
             trust.pem   | gone.pem    | gone.pem    | a list that is not there

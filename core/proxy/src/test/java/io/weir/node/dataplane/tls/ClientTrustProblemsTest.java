@@ -19,8 +19,7 @@ class ClientTrustProblemsTest {
     private static final TestCa ROOT = TestCa.root("root");
 
     private static ClientTrust read(String trust, String lists) throws IOException {
-        String text =
-                """
+        String text = """
                 weir: 1
                 certificates: [{ name: a, uploaded: true }]
                 listeners:

@@ -65,9 +65,7 @@ class HttpsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             example.com,        200, the name itself
             Example.COM,        200, in capitals
             example.com:8443,   200, with a port

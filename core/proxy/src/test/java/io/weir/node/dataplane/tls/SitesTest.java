@@ -34,8 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("wire")
 final class SitesTest {
     private static final TestCa CA = TestCa.root("sites");
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
     weir: 1
     certificates: [{ name: odd, uploaded: true }, { name: nameless, uploaded: true }]
     listeners:
@@ -157,8 +156,9 @@ final class SitesTest {
         org.assertj.core.api.Assertions.assertThatThrownBy(
                         () -> secure("none.test").close())
                 .isInstanceOf(java.io.UncheckedIOException.class);
-        Await.until(() -> "ended", () -> gateway.endedTcp().stream()
-                .anyMatch(ended -> "none.test".equals(ended.serverName())));
+        Await.until(
+                () -> "ended",
+                () -> gateway.endedTcp().stream().anyMatch(ended -> "none.test".equals(ended.serverName())));
     }
 
     @Test
@@ -189,13 +189,12 @@ final class SitesTest {
     @ParameterizedTest
     @CsvSource({"valid, true", "expired, false", "forged, false", "none, false"})
     void anInvalidClientCertificateCountsAsNone(String kind, String forwarded) {
-        TestCertificate own =
-                switch (kind) {
-                    case "valid" -> CA.leaf("c").client().issue();
-                    case "expired" -> CA.leaf("c").client().expired().issue();
-                    case "forged" -> TestCa.root("sites").leaf("c").client().issue();
-                    default -> null;
-                };
+        TestCertificate own = switch (kind) {
+            case "valid" -> CA.leaf("c").client().issue();
+            case "expired" -> CA.leaf("c").client().expired().issue();
+            case "forged" -> TestCa.root("sites").leaf("c").client().issue();
+            default -> null;
+        };
         javax.net.ssl.SSLContext context = CA.trusting(own);
         for (int connection = 0; connection < 2; connection++) { // the second one resumes
             try (WireClient client = WireClient.secure(

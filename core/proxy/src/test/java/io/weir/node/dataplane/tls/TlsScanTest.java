@@ -68,13 +68,10 @@ class TlsScanTest {
         return Documents.to(backend)
                 .tls("", "both-rsa", "both-ec", "other")
                 .toString()
-                .replace(
-                        "upstreams:",
-                        """
+                .replace("upstreams:", """
                           - { name: modern, address: "127.0.0.1:0", tls: { certificates: [both-ec], profile: modern } }
                           - { name: strict, address: "127.0.0.1:0", tls: { %s } }
-                        upstreams:"""
-                                .formatted(strict));
+                        upstreams:""".formatted(strict));
     }
 
     @AfterAll
@@ -84,10 +81,7 @@ class TlsScanTest {
     }
 
     @ParameterizedTest(name = "{0} {1} {2}: {4}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             * | public | -tls1_3                                        | New, TLSv1.3            | TLS 1.3
             * | public | -tls1_2                                        | New, TLSv1.2            | TLS 1.2
             * | public | -tls1_1 -cipher DEFAULT@SECLEVEL=0             | !                       | no TLS 1.1

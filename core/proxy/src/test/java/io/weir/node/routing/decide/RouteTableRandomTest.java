@@ -174,12 +174,11 @@ final class RouteTableRandomTest {
         }
         String end = random.nextInt(3) == 0 ? "/**" : segments == 0 || random.nextInt(5) == 0 ? "/" : "";
         List<String> methods = random.nextBoolean() ? List.of() : List.of(METHODS[random.nextInt(METHODS.length)]);
-        List<String> hosts =
-                switch (random.nextInt(3)) {
-                    case 0 -> List.<String>of();
-                    case 1 -> List.of(host(random));
-                    default -> List.of("*." + host(random));
-                };
+        List<String> hosts = switch (random.nextInt(3)) {
+            case 0 -> List.<String>of();
+            case 1 -> List.of(host(random));
+            default -> List.of("*." + host(random));
+        };
         return new Match(hosts, path + end, methods, List.of(), List.of(), List.of());
     }
 

@@ -120,10 +120,7 @@ final class VersionSelectorTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         application/vnd.shop.v2.1+json            | 1
         application/vnd.shop.orders.v3.beta+json  | 2
         application/vnd.shop.1+json               | 3

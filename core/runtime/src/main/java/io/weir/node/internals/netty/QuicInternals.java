@@ -222,8 +222,10 @@ public final class QuicInternals {
                             byte[].class)
                     .invoke(null, address, id);
         };
-        Library.NETTY.problem(set).ifPresent(problem -> LoggerFactory.getLogger(QuicInternals.class)
-                .warn("Sessions of HTTP/3 may resume only on the node that began them: {}", problem));
+        Library.NETTY
+                .problem(set)
+                .ifPresent(problem -> LoggerFactory.getLogger(QuicInternals.class)
+                        .warn("Sessions of HTTP/3 may resume only on the node that began them: {}", problem));
     }
 
     private static RuntimeException unchecked(Throwable e) {

@@ -55,8 +55,10 @@ public record Deadline(String part, Instant end, Duration notice) {
 
     /** The earliest of those that are due, or else the earliest of all. */
     public static Optional<Deadline> next(List<Deadline> all, Instant now) {
-        return all.stream().filter(one -> one.isDue(now)).min(BY_END).or(() -> all.stream()
-                .min(BY_END));
+        return all.stream()
+                .filter(one -> one.isDue(now))
+                .min(BY_END)
+                .or(() -> all.stream().min(BY_END));
     }
 
     /** The earliest that an alert watches, whatever its threshold is. */

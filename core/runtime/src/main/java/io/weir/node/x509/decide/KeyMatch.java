@@ -50,12 +50,11 @@ public final class KeyMatch {
                 }
             }
         }
-        String algorithm =
-                switch (KeyKind.of(open).algorithm()) {
-                    case "RSA" -> "SHA256withRSA";
-                    case "EC" -> "SHA256withECDSA";
-                    default -> open.getAlgorithm();
-                };
+        String algorithm = switch (KeyKind.of(open).algorithm()) {
+            case "RSA" -> "SHA256withRSA";
+            case "EC" -> "SHA256withECDSA";
+            default -> open.getAlgorithm();
+        };
         try {
             Signature signing = Signature.getInstance(algorithm);
             signing.initSign(key);

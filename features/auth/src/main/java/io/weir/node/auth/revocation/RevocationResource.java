@@ -153,13 +153,11 @@ public final class RevocationResource implements AdminExtension {
     }
 
     private CompletionStage<Optional<String>> unknown(Target target, List<String> matches) {
-        Optional<String> sentence =
-                switch (target.kind) {
-                    case API_KEY -> Optional.of("No consumer has an API key with this SHA-256");
-                    case SIGNATURE_KEY ->
-                        Optional.of("No consumer has a signature key with the id \"" + target.value + "\"");
-                    case CONSUMER, TOKEN, SESSION -> Optional.empty();
-                };
+        Optional<String> sentence = switch (target.kind) {
+            case API_KEY -> Optional.of("No consumer has an API key with this SHA-256");
+            case SIGNATURE_KEY -> Optional.of("No consumer has a signature key with the id \"" + target.value + "\"");
+            case CONSUMER, TOKEN, SESSION -> Optional.empty();
+        };
         return target.kind == Kind.CONSUMER
                 // The revocation is in force, so a failure to read usage must not fail the request.
                 ? names.of(

@@ -91,13 +91,12 @@ public final class VerificationKey {
         if (secret.length < MIN_SECRET_LENGTH) {
             throw new IOException("the secret is shorter than " + MIN_SECRET_LENGTH + " bytes");
         }
-        String name =
-                switch (algorithm) {
-                    case HMAC_SHA256 -> "HmacSHA256";
-                    case HMAC_SHA384 -> "HmacSHA384";
-                    case HMAC_SHA512 -> "HmacSHA512";
-                    default -> throw new IllegalArgumentException(algorithm.word() + " has no secret");
-                };
+        String name = switch (algorithm) {
+            case HMAC_SHA256 -> "HmacSHA256";
+            case HMAC_SHA384 -> "HmacSHA384";
+            case HMAC_SHA512 -> "HmacSHA512";
+            default -> throw new IllegalArgumentException(algorithm.word() + " has no secret");
+        };
         SecretKeySpec key = new SecretKeySpec(secret, name);
         return new VerificationKey(algorithm, (base, signature) -> {
             Mac mac = Mac.getInstance(name);
@@ -164,13 +163,12 @@ public final class VerificationKey {
     private static PublicKey readPublicKey(byte[] text, SignatureAlgorithm algorithm) throws IOException {
         PublicKey key = parsePublicKey(text);
         String kind = kind(key);
-        String wanted =
-                switch (algorithm) {
-                    case RSA_PSS_SHA512, RSA_V1_5_SHA256 -> "RSA";
-                    case ECDSA_P256_SHA256 -> "EC P-256";
-                    case ECDSA_P384_SHA384 -> "EC P-384";
-                    default -> "Ed25519";
-                };
+        String wanted = switch (algorithm) {
+            case RSA_PSS_SHA512, RSA_V1_5_SHA256 -> "RSA";
+            case ECDSA_P256_SHA256 -> "EC P-256";
+            case ECDSA_P384_SHA384 -> "EC P-384";
+            default -> "Ed25519";
+        };
         if (!kind.equals(wanted)) {
             throw new IOException(algorithm.word() + " needs an " + wanted + " key, and it is " + kind);
         }

@@ -119,14 +119,16 @@ public final class AdminLogins {
         if (!brought.issuer().isEmpty() && !brought.issuer().equals(oidc.issuer())) {
             throw failed("The response is from another issuer.");
         }
-        return provider().thenCompose(provider -> redeem(provider, brought.code(), ticket)
-                .thenCompose(tokens -> {
-                    String idToken = Claims.text(tokens, "id_token");
-                    String logoutUrl = logoutUrl(provider, Claims.text(ticket, "page"), idToken);
-                    return verify(idToken, Claims.text(ticket, "nonce"))
-                            .thenCompose(claims -> completed(claims, provider, Claims.text(tokens, "access_token")))
-                            .thenApply(claims -> begin(claims, logoutUrl, audit));
-                }));
+        return provider()
+                .thenCompose(provider -> redeem(provider, brought.code(), ticket)
+                        .thenCompose(tokens -> {
+                            String idToken = Claims.text(tokens, "id_token");
+                            String logoutUrl = logoutUrl(provider, Claims.text(ticket, "page"), idToken);
+                            return verify(idToken, Claims.text(ticket, "nonce"))
+                                    .thenCompose(
+                                            claims -> completed(claims, provider, Claims.text(tokens, "access_token")))
+                                    .thenApply(claims -> begin(claims, logoutUrl, audit));
+                        }));
     }
 
     private CompletionStage<ProviderMetadata> provider() {

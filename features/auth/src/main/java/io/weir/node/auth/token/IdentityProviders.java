@@ -78,7 +78,8 @@ public final class IdentityProviders {
     private record Source(List<String> issuers, TokenKeys keys, String contentHash) {}
 
     /** Other keys need another validator, which has no tokens cached. */
-    private record Validated(Credential credential, @Nullable Object source) {}
+    private record Validated(
+            Credential credential, @Nullable Object source) {}
 
     /** @param workers where signatures are checked and files read; may block */
     public IdentityProviders(
@@ -245,9 +246,10 @@ public final class IdentityProviders {
         try {
             byte[] text = secrets.read(ref);
             Fetched local = KeyFetches.parse(keys, ref, text);
-            return sources.get(new Source(issuers, keys, Sha256.hex(text)), any -> source(
-                            name, () -> CompletableFuture.completedStage(local))
-                    .startingWith(local));
+            return sources.get(
+                    new Source(issuers, keys, Sha256.hex(text)),
+                    any -> source(name, () -> CompletableFuture.completedStage(local))
+                            .startingWith(local));
         } catch (IOException e) {
             throw new StagingException("the keys of " + name + " cannot be used: " + e.getMessage());
         }
@@ -320,8 +322,10 @@ public final class IdentityProviders {
 
         /** Over HTTP, through the issuer's discovery document. */
         CompletionStage<Fetched> discovered(List<String> issuers, URI document, TokenKeys.Discovered keys) {
-            return provider(issuers, document, keys).thenCompose(provider -> published(provider.keys(), keys.trust())
-                    .thenApply(fetched -> new Fetched(fetched.keys(), fetched.freshFor(), Optional.of(provider))));
+            return provider(issuers, document, keys)
+                    .thenCompose(provider -> published(provider.keys(), keys.trust())
+                            .thenApply(
+                                    fetched -> new Fetched(fetched.keys(), fetched.freshFor(), Optional.of(provider))));
         }
 
         CompletionStage<ProviderMetadata> provider(List<String> issuers, URI document, TokenKeys.Discovered keys) {

@@ -91,8 +91,13 @@ final class ProviderClient {
     /** The same for a query, which may be repeated, with a timeout that the user has set. */
     CompletionStage<HttpCalls.Reply> postWithin(
             URI uri, Map<String, String> form, Client client, Optional<SecretRef> trust, Duration timeout) {
-        return post(uri, form, client, trust, timeout, call -> call.withConfiguredTimeout()
-                .repeatable());
+        return post(
+                uri,
+                form,
+                client,
+                trust,
+                timeout,
+                call -> call.withConfiguredTimeout().repeatable());
     }
 
     private CompletionStage<HttpCalls.Reply> post(

@@ -39,9 +39,8 @@ final class Rfc9421ExamplesTest {
             + "Content-Type: application/json\r\nContent-Length: 18\r\nClient-Cert: " + CLIENT_CERT + "\r\n");
 
     /** B.1. */
-    private static final Map<String, String> KEYS = Map.of(
-            "test-key-rsa",
-            """
+    private static final Map<String, String> KEYS =
+            Map.of("test-key-rsa", """
             -----BEGIN RSA PUBLIC KEY-----
             MIIBCgKCAQEAhAKYdtoeoy8zcAcR874L8cnZxKzAGwd7v36APp7Pv6Q2jdsPBRrw
             WEBnez6d0UDKDwGbc6nxfEXAy5mbhgajzrw3MOEt8uA5txSKobBpKDeBLOsdJKFq
@@ -50,9 +49,7 @@ final class Rfc9421ExamplesTest {
             uKxI4T+HIaFpv8+rdV6eUgOrB2xeI1dSFFn/nnv5OoZJEIB+VmuKn3DCUcCZSFlQ
             PSXSfBDiUGhwOw76WuSSsf1D4b/vLoJ10wIDAQAB
             -----END RSA PUBLIC KEY-----
-            """,
-            "test-key-rsa-pss",
-            """
+            """, "test-key-rsa-pss", """
             -----BEGIN PUBLIC KEY-----
             MIIBIjANBgkqhkiG9w0BAQEFAAOCAQ8AMIIBCgKCAQEAr4tmm3r20Wd/PbqvP1s2
             +QEtvpuRaV8Yq40gjUR8y2Rjxa6dpG2GXHbPfvMs8ct+Lh1GH45x28Rw3Ry53mm+
@@ -62,16 +59,12 @@ final class Rfc9421ExamplesTest {
             aOT9v6d+nb4bnNkQVklLQ3fVAvJm+xdDOp9LCNCN48V2pnDOkFV6+U9nV5oyc6XI
             2wIDAQAB
             -----END PUBLIC KEY-----
-            """,
-            "test-key-ecc-p256",
-            """
+            """, "test-key-ecc-p256", """
             -----BEGIN PUBLIC KEY-----
             MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEqIVYZVLCrPZHGHjP17CTW0/+D9Lf
             w0EkjqF7xB4FivAxzic30tMM4GF+hR6Dxh71Z50VGGdldkkDXZCnTNnoXQ==
             -----END PUBLIC KEY-----
-            """,
-            "test-key-ed25519",
-            """
+            """, "test-key-ed25519", """
             -----BEGIN PUBLIC KEY-----
             MCowBQYDK2VwAyEAJrQLj5P/89iXES9+vFgrIy29clF9CC/oPPsw3c5D0bs=
             -----END PUBLIC KEY-----

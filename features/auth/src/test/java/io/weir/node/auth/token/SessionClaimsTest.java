@@ -19,15 +19,12 @@ final class SessionClaimsTest {
     }
 
     private static Credential.Oidc policy(String further) {
-        Policy policy = ConfigReader.read(
-                        """
+        Policy policy = ConfigReader.read("""
                         weir: 1
                         policies:
                           - name: in
                             authenticate: { any-of: [{ oidc: { issuer: "https://id", client-id: c, client-secret: "env:S", groups-claim: groups%s } }] }
-                        """
-                                .formatted(further),
-                        "test.yaml")
+                        """.formatted(further), "test.yaml")
                 .orThrow()
                 .policies()
                 .get(0);

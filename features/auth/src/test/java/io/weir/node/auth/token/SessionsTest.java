@@ -223,10 +223,7 @@ class SessionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     groups-claim: g, keep-groups: [a]    | groups-claim: g, keep-groups: [a, b] | false
                     groups-claim: g, keep-groups: [a]    | groups-claim: g, keep-groups: ["a*"] | false
                     groups-claim: g, keep-groups: [a]    | groups-claim: g                      | false

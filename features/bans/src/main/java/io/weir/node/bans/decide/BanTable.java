@@ -30,7 +30,8 @@ public final class BanTable {
     private final AtomicLong v6Lengths = new AtomicLong();
 
     /** @param shape {@link #CONSUMER}, or the length of the prefix, plus {@link #V6} for that family */
-    private record Link(int shape, long value, Ban ban, @Nullable Link next) {}
+    private record Link(
+            int shape, long value, Ban ban, @Nullable Link next) {}
 
     /** @param seed secret, so that clients cannot choose addresses that share a chain */
     public BanTable(long seed) {

@@ -31,8 +31,9 @@ class BanTableTest {
     })
     void aNetworkHasOneSpelling(String text, String expected) {
         assertThat(Prefix.parse(text).map(Prefix::toString)).isEqualTo(Optional.ofNullable(expected));
-        Prefix.parse(text).ifPresent(network -> assertThat(Prefix.parse(network.toString()))
-                .contains(network));
+        Prefix.parse(text)
+                .ifPresent(
+                        network -> assertThat(Prefix.parse(network.toString())).contains(network));
     }
 
     @Test

@@ -14,10 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class CacheControlTest {
     @ParameterizedTest(name = "[{0}]: max-age {1}; {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             max-age=60                  | 60         | the plain form
             max-age="60"                | 60         | §5.2 both forms of an argument are to be understood
             Max-Age = 60                | 60         | names in any case; space is forgiven
@@ -40,10 +37,7 @@ final class CacheControlTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             private; max-age=300             | private, max-age=0
             max-age=300;Private              | private, max-age=0
             max-age=300 private              | private, max-age=0
@@ -74,10 +68,7 @@ final class CacheControlTest {
     }
 
     @ParameterizedTest(name = "[{0}]: {1}; {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             max-age=60                      | 60 | RFC 9213 §2.1
             max-age=60;x=1, s=("a" b)       | 60 | parameters and lists are of no concern
             no-store=?0, max-age=7          | 7  | a false flag is none

@@ -15,10 +15,7 @@ final class CacheFreshnessTest {
     private static final CacheFreshness.Defaults DEFAULTS = new CacheFreshness.Defaults(600, 5);
 
     @ParameterizedTest(name = "{0}, expires {1}, changed {2}, status {3}: {4}; {5}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             s-maxage=5, max-age=9 |    | -1000  | 200 | 5          | §4.2.1 s-maxage first
             max-age=9             | 99 | -1000  | 200 | 9          | §4.2.1 max-age before Expires
             ''                    | 99 | -1000  | 200 | 99         | §4.2.1 Expires less Date
@@ -80,10 +77,7 @@ final class CacheFreshnessTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             Sun, 06 Nov 1994 08:49:37 GMT    | 784111777
             Sunday, 06-Nov-94 08:49:37 GMT   | 784111777
             Sun Nov  6 08:49:37 1994         | 784111777

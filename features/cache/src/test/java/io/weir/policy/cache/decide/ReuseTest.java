@@ -8,10 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class ReuseTest {
     @ParameterizedTest(name = "asked [{0}], stored [{1}], age {2} of {3}: {4}; {5}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             ''                          | ''                            | 9  | 10 | FRESH         | §4.2
             ''                          | ''                            | 10 | 10 | ASK           | §4.2 fresh while the lifetime is above the age
             no-cache                    | ''                            | 0  | 10 | ASK           | §5.2.1.4
@@ -43,10 +40,7 @@ final class ReuseTest {
     }
 
     @ParameterizedTest(name = "asked [{0}], stored [{1}], age {2} of 10: {3}; {4}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             ''               | stale-if-error=5                  | 15 | true  | RFC 5861 §4
             ''               | stale-if-error=5                  | 16 | false | RFC 5861 §4
             stale-if-error=9 | stale-if-error=5                  | 19 | true  | RFC 5861 §4 the client may ask for it
@@ -64,11 +58,7 @@ final class ReuseTest {
     }
 
     @ParameterizedTest(name = "{0} against {1}: {2}; {3}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '\u00a7',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '\u00a7', textBlock = """
             "a"         | "a"   | true  | equal
             W/"a"       | "a"   | true  | weakly equal
             "a"         | W/"a" | true  | weakly equal
@@ -105,10 +95,7 @@ final class ReuseTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             accept          | ' a/b ;\tq=1 , c/D ' | a/b;q=1,c/D
             accept          | a /b  c              | a /b  c
             accept          | a;x="1 , 2" , b      | a;x="1 , 2",b

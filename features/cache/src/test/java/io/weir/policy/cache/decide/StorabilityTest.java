@@ -9,10 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class StorabilityTest {
     /** {@code facts}: e(xpires), a(uthorized), c(ookie), v(aries by anything), t(ag). */
     @ParameterizedTest(name = "asked [{0}], {1} [{2}] {3}, fresh {4}: {5}; {6}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             ''        | 200 | max-age=9                    | '' | 9 | STORE            | RFC 9111 §3
             no-store  | 200 | max-age=9                    | '' | 9 | REQUEST_NO_STORE | §5.2.1.5
             no-store  | 200 | no-store                     | '' | 0 | REQUEST_NO_STORE | §5.2.1.5 said first

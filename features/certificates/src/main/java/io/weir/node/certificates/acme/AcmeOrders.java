@@ -48,8 +48,12 @@ public final class AcmeOrders implements CertificateOrders {
                 ports.clock);
         clock = ports.clock;
         history = new OrderHistory(ports.vault, ports.clock);
-        run = new OrderAttempt(client, history, ports.kept, clock, () -> ThreadLocalRandom.current()
-                .nextDouble());
+        run = new OrderAttempt(
+                client,
+                history,
+                ports.kept,
+                clock,
+                () -> ThreadLocalRandom.current().nextDouble());
     }
 
     /**

@@ -132,8 +132,7 @@ final class CertLocalCommand implements Callable<Integer> {
                Configure clients to trust the CA, and keep its key private:
 
                  curl --cacert %s https://localhost:8443/
-               """
-                .formatted(leaf.chain(), leaf.key(), leaf.authority());
+               """.formatted(leaf.chain(), leaf.key(), leaf.authority());
     }
 
     private static String client(Leaf server, Leaf leaf) {
@@ -147,7 +146,6 @@ final class CertLocalCommand implements Callable<Integer> {
                In the settings of %s:
 
                  weir.cluster.tls { certificate = "%s", key = "%s", trust = "%s" }
-               """
-                .formatted(node, leaf.chain(), leaf.key(), leaf.authority());
+               """.formatted(node, leaf.chain(), leaf.key(), leaf.authority());
     }
 }

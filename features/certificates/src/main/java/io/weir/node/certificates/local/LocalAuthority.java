@@ -135,12 +135,11 @@ public record LocalAuthority(CertifiedKey own) {
 
     private static X509Certificate signed(X509v3CertificateBuilder form, PrivateKey key)
             throws GeneralSecurityException {
-        String algorithm =
-                switch (key.getAlgorithm()) {
-                    case "RSA" -> "SHA256withRSA";
-                    case "EC", "ECDSA" -> "SHA256withECDSA";
-                    default -> "Ed25519";
-                };
+        String algorithm = switch (key.getAlgorithm()) {
+            case "RSA" -> "SHA256withRSA";
+            case "EC", "ECDSA" -> "SHA256withECDSA";
+            default -> "Ed25519";
+        };
         try {
             return new JcaX509CertificateConverter()
                     .getCertificate(form.build(new JcaContentSignerBuilder(algorithm).build(key)));

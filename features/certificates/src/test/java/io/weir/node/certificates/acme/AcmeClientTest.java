@@ -84,11 +84,7 @@ final class AcmeClientTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         /dir       | 404 | text/html        | <h1>not here</h1>   | response is invalid | another page
         /dir       | 500 | application/json | {}                  | response is invalid | an error without a reason
         /dir       | 200 | application/json | {                   | response is invalid | broken JSON

@@ -70,8 +70,7 @@ final class AcmeOrdersTest {
             routes:
               - { name: all, match: { path: "/**" }, respond: { status: 200, body: hello } }
             certificates:
-            """
-                + all.indent(2);
+            """ + all.indent(2);
     }
 
     private void start(TestGateway gateway, boolean bound) {

@@ -58,9 +58,7 @@ class Dns01Test {
     @BeforeAll
     void start(@TempDir Path folder) throws IOException {
         secrets = new LocalSecrets(folder, Map.of("KEY", SECRET + "\n", "OTHER", "b3RoZXI=", "TOKEN", "token"));
-        Files.writeString(
-                folder.resolve("example.test.zone"),
-                """
+        Files.writeString(folder.resolve("example.test.zone"), """
             $ORIGIN example.test.
             $TTL 10
             @ SOA ns admin 1 60 60 600 10
@@ -70,9 +68,7 @@ class Dns01Test {
             _acme-challenge.away CNAME challenges.elsewhere.test.
             *.apps CNAME balancer.elsewhere.test.
             """);
-        Path settings = Files.writeString(
-                folder.resolve("knot.conf"),
-                """
+        Path settings = Files.writeString(folder.resolve("knot.conf"), """
             server:
               listen: 127.0.0.1@%1$d
               rundir: %2$s
@@ -90,8 +86,7 @@ class Dns01Test {
               - domain: example.test
                 storage: %2$s
                 acl: updates
-            """
-                        .formatted(port, folder, SECRET));
+            """.formatted(port, folder, SECRET));
         knot = new ProcessBuilder(
                         "env", "PATH=" + System.getenv("PATH") + ":/usr/sbin", "knotd", "-c", settings.toString())
                 .redirectErrorStream(true)
@@ -176,19 +171,23 @@ class Dns01Test {
         assertThat(order("'*.apps.example.test', shop.apps.example.test", nameServer("KEY")))
                 .hasSize(2);
         assertThatThrownBy(() -> order("away.example.test", nameServer("KEY")))
-                .isInstanceOfSatisfying(OrderFailure.class, failure -> assertThat(failure.reason())
-                        .contains("alias if it is delegated"));
+                .isInstanceOfSatisfying(
+                        OrderFailure.class,
+                        failure -> assertThat(failure.reason()).contains("alias if it is delegated"));
     }
 
     @Test
     void aWrongKeyOrZoneIsNamed() {
         assertThatThrownBy(() -> order("'*.example.test'", nameServer("OTHER")))
-                .isInstanceOfSatisfying(OrderFailure.class, failure -> assertThat(failure.reason())
-                        .contains("_acme-challenge.example.test.", "the key weir")
-                        .doesNotContain("b3RoZXI"));
+                .isInstanceOfSatisfying(
+                        OrderFailure.class,
+                        failure -> assertThat(failure.reason())
+                                .contains("_acme-challenge.example.test.", "the key weir")
+                                .doesNotContain("b3RoZXI"));
         assertThatThrownBy(() -> order("'*.other.test'", nameServer("KEY")))
-                .isInstanceOfSatisfying(OrderFailure.class, failure -> assertThat(failure.reason())
-                        .contains("has no zone"));
+                .isInstanceOfSatisfying(
+                        OrderFailure.class,
+                        failure -> assertThat(failure.reason()).contains("has no zone"));
     }
 
     @Test

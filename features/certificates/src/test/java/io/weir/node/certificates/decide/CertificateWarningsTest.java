@@ -32,8 +32,7 @@ final class CertificateWarningsTest {
     }
 
     private static GatewayConfig document(String tls) {
-        return ConfigReader.read(
-                        """
+        return ConfigReader.read("""
                         weir: 1
                         certificates:
                           - { name: exact, uploaded: true }
@@ -47,10 +46,7 @@ final class CertificateWarningsTest {
                           - { name: c, match: { hosts: ["*.shop.test"], path: /c }, respond: {} }
                           - { name: d, match: { hosts: [elsewhere.test], path: /d, listeners: [plain] }, respond: {} }
                           - { name: e, match: { path: /e }, respond: {} }
-                        """
-                                .formatted(tls),
-                        "test.yaml")
-                .orThrow();
+                        """.formatted(tls), "test.yaml").orThrow();
     }
 
     @Test

@@ -12,10 +12,7 @@ final class ChallengeListenersTest {
     private static final String SECURE = "{ name: b, address: \"127.0.0.1:2\", tls: { certificates: [shop] } }";
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         true  | true  | http-01     |         | both are there
         true  | false | http-01     |         | it need not be shown yet
         false | true  | http-01     | without | servers ask in plain text

@@ -22,11 +22,7 @@ final class OrderFingerprintTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         directory: "https://a.test/dir", hosts: [b.test, a.test]                                | true  | true  | true  | the order of hosts means nothing
         directory: "https://b.test/dir", hosts: [a.test, b.test]                                | false | false | false | another authority
         directory: "https://a.test/dir", hosts: [a.test]                                        | false | false | true  | other hosts

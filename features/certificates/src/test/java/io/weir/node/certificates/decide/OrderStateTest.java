@@ -33,11 +33,7 @@ final class OrderStateTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
         new    | same    | none    | true  | now | nothing was ever ordered
         new    | same    | quarter | true  | P60D | one that fits is there, and nobody knows how it came: renewed when a third is left
         new    | same    | quarter | false | now | one is there that does not cover all hosts
@@ -51,18 +47,16 @@ final class OrderStateTest {
         failed | same    | quarter | true  | P60D | it has failed, and what there was fits again
         """)
     void isDue(String course, String terms, String held, boolean covers, String due, String why) {
-        OrderState was =
-                switch (course) {
-                    case "new" -> OrderState.NEW;
-                    case "issued" -> issued();
-                    default -> failed(1);
-                };
-        OrderFingerprint wanted =
-                switch (terms) {
-                    case "same" -> TERMS;
-                    case "contact" -> OTHER_CONTACT;
-                    default -> OTHER_HOSTS;
-                };
+        OrderState was = switch (course) {
+            case "new" -> OrderState.NEW;
+            case "issued" -> issued();
+            default -> failed(1);
+        };
+        OrderFingerprint wanted = switch (terms) {
+            case "same" -> TERMS;
+            case "contact" -> OTHER_CONTACT;
+            default -> OTHER_HOSTS;
+        };
         Instant at = was.due(wanted, held.equals("none") ? Optional.empty() : Optional.of(QUARTER), covers);
         if (due.equals("now")) {
             assertThat(at).as(why).isBeforeOrEqualTo(T);
@@ -72,10 +66,7 @@ final class OrderStateTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         1          | 0   | PT1M      | the first failure may be a name that is not known everywhere yet
         2          | 0   | PT3M      | three times as long
         3          | 0   | PT9M      | five attempts in the first hour, which servers allow
@@ -94,10 +85,7 @@ final class OrderStateTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         PT0S   | PT1M  | what the server says is over already
         PT30S  | PT1M  | it would let us come earlier than we want to
         PT2H   | PT2H  | it asks for more time
@@ -143,10 +131,7 @@ final class OrderStateTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         PT15S | PT7.5S | it is renewed at PT10S, so it may be
         P90D  | PT1H   | a server whose clock is wrong issues what is always due
         PT0S  | PT0S   | a server that issues what is no good is left to the judgement of certificates
@@ -162,10 +147,7 @@ final class OrderStateTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         true  | P89D | false | it could be of use again
         true  | P91D | true  | it has expired
         false | P29D | false | the server's patience is still worth remembering

@@ -34,10 +34,7 @@ final class BindingTableTest {
     };
 
     @ParameterizedTest(name = "{0} {1} is {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         GET    | /v1/messages/7             | GET /v1/messages/{message_id}       | 7            | one segment
         GET    | /v1/messages/latest        | GET /v1/messages/latest             |              | the text goes before *
         GET    | /v1/messages/a%2Fb         | GET /v1/messages/{message_id}       | a%2Fb        | an encoded slash is none
@@ -69,10 +66,7 @@ final class BindingTableTest {
     }
 
     @ParameterizedTest(name = "{0} {1}: {3}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         PUT    | /v1/messages/7         | GET                | another method
         GET    | /v1/messages           | POST, REPORT       | two of them
         PATCH  | /v1/shelves/1:archive  | DELETE, GET, POST  | with the verb and without

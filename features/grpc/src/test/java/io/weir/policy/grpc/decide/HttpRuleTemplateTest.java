@@ -13,10 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The grammar of paths in google.api.http. */
 final class HttpRuleTemplateTest {
     @ParameterizedTest(name = "{0} is {1} with {2}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         /v1/messages/{message_id}               | /v1/messages/*          | message_id 2-3
         /v1/{name=messages/*}                   | /v1/messages/*          | name 1-3
         /v1/{name=shelves/*/books/*}            | /v1/shelves/*/books/*   | name 1-5
@@ -40,10 +37,7 @@ final class HttpRuleTemplateTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         ''                | does not begin with a slash (at character 1)
         v1                | does not begin with a slash (at character 1)
         /                 | has an empty segment (at character 2)

@@ -26,10 +26,7 @@ final class CsrfRulesTest {
     }
 
     @ParameterizedTest(name = "{0} {1} {2}: {3}, {4}")
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             POST   | plain  | Sec-Fetch-Site: same-origin                                     | FINE    | the browser says so
             POST   | plain  | Sec-Fetch-Site: none                                            | FINE    | no page, but somebody at the browser
             POST   | plain  | Sec-Fetch-Site: same-origin; Origin: null                       | FINE    | a page that hides its origin

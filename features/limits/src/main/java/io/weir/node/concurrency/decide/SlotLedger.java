@@ -141,7 +141,8 @@ final class SlotLedger {
     private void apply(Lease lease, Claim claim, long nowNanos) {
         lease.outdated.remove(claim.key());
         Holder holder = lease.holders.computeIfAbsent(
-                claim.key(), key -> pools.computeIfAbsent(key, absent -> new SlotPool(key, nowNanos))
+                claim.key(),
+                key -> pools.computeIfAbsent(key, absent -> new SlotPool(key, nowNanos))
                         .add(lease.node, nowNanos));
         holder.claim(claim, granting, nowNanos);
         if (holder.isEmpty()) {

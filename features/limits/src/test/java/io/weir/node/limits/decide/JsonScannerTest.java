@@ -70,11 +70,7 @@ class JsonScannerTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             /usage/total | {'usage': {'in': 1, 'total': 42}}                        | 42
             /usage/total | {'usage': null} {'usage': {'total': 7}} {'usage': {'total': 3}} | 7
             /usage/total | {'total': 9, 'a': {'usage': {'total': 9}}, 'usage': {}, 'b': {'total': 9}} | 0

@@ -29,8 +29,10 @@ class NodeLeasesTest {
         LimitCell cell = Fixture.cell(a, KEY, 0);
         assertThat(cell.admit(0)).isEqualTo(LimitCell.WAIT);
         a.await(cell, 3);
-        assertThat(a.process(0)).singleElement().isInstanceOfSatisfying(Ask.class, ask -> assertThat(ask.wanted())
-                .isEqualTo(3));
+        assertThat(a.process(0))
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        Ask.class, ask -> assertThat(ask.wanted()).isEqualTo(3));
     }
 
     @Test
@@ -138,8 +140,10 @@ class NodeLeasesTest {
         admit(cell, 5, ms(2));
         exchange(a, owner, ms(2));
         List<LeaseMessage> said = a.process(ms(3));
-        assertThat(said).singleElement().isInstanceOfSatisfying(Return.class, back -> assertThat(back.tokens())
-                .isEqualTo(1));
+        assertThat(said)
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        Return.class, back -> assertThat(back.tokens()).isEqualTo(1));
     }
 
     @Test

@@ -210,12 +210,11 @@ public final class MsgpackCodec implements Codec {
 
         /** Reads a length of one, two or four bytes. */
         private int length(int power) throws BodyFault {
-            long length =
-                    switch (power) {
-                        case 0 -> unsigned();
-                        case 1 -> in.getShort() & 0xffff;
-                        default -> in.getInt() & 0xffffffffL;
-                    };
+            long length = switch (power) {
+                case 0 -> unsigned();
+                case 1 -> in.getShort() & 0xffff;
+                default -> in.getInt() & 0xffffffffL;
+            };
             if (length > in.remaining()) {
                 throw BodyFault.malformed("The body is truncated");
             }

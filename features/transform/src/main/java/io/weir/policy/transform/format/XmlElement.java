@@ -241,12 +241,11 @@ final class XmlElement {
 
     private JsonNode literal(String content) throws BodyFault {
         JsonNode value = JsonCodec.read(content.getBytes(StandardCharsets.UTF_8), 1);
-        boolean good =
-                switch (type) {
-                    case "number" -> value.isNumber();
-                    case "boolean" -> value instanceof BooleanNode;
-                    default -> value.isTextual();
-                };
+        boolean good = switch (type) {
+            case "number" -> value.isNumber();
+            case "boolean" -> value instanceof BooleanNode;
+            default -> value.isTextual();
+        };
         if (!good) {
             throw BodyFault.malformed("An element does not match its declared type");
         }

@@ -197,17 +197,16 @@ final class XmlWriter {
     static void escape(String text, StringBuilder out) {
         int from = 0;
         for (int i = 0; i < text.length(); i++) {
-            String escape =
-                    switch (text.charAt(i)) {
-                        case '&' -> "&amp;";
-                        case '<' -> "&lt;";
-                        case '>' -> "&gt;";
-                        case '"' -> "&quot;";
-                        case '\r' -> "&#13;";
-                        case '\n' -> "&#10;";
-                        case '\t' -> "&#9;";
-                        default -> null;
-                    };
+            String escape = switch (text.charAt(i)) {
+                case '&' -> "&amp;";
+                case '<' -> "&lt;";
+                case '>' -> "&gt;";
+                case '"' -> "&quot;";
+                case '\r' -> "&#13;";
+                case '\n' -> "&#10;";
+                case '\t' -> "&#9;";
+                default -> null;
+            };
             if (escape != null) {
                 out.append(text, from, i).append(escape);
                 from = i + 1;

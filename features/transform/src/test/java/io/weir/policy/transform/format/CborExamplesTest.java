@@ -16,11 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** CBOR as RFC 8949 has it, and as another's writer does. */
 final class CborExamplesTest {
     @ParameterizedTest(name = "{0} is {1}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         00                         | 0
         17                         | 23
         1818                       | 24

@@ -90,11 +90,7 @@ class CsvItemsTest {
     }
 
     @ParameterizedTest(name = "{2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             sep=;~a;b~1;"2,5"~    | [{"a":"1","b":"2,5"}]          | the line that says the delimiter
             a,b,,~1,2,,~3,4~      | [{"a":"1","b":"2"},{"a":"3","b":"4"}] | columns that were emptied
             a,b,~1,2,3~           | !3 fields                      | but nothing is lost
@@ -103,9 +99,10 @@ class CsvItemsTest {
     void spreadsheetsWriteIt(String text, String expected, String because) throws Exception {
         byte[] body = text.replace("~", "\r\n").getBytes(StandardCharsets.UTF_8);
         if (expected.startsWith("!")) {
-            assertThatThrownBy(() -> CODEC.read(body, "")).isInstanceOfSatisfying(BodyFault.class, fault -> assertThat(
-                            fault.problem().detail())
-                    .contains(expected.substring(1)));
+            assertThatThrownBy(() -> CODEC.read(body, ""))
+                    .isInstanceOfSatisfying(
+                            BodyFault.class,
+                            fault -> assertThat(fault.problem().detail()).contains(expected.substring(1)));
             return;
         }
         assertThat(CODEC.read(body, "").toString()).as(because).isEqualTo(expected);
@@ -119,11 +116,7 @@ class CsvItemsTest {
     }
 
     @ParameterizedTest(name = "{2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             [{"a":1.50,"b":"x"},{"c":true,"b":null}] | a,b,c~1.50,x,~,,true~ | a column for each name
             [{"a":"x\\"y,","b":""}]                | a,b~"x""y,",""~       | in quotes where it has to be
             {"a":1}                                  | a~1~                  | one object is one record
@@ -134,9 +127,10 @@ class CsvItemsTest {
     void isWritten(String json, String expected, String because) throws Exception {
         JsonNode tree = new JsonCodec(9).read(json.getBytes(StandardCharsets.UTF_8), "");
         if (expected != null && expected.startsWith("!")) {
-            assertThatThrownBy(() -> CODEC.write(tree)).isInstanceOfSatisfying(BodyFault.class, fault -> assertThat(
-                            fault.problem().detail())
-                    .contains(expected.substring(1)));
+            assertThatThrownBy(() -> CODEC.write(tree))
+                    .isInstanceOfSatisfying(
+                            BodyFault.class,
+                            fault -> assertThat(fault.problem().detail()).contains(expected.substring(1)));
             return;
         }
         assertThat(new String(CODEC.write(tree), StandardCharsets.UTF_8))

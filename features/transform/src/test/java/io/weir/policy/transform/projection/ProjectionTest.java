@@ -25,8 +25,7 @@ final class ProjectionTest {
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
     private static final int MAX = 1_000_000;
-    private static final String ORDER =
-            """
+    private static final String ORDER = """
             { "id": 7, "customer": { "name": "Zoë", "nick": null }, "big": 123456789012345678901234567890.5, "empty": [],
               "lines": [ { "sku": "a", "price": 2.5, "amount": 2 }, { "sku": "b", "price": 4, "amount": 1 } ] }
             """;
@@ -48,10 +47,7 @@ final class ProjectionTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = ';',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', textBlock = """
         $sum(lines.(price * amount))                ; true
         $map(lines, function($line) { $line.sku })  ; true
         $$.lines[price > 3]                         ; true
@@ -65,11 +61,7 @@ final class ProjectionTest {
     }
 
     @ParameterizedTest(name = "{0}: {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         $                                        | %ORDER% | the body itself
         customer.name                            | "Zoë"   | one member
         customer.nick                            | null    | a null stays one
@@ -107,11 +99,7 @@ final class ProjectionTest {
 
     /** N is a number that no double has; ¦ is a bar. */
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         $ ~> ¦$¦{ "x": 1 }¦                      | {"n":N,"o":{"p":[N,null]},"l":[1,N,3],"m":-N,"t":"N","x":1}
         $ ~> ¦o¦{ "x": n }, "p"¦                 | {"n":N,"o":{},"l":[1,N,3],"m":-N,"t":"N"}
         ( $f := ¦$¦{ "x": n }¦; [o, $] ~> $map($f) ) | [{"p":[N,null]},{"n":N,"o":{"p":[N,null]},"l":[1,N,3],"m":-N,"t":"N","x":N}]
@@ -159,11 +147,7 @@ final class ProjectionTest {
 
     /** Of more than 64 bits the library takes the last 64. */
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         $floor(n)            | 12345678901234567890
         $ceil(n)             | 12345678901234567891
         $round(n, 1)         | 12345678901234567890.1
@@ -187,11 +171,7 @@ final class ProjectionTest {
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         (                            | Expected ")"
         lines[                       | is not valid JSONata
         a b                          | Syntax error
@@ -233,11 +213,7 @@ final class ProjectionTest {
     }
 
     @ParameterizedTest(name = "{0}: {2}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         ( $f := function($n) { $f($n + 1) }; $f(0) )                  | TOO_COSTLY | for ever
         ( $f := function($n) { 1 + $f($n + 1) }; $f(0) )              | TOO_COSTLY | ever deeper
         list.( $a := $; $$.list.( $a & $ ) )                          | TOO_COSTLY | quadratic
@@ -269,8 +245,9 @@ final class ProjectionTest {
 
         assertThatThrownBy(() -> projection.project(body, MAX, 100, Budget.WORKER))
                 .as(reason)
-                .isInstanceOfSatisfying(ProjectionException.class, fault -> assertThat(fault.kind())
-                        .isEqualTo(kind));
+                .isInstanceOfSatisfying(
+                        ProjectionException.class,
+                        fault -> assertThat(fault.kind()).isEqualTo(kind));
     }
 
     @Test

@@ -196,13 +196,11 @@ final class HealthStatusTest {
         "down,    U??, healthy",
     })
     void itStaysAsItWasUntilAProberReportsItUp(String before, String states, String after) {
-        HealthStatus previous =
-                switch (before) {
-                    case "new" -> HealthStatus.NEW;
-                    case "down" ->
-                        new HealthStatus(false, DrainMode.NO, List.of(new Reason(Reason.Kind.DOWN, "z", "refused")));
-                    default -> HealthStatus.HEALTHY;
-                };
+        HealthStatus previous = switch (before) {
+            case "new" -> HealthStatus.NEW;
+            case "down" -> new HealthStatus(false, DrainMode.NO, List.of(new Reason(Reason.Kind.DOWN, "z", "refused")));
+            default -> HealthStatus.HEALTHY;
+        };
         List<ProbeReport> reports = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             reports.add(new ProbeReport(NODES.get(i), state(states.charAt(i)), "refused"));

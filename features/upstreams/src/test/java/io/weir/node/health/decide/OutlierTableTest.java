@@ -44,12 +44,11 @@ final class OutlierTableTest {
         String before = letters();
         now += SECOND;
         for (int i = 0; i < all.length; i++) {
-            int count =
-                    switch (before.charAt(i)) {
-                        case 'x', 'd' -> 0;
-                        case 't' -> requestsPerSecond / 10;
-                        default -> requestsPerSecond;
-                    };
+            int count = switch (before.charAt(i)) {
+                case 'x', 'd' -> 0;
+                case 't' -> requestsPerSecond / 10;
+                default -> requestsPerSecond;
+            };
             for (; count > 0; count--) {
                 Sample sample = request(all[i]);
                 table.add("e" + i, sample, now);

@@ -54,8 +54,9 @@ final class ProberSelectionTest {
                     .forEach(member -> work.merge(member, 1, Integer::sum));
         }
         assertThat(work).hasSize(members.size());
-        assertThat(work.values()).as("600 each").allSatisfy(count -> assertThat(count)
-                .isBetween(520, 680));
+        assertThat(work.values())
+                .as("600 each")
+                .allSatisfy(count -> assertThat(count).isBetween(520, 680));
     }
 
     @Test

@@ -61,8 +61,10 @@ final class Chaos {
     }
 
     private void noticeEnd(SimNode node) {
-        world.scheduler().after(random.nextLong(Setting.MS, 500 * Setting.MS), () -> world.cluster()
-                .ended(node));
+        world.scheduler()
+                .after(
+                        random.nextLong(Setting.MS, 500 * Setting.MS),
+                        () -> world.cluster().ended(node));
     }
 
     /** Half of them come back, as another member. Of a third, only the process has ended, which the others notice. */

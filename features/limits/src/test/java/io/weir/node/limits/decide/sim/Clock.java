@@ -12,12 +12,11 @@ record Clock(long offsetNanos, double rate) {
     private static final double SLOWEST = 0.99;
 
     static Clock draw(SplittableRandom random) {
-        double rate =
-                switch (random.nextInt(4)) {
-                    case 0 -> FASTEST;
-                    case 1 -> SLOWEST;
-                    default -> random.nextDouble(SLOWEST, FASTEST);
-                };
+        double rate = switch (random.nextInt(4)) {
+            case 0 -> FASTEST;
+            case 1 -> SLOWEST;
+            default -> random.nextDouble(SLOWEST, FASTEST);
+        };
         return new Clock(random.nextLong(), rate);
     }
 

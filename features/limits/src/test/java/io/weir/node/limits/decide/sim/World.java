@@ -198,8 +198,10 @@ final class World {
         }
         onAdmission.run();
         if (cost > 1) {
-            scheduler.after(Setting.MS, node, () -> node.leases()
-                    .charge(node.leases().table(key.limit()), key.bytes(), cost - 1, node.now()));
+            scheduler.after(
+                    Setting.MS,
+                    node,
+                    () -> node.leases().charge(node.leases().table(key.limit()), key.bytes(), cost - 1, node.now()));
         }
     }
 
