@@ -22,6 +22,7 @@
   </modules>
 
   <properties>
+    <!-- The build needs JDK 25. Its result also runs on Java 17, like all earlier releases. -->
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
@@ -29,32 +30,31 @@
     <scala.binary>2.13</scala.binary>
     <pekko.version>1.7.0</pekko.version>
     <pekko-http.version>1.3.0</pekko-http.version>
-    <pekko-management.version>1.1.1</pekko-management.version>
+    <pekko-management.version>1.2.1</pekko-management.version>
     <netty.version>4.2.22.Final</netty.version>
-    <jackson.version>2.21.10</jackson.version>
-    <kamon.version>2.7.7</kamon.version>
-    <logback.version>1.5.38</logback.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <jackson.version>2.23.1</jackson.version>
+    <kamon.version>2.8.1</kamon.version>
+    <logback.version>1.6.10</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <picocli.version>4.7.7</picocli.version>
     <tcnative.version>2.0.86.Final</tcnative.version>
-    <brotli4j.version>1.23.0</brotli4j.version>
-    <protobuf.version>4.33.6</protobuf.version>
+    <brotli4j.version>1.24.0</brotli4j.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <junit.version>5.13.4</junit.version>
-    <archunit.version>1.4.1</archunit.version>
+    <junit.version>5.14.5</junit.version>
+    <archunit.version>1.5.1</archunit.version>
     <scalatest.version>3.2.20</scalatest.version>
-    <scalatest-junit.version>3.2.19.0</scalatest-junit.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <pitest.version>1.30.2</pitest.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.2</nullaway.version>
+    <pitest.version>1.31.0</pitest.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <argLine/>
-    <aws.version>2.61.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <!-- The profile lint sets these. -->
     <enforcer.skip>true</enforcer.skip>
     <weir.scala.warnings>-nowarn</weir.scala.warnings>
     <weir.specs.phase>process-test-resources</weir.specs.phase>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
   </properties>
 
   <dependencyManagement>
@@ -63,18 +63,18 @@
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http-bom_${scala.binary}</artifactId><version>${pekko-http.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>1.68.0</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>1.69.1</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.scala-lang</groupId><artifactId>scala-library</artifactId><version>${scala.version}</version></dependency>
       <dependency><groupId>org.scala-lang</groupId><artifactId>scala-reflect</artifactId><version>${scala.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
-      <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.0</version></dependency>
-      <dependency><groupId>com.typesafe</groupId><artifactId>config</artifactId><version>1.4.5</version></dependency>
-      <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>2.5</version></dependency>
-      <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId><version>4.16</version></dependency>
+      <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.1</version></dependency>
+      <dependency><groupId>com.typesafe</groupId><artifactId>config</artifactId><version>1.4.10</version></dependency>
+      <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>2.7</version></dependency>
+      <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId><version>4.18</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
-      <dependency><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId><version>0.9.3</version></dependency>
+      <dependency><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId><version>0.10.0</version></dependency>
       <dependency><groupId>com.datadoghq</groupId><artifactId>sketches-java</artifactId><version>0.8.3</version></dependency>
       <!-- Only the scripts in these five are used. DashboardFiles has the versions of the first four in its paths. -->
       <dependency><groupId>org.mvnpm</groupId><artifactId>htm</artifactId><version>3.1.1</version></dependency>
@@ -83,25 +83,25 @@
       <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><version>5.65.21</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></dependency>
       <!-- Only its script is used. -->
-      <dependency><groupId>com.scalar.maven</groupId><artifactId>scalar-core</artifactId><version>0.5.55</version>
+      <dependency><groupId>com.scalar.maven</groupId><artifactId>scalar-core</artifactId><version>0.6.60</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-      <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><version>4.10.1</version>
+      <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><version>4.14.1</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <!-- Version 8 needs Jackson 3. -->
-      <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId><version>7.9.0</version></dependency>
-      <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>1.22.1</version></dependency>
-      <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId><version>3.6.5</version></dependency>
+      <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId><version>7.9.1</version></dependency>
+      <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>1.23.0</version></dependency>
+      <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId><version>3.7.1</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.scalatest</groupId><artifactId>scalatest_${scala.binary}</artifactId><version>${scalatest.version}</version></dependency>
       <dependency><groupId>co.helmethair</groupId><artifactId>scalatest-junit-runner</artifactId><version>0.2.0</version></dependency>
-      <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>0.23.1</version></dependency>
+      <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>1.1.0</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.7</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcutil-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>software.amazon.cryptools</groupId><artifactId>AmazonCorrettoCryptoProvider</artifactId><version>2.5.0</version><classifier>linux-x86_64</classifier></dependency>
-      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.9.1</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.11.2</version></dependency>
       <!-- lmdbjava brings ASM, in the version of its other parts. -->
       <dependency>
         <groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId><version>11.39.1</version>
@@ -117,43 +117,43 @@
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
         </exclusions></dependency>
-      <dependency><groupId>org.shredzone.acme4j</groupId><artifactId>acme4j-client</artifactId><version>3.5.1</version></dependency>
+      <dependency><groupId>org.shredzone.acme4j</groupId><artifactId>acme4j-client</artifactId><version>4.0.0</version></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
       <!-- The version of dev.cel. gRPC, which only tests use, would replace it with the one for Android. -->
-      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.4.8-jre</version></dependency>
-      <dependency><groupId>dev.cel</groupId><artifactId>cel</artifactId><version>0.11.0</version>
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version></dependency>
+      <dependency><groupId>dev.cel</groupId><artifactId>cel</artifactId><version>0.15.0</version>
         <exclusions>
           <exclusion><groupId>com.google.code.findbugs</groupId><artifactId>annotations</artifactId></exclusion>
         </exclusions></dependency>
       <dependency><groupId>com.dashjoin</groupId><artifactId>jsonata</artifactId><version>0.9.10</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
-      <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>2.63.2</version></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><version>1.76.3</version></dependency>
-      <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><version>1.8.0-alpha</version></dependency>
+      <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>2.85.0</version></dependency>
+      <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><version>1.86.0</version></dependency>
+      <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><version>1.11.0-alpha</version></dependency>
       <dependency>
         <groupId>io.envoyproxy.controlplane</groupId><artifactId>api</artifactId><version>1.0.49</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><version>1.76.3</version></dependency>
+      <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><version>1.86.0</version></dependency>
       <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>2.0.8</version>
         <!-- Schemas in YAML are read by the gateway's own reader. -->
         <exclusions><exclusion><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>com.github.victools</groupId><artifactId>jsonschema-generator</artifactId><version>4.38.0</version></dependency>
-      <dependency><groupId>com.fasterxml.woodstox</groupId><artifactId>woodstox-core</artifactId><version>7.1.1</version></dependency>
-      <dependency><groupId>org.msgpack</groupId><artifactId>msgpack-core</artifactId><version>0.9.12</version></dependency>
-      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-29</version></dependency>
+      <dependency><groupId>com.fasterxml.woodstox</groupId><artifactId>woodstox-core</artifactId><version>7.4.0</version></dependency>
+      <dependency><groupId>org.msgpack</groupId><artifactId>msgpack-core</artifactId><version>0.9.15</version></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.6.0-3</version></dependency>
       <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId><version>${brotli4j.version}</version></dependency>
       <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-linux-x86_64</artifactId><version>${brotli4j.version}</version></dependency>
       <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-linux-aarch64</artifactId><version>${brotli4j.version}</version></dependency>
       <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-osx-aarch64</artifactId><version>${brotli4j.version}</version></dependency>
-      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.8</version></dependency>
+      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.9</version></dependency>
       <dependency><groupId>org.eclipse.angus</groupId><artifactId>angus-mail</artifactId><version>2.0.5</version></dependency>
       <dependency><groupId>com.github.davidmoten</groupId><artifactId>subethasmtp</artifactId><version>7.2.2</version></dependency>
-      <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>3.2.3</version></dependency>
+      <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>3.3.1</version></dependency>
       <dependency><groupId>com.maxmind.db</groupId><artifactId>maxmind-db</artifactId><version>4.2.0</version></dependency>
-      <dependency><groupId>com.github.jnr</groupId><artifactId>jnr-ffi</artifactId><version>2.2.18</version></dependency>
-      <dependency><groupId>com.graphql-java</groupId><artifactId>graphql-java</artifactId><version>25.0</version></dependency>
+      <dependency><groupId>com.github.jnr</groupId><artifactId>jnr-ffi</artifactId><version>2.3.7</version></dependency>
+      <dependency><groupId>com.graphql-java</groupId><artifactId>graphql-java</artifactId><version>26.2</version></dependency>
       <dependency><groupId>io.microraft</groupId><artifactId>microraft</artifactId><version>0.9</version></dependency>
     </dependencies>
   </dependencyManagement>
@@ -167,19 +167,19 @@
   <build>
     <pluginManagement>
       <plugins>
-        <plugin><artifactId>maven-clean-plugin</artifactId><version>3.4.1</version></plugin>
-        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
-        <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
+        <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
+        <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
         <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version></plugin>
         <plugin>
-          <artifactId>maven-jar-plugin</artifactId><version>3.4.2</version>
+          <artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <release>17</release>
             <parameters>true</parameters>
@@ -193,7 +193,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- For coverage and for IDEs. ./weir test has a runner of its own, in the module suite. -->
             <argLine>@{argLine} "@${maven.multiModuleProjectDirectory}/.mvn/test-jvm.args" -Xmx2g</argLine>
@@ -217,7 +217,7 @@
         <plugin>
           <groupId>org.jacoco</groupId>
           <artifactId>jacoco-maven-plugin</artifactId>
-          <version>0.8.13</version>
+          <version>0.8.16</version>
           <executions>
             <execution><goals><goal>prepare-agent</goal></goals></execution>
             <execution><id>report</id><phase>verify</phase><goals><goal>report</goal></goals></execution>
@@ -226,7 +226,7 @@
         <plugin>
           <groupId>net.alchim31.maven</groupId>
           <artifactId>scala-maven-plugin</artifactId>
-          <version>4.9.6</version>
+          <version>4.10.2</version>
           <configuration>
             <scalaVersion>${scala.version}</scalaVersion>
             <recompileMode>all</recompileMode>
@@ -240,15 +240,25 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.8.0</version>
         <executions>
+          <execution>
+            <id>tools</id>
+            <inherited>false</inherited>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <skip>false</skip>
+              <rules>
+                <requireJavaVersion><version>[25,)</version><message>Building needs a JDK from 25 on, and this is ${java.version}. Install one, or point JAVA_HOME to it.</message></requireJavaVersion>
+                <requireMavenVersion><version>[3.10,)</version><message>Building needs Maven 3.10 or newer, and this is ${maven.version}.</message></requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
           <execution>
             <id>house-rules</id>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireJavaVersion><version>[17,)</version></requireJavaVersion>
-                <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
                 <dependencyConvergence><excludedScopes><scope>test</scope><scope>provided</scope></excludedScopes></dependencyConvergence>
                 <banDuplicatePomDependencyVersions/>
               </rules>

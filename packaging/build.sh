@@ -57,7 +57,7 @@ Version: $version
 Architecture: all
 Maintainer: The Weir project
 Installed-Size: $size
-Depends: openjdk-17-jre-headless | java17-runtime-headless, passwd
+Depends: openjdk-25-jre-headless | java17-runtime-headless, passwd
 Suggests: libmodsecurity3, modsecurity-crs
 Section: httpd
 Priority: optional

@@ -101,7 +101,7 @@ final class KongImport {
                 .sorted(Rank.ORDER)
                 .toList();
         // Kong picks any of equal routes. Here the earlier one wins, so those with more restrictions come first.
-        routes.sort(Comparator.comparing(route -> route.fields.containsKey("to")
+        routes.sort(Comparator.comparingInt(route -> route.fields.containsKey("to")
                 ? -((List<?>) route.fields.getOrDefault("policies", List.of())).size()
                 : Integer.MIN_VALUE));
         for (RankedRoute route : routes) {

@@ -152,9 +152,11 @@ final class LintingCompiler {
         }
         String others = wanted.size() == files.size()
                 ? ""
-                : wanted.stream()
+                : files.stream()
+                        .map(Path::toString)
+                        .filter(file -> !linted.contains(file))
                         .map(Pattern::quote)
-                        .collect(Collectors.joining("|", " -XepExcludedPaths:(?!.*/(", ")$).*"));
+                        .collect(Collectors.joining("|", " -XepExcludedPaths:.*/(", ")"));
         return flags.stream()
                 .map(flag -> flag.startsWith(ERROR_PRONE) ? flag + others : flag)
                 .toList();

@@ -116,6 +116,7 @@ public final class Grant {
     }
 
     /** What it admits and none of {@code others} does; empty if that is nothing. In doubt, the result is wider than that. */
+    @SuppressWarnings("DistinctVarargsChecker")
     Optional<Grant> without(List<Grant> others) {
         if (others.stream().anyMatch(other -> other.conditions.stream().allMatch(this::implies))) {
             return Optional.empty();

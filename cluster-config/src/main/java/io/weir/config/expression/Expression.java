@@ -20,6 +20,8 @@ import dev.cel.parser.CelStandardMacro;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelRuntimeFactory;
+import dev.cel.runtime.CelStandardFunctions;
+import dev.cel.runtime.standard.AddOperator.AddOverload;
 import io.weir.config.expression.Variables.VariableTypes;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -56,14 +58,19 @@ public final class Expression {
             .maxParseErrorRecoveryLimit(4)
             .maxRegexProgramSize(ExpressionLimits.MAX_REGEX)
             .comprehensionMaxIterations(MAX_ITERATIONS)
-            .enableStringConcatenation(false)
-            .enableListConcatenation(false)
             .enableHeterogeneousNumericComparisons(true)
             .build();
 
     private static final CelCompiler COMPILER = compiler();
-    private static final CelRuntime RUNTIME =
-            CelRuntimeFactory.standardCelRuntimeBuilder().setOptions(OPTIONS).build();
+
+    /** The check cannot find a concatenation of values whose types it does not know, so the runtime has none. */
+    private static final CelRuntime RUNTIME = CelRuntimeFactory.plannerRuntimeBuilder()
+            .setOptions(OPTIONS)
+            .setStandardFunctions(CelStandardFunctions.newBuilder()
+                    .filterFunctions((function, overload) ->
+                            overload != AddOverload.ADD_STRING && overload != AddOverload.ADD_LIST)
+                    .build())
+            .build();
 
     /** Each change of a configuration parses its policies again, and a check takes milliseconds. */
     private static final Map<String, Checked> CHECKED =

@@ -104,6 +104,7 @@ final class DashboardPictureTest {
     }
 
     /** Earlier ones are more likely. */
+    @SuppressWarnings("DistinctVarargsChecker")
     private String oneOf(List<String> all) {
         return all.get(Math.min(random.nextInt(all.size()), random.nextInt(all.size())));
     }

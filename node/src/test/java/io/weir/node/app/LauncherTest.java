@@ -136,7 +136,7 @@ class LauncherTest {
         Outcome outcome = run(distribution(), environment, "node");
         assertThat(outcome.status()).isEqualTo(1);
         assertThat(outcome.output())
-                .contains("needs Java 17 or newer", "(version 11)", "(version 1)", "apt-get install openjdk-17");
+                .contains("needs Java 17 or newer", "(version 11)", "(version 1)", "apt-get install openjdk-25");
     }
 
     @ParameterizedTest

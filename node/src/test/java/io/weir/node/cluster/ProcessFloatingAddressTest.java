@@ -151,7 +151,7 @@ class ProcessFloatingAddressTest {
                 while (!left.isEmpty()) {
                     int holder = holder(ADDRESS);
                     Integer node = left.contains(holder) ? holder : left.get(0);
-                    left.remove(node);
+                    left.remove(/* element */ node);
                     assertThat(cluster.node(node).terminate()).isZero();
                     startAgain(node);
                     if (node != holder) {

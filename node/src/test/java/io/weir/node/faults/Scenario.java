@@ -89,7 +89,7 @@ enum Scenario {
 
     /** Under traffic, the link between the leader and one other core node is broken. */
     BROKEN_LINK {
-        /** In a timed run, this outlasts a second removal. */
+        // In a timed run, this outlasts a second removal.
         private static final int TIMED_ROUNDS = 7;
 
         @Override

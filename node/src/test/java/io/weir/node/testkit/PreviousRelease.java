@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An earlier release, compiled from the history of this repository against today's libraries. The result stays in the user's cache, in
- * {@code weir/releases/COMMIT}, where all checkouts and test JVMs share it.
+ * An earlier release, compiled from the history of this repository, with the libraries of its POMs. The result stays in the user's cache, in
+ * {@code weir/releases/VERSION}, where all checkouts and test JVMs share it.
  */
 public enum PreviousRelease {
     V0_6_0("76153868f", "policy-api", "core/*", "features/*", "cli", "kubernetes", "importers"),
@@ -71,7 +71,7 @@ public enum PreviousRelease {
     private Path folder() {
         String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
         Path root = cache.isEmpty() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(cache);
-        return root.resolve("weir/releases").resolve(commit).toAbsolutePath();
+        return root.resolve("weir/releases").resolve(version()).toAbsolutePath();
     }
 
     /** The jar with the classes of all its modules. Compiles them unless they are cached, and skips the test if the history is missing. */
@@ -82,20 +82,17 @@ public enum PreviousRelease {
 
     /** It begins with {@link #classes}. */
     public String classPath() throws IOException {
-        Path classes = classes();
-        try (Stream<Path> resources = Files.list(folder().resolve("resources"))) {
-            return Stream.of(Stream.of(classes), resources.sorted(), libraries())
-                    .flatMap(paths -> paths)
-                    .map(Path::toString)
-                    .collect(Collectors.joining(File.pathSeparator));
-        }
+        return String.join(
+                File.pathSeparator,
+                classes().toString(),
+                jars(folder().resolve("resources")),
+                jars(folder().resolve("lib")));
     }
 
-    private static Stream<Path> libraries() {
-        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(entry -> entry.endsWith(".jar") && !entry.contains("/io/weir/"))
-                .map(Path::of)
-                .filter(jar -> !jar.startsWith(ROOT));
+    private static String jars(Path folder) throws IOException {
+        try (Stream<Path> jars = Files.list(folder)) {
+            return jars.sorted().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        }
     }
 
     /**
@@ -163,6 +160,7 @@ public enum PreviousRelease {
     private Path build(Path work) throws IOException {
         List<String> archive =
                 new ArrayList<>(List.of("git", "-C", ROOT.toString(), "archive", "-o", work + "/sources.tar", commit));
+        archive.add("*pom.xml");
         modules.forEach(module -> archive.add(module + "/src/main/*"));
         assumeTrue(run(work, archive).isEmpty(), "the history of the repository lacks the release " + commit);
         assertThat(run(work, List.of("tar", "xf", "sources.tar"))).isEmpty();
@@ -176,6 +174,8 @@ public enum PreviousRelease {
                         .map(Path::toString)
                         .filter(file -> file.endsWith(".java"))
                         .toList());
+        Path result = work.resolve("result");
+        copyLibraries(work, result.resolve("lib"));
         assertThat(run(
                         work,
                         List.of(
@@ -189,13 +189,12 @@ public enum PreviousRelease {
                                 "-encoding",
                                 "UTF-8",
                                 "-cp",
-                                libraries().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
+                                jars(result.resolve("lib")),
                                 "-d",
                                 "classes",
                                 "@files")))
                 .isEmpty();
 
-        Path result = work.resolve("result");
         Jars.pack(work.resolve("classes"), result.resolve(CLASSES));
         // Modules have files of the same name in META-INF/services, so each gets a jar.
         Path resources = Files.createDirectory(result.resolve("resources"));
@@ -206,6 +205,28 @@ public enum PreviousRelease {
             }
         }
         return result;
+    }
+
+    /** Maven compiles nothing here. It needs the phase only to find the modules. */
+    private static void copyLibraries(Path work, Path target) throws IOException {
+        assertThat(run(
+                        work,
+                        List.of(
+                                "mvn",
+                                "-B",
+                                "-q",
+                                "-pl=node",
+                                "-am",
+                                "-Dmaven.main.skip=true",
+                                "-Dmaven.resources.skip=true",
+                                "-Dmaven.test.skip=true",
+                                "-Denforcer.skip=true",
+                                "test-compile",
+                                "dependency:copy-dependencies",
+                                "-DincludeScope=runtime",
+                                "-DexcludeGroupIds=io.weir",
+                                "-DoutputDirectory=" + target)))
+                .isEmpty();
     }
 
     /** Empty if the command succeeds, otherwise its output. */

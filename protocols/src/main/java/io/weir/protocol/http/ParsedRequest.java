@@ -212,6 +212,7 @@ public final class ParsedRequest implements RequestHead {
         return location;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private ClientLocation lookUp(ClientLocation.Locator databases) {
         int version = databases.version();
         LookUp last = lastLookUp;

@@ -152,6 +152,7 @@ final class RequestHeadFormTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality")
     void aParserIsReadyForAnotherHeadAfterABadOne() {
         ParsedRequest head = new ParsedRequest(16);
         RequestParser parser = new RequestParser(head);

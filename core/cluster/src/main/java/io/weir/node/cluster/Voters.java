@@ -84,7 +84,7 @@ public final class Voters implements Extension {
     static List<ClusterReport.Voter> merge(Map<String, View> views) {
         View best = views.values().stream()
                 .max(Comparator.comparing(View::leads)
-                        .thenComparing(view -> view.present().size()))
+                        .thenComparingInt(view -> view.present().size()))
                 .orElse(View.NONE);
         Map<String, String> links = new TreeMap<>();
         views.values().forEach(view -> links.putAll(view.links()));

@@ -288,6 +288,7 @@ public final class InProcessCluster implements AutoCloseable {
                         .join());
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void awaitMembers(int size) {
         for (ActorSystem<Void> system : systems) {
             Await.until(() -> system.address() + " sees " + size + " members up", () -> {

@@ -140,6 +140,7 @@ final class PartWatch {
         return changed;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void readEvents() {
         for (WatchEvent<?> event : folderKey == null ? List.<WatchEvent<?>>of() : folderKey.pollEvents()) {
             if (!(event.context() instanceof Path name)) {

@@ -291,6 +291,7 @@ final class UsageStore {
         return since(segment, held, reason -> {});
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // the lock is held
     private synchronized List<Content> since(Segment segment, long held, Consumer<String> onDamaged)
             throws IOException {
         Stored stored = find(segment);

@@ -159,24 +159,21 @@ final class LmdbConverter {
      * @param ifAbsent the result if the file has no database of that name
      */
     private static <T> T query(Path file, String name, T ifAbsent, Query<T> query) throws IOException {
-        try (Env<ByteBuffer> env = Env.create()
-                .setMapSize(MAX_BYTES)
-                .setMaxDbs(2)
-                .open(
-                        file.toFile(),
-                        EnvFlags.MDB_NOSUBDIR,
-                        EnvFlags.MDB_NOTLS,
-                        EnvFlags.MDB_RDONLY_ENV,
-                        EnvFlags.MDB_NOLOCK)) {
+        try (Env<ByteBuffer> env = Env.builder()
+                .mapSize(MAX_BYTES)
+                .maxDbs(2)
+                .flags(EnvFlags.MDB_NOSUBDIR, EnvFlags.MDB_NOTLS, EnvFlags.MDB_RDONLY_ENV, EnvFlags.MDB_NOLOCK)
+                .open(file)) {
             // Reading a page beyond the end would end the process.
             if (Files.size(file) < (env.info().lastPageNumber + 1) * env.stat().pageSize) {
                 throw damaged(file, "its end is missing");
             }
             byte[] encoded = name.getBytes(StandardCharsets.US_ASCII);
-            if (env.getDbiNames().stream().noneMatch(stored -> Arrays.equals(stored, encoded))) {
+            if (env.dbiNames().stream().noneMatch(stored -> Arrays.equals(stored, encoded))) {
                 return ifAbsent;
             }
-            Dbi<ByteBuffer> database = env.openDbi(name);
+            Dbi<ByteBuffer> database =
+                    env.dbiBuilder().name(name).defaultComparator().open();
             try (Txn<ByteBuffer> txn = env.txnRead()) {
                 return query.run(database, txn);
             }

@@ -103,7 +103,7 @@ final class Loans {
             return broken;
         }
 
-        synchronized Optional<Loan> since(Position known) {
+        private synchronized Optional<Loan> since(Position known) {
             return Optional.ofNullable(broken ? null : starts.get(known))
                     .map(start -> new Loan(
                             last,

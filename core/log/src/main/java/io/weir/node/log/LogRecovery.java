@@ -179,7 +179,7 @@ public final class LogRecovery {
                 .filter(base -> base.table().equals(table))
                 .max(Comparator.comparing(
                                 (TableDisk.Base base) -> base.position().includes(named))
-                        .thenComparing(base -> base.position().index()));
+                        .thenComparingLong(base -> base.position().index()));
         if (intact.isPresent()) {
             new LayeredTable(intact.get(), intact.get()).forEach(copy::add);
             if (!named.equals(Position.NONE) && !intact.get().position().includes(named)) {

@@ -162,8 +162,8 @@ class LmdbConverterTest {
         Path file = folder.resolve(name);
         Files.createDirectories(file.getParent());
         try (Env<ByteBuffer> env = environment(file)) {
-            Dbi<ByteBuffer> table = env.openDbi("rows", DbiFlags.MDB_CREATE);
-            Dbi<ByteBuffer> about = env.openDbi("about", DbiFlags.MDB_CREATE);
+            Dbi<ByteBuffer> table = create(env, "rows");
+            Dbi<ByteBuffer> about = create(env, "about");
             try (Txn<ByteBuffer> txn = env.txnWrite()) {
                 rows.forEach(row -> table.put(txn, direct(row.key()), direct(row.value())));
                 about.put(txn, direct(new byte[] {1}), direct(Cbor.encode(POSITION)));
@@ -174,7 +174,19 @@ class LmdbConverterTest {
     }
 
     private static Env<ByteBuffer> environment(Path file) {
-        return Env.create().setMapSize(1 << 30).setMaxDbs(2).open(file.toFile(), EnvFlags.MDB_NOSUBDIR);
+        return Env.builder()
+                .mapSize(1 << 30)
+                .maxDbs(2)
+                .flags(EnvFlags.MDB_NOSUBDIR)
+                .open(file);
+    }
+
+    private static Dbi<ByteBuffer> create(Env<ByteBuffer> env, String name) {
+        return env.dbiBuilder()
+                .name(name)
+                .defaultComparator()
+                .flags(DbiFlags.MDB_CREATE)
+                .open();
     }
 
     private static ByteBuffer direct(byte[] bytes) {

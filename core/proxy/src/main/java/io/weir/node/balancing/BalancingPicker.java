@@ -304,6 +304,7 @@ public final class BalancingPicker implements Balancer.Request {
         return random;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private BalancerState turns(UpstreamPlan upstream) {
         if (turns.length <= upstream.id()) {
             turns = Arrays.copyOf(turns, upstream.id() + 8);

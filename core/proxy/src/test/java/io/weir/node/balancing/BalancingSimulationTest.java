@@ -26,7 +26,7 @@ final class BalancingSimulationTest {
     private static final int WIDTH = 300;
     private static final int HEIGHT = 200;
 
-    private enum Strategy {
+    enum Strategy {
         ROUND_ROBIN("round-robin", "#777777", Balance.Kind.ROUND_ROBIN, 0),
         RANDOM("weighted-random", "#e69f00", Balance.Kind.WEIGHTED_RANDOM, 0),
         LEAST_REQUEST("least-request", "#0072b2", Balance.Kind.LEAST_REQUEST, 0),

@@ -85,7 +85,7 @@ final class BackendTlsTest {
     }
 
     /** A backend that cannot be trusted or understood, and what is said about it. */
-    private record Bad(String name, Supplier<TestBackend> backend, String tls, String problem, String reason) {
+    record Bad(String name, Supplier<TestBackend> backend, String tls, String problem, String reason) {
         @Override
         public String toString() {
             return name;

@@ -53,14 +53,14 @@ final class PairingsTest {
     }
 
     /** What clients speak. */
-    private enum Down {
+    enum Down {
         HTTP_1_1,
         H2C,
         H2
     }
 
     /** What backends speak. */
-    private enum Up {
+    enum Up {
         HTTP_1_1,
         H2C,
         H2

@@ -80,6 +80,7 @@ public final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
         return field;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static void collectGarbage() {
         ReferenceQueue<Object> queue = new ReferenceQueue<>();
         WeakReference<Object> witness = new WeakReference<>(new Object(), queue);

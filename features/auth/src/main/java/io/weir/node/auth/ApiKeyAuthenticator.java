@@ -26,6 +26,7 @@ final class ApiKeyAuthenticator implements Authenticator {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public Result authenticate(FilterContext exchange, AuthCallback later) {
         long range = location.take(exchange);
         if (range < 0) {

@@ -57,6 +57,7 @@ final class CacheResponder {
     }
 
     /** Returns false if the entry was removed concurrently, which cannot happen if the caller retains it. */
+    @SuppressWarnings("ReferenceEquality")
     static boolean send(FilterContext exchange, CacheRequest asked, CachedResponse stored) {
         if (!stored.body().retain()) {
             return false;

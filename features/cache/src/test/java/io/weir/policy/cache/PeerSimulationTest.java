@@ -484,6 +484,7 @@ final class PeerSimulationTest {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void heard(PeerReplyListener response) {
         calls.stream().filter(call -> call.response == response).forEach(call -> call.heard = schedule.now());
     }
@@ -540,6 +541,7 @@ final class PeerSimulationTest {
     /** A fetch or a wait for it has outlasted the route's timeout. Waiting clients then go to the backend themselves. */
     private boolean overdue;
 
+    @SuppressWarnings("ReferenceEquality")
     private void finish(PeerReplyListener response) {
         over.add(response);
         calls.removeIf(call -> call.response == response);

@@ -279,6 +279,7 @@ class ClusterTlsTest {
         return membership;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static void awaitUp(Membership membership, int size) {
         Await.until(() -> size + " members up", () -> {
             int up = 0;

@@ -226,7 +226,7 @@ final class SoapFilter implements Filter {
         /** Converts a SOAP response to JSON, and a fault to a problem. */
         Conversion fromResponse(String charset, List<BodyEdit> edits, RequestIds ids) {
             return new SoapConversion(JSON, edits) {
-                /** A one-way operation has no envelope in its response (WS-I Basic Profile 1.1, R2714). */
+                // A one-way operation has no envelope in its response (WS-I Basic Profile 1.1, R2714).
                 @Override
                 public boolean acceptsEmptyBody() {
                     return false;

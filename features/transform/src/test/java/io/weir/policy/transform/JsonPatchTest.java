@@ -129,11 +129,11 @@ final class JsonPatchTest {
                     op = "{\"op\":\"add\",\"path\":\"/" + (at == model.size() - 1 && random.nextBoolean() ? "-" : at)
                             + "\",\"value\":" + (i + 10) + "}";
                 } else if (random.nextBoolean()) {
-                    model.remove(at);
+                    model.remove(/* index */ at);
                     op = "{\"op\":\"remove\",\"path\":\"/" + at + "\"}";
                 } else {
                     int to = random.nextInt(model.size());
-                    model.add(to, model.remove(at));
+                    model.add(to, model.remove(/* index */ at));
                     op = "{\"op\":\"move\",\"from\":\"/" + at + "\",\"path\":\"/" + to + "\"}";
                 }
                 patch.append(i == 0 ? "" : ",").append(op);

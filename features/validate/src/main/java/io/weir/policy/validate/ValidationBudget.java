@@ -116,6 +116,7 @@ final class ValidationBudget extends ExecutionContext {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void addError(Error error) {
         spend(OF_AN_ERROR);
         boolean within = getErrors() != found;

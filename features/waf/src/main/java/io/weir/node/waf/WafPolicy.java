@@ -84,7 +84,7 @@ record WafPolicy(
                                 Stream.of(ALL_PATHS))
                         .distinct()
                         .sorted(Comparator.comparing((String path) -> path.endsWith(ALL_PATHS))
-                                .thenComparing(path -> -path.length()))
+                                .thenComparingInt(path -> -path.length()))
                         .map(path -> new Place(route, path)))
                 .toList();
     }

@@ -23,7 +23,7 @@ class AdmissionTest {
     private static final String ID = Invitation.idOf(TOKEN);
 
     /** A machine that may join, until a row changes something. */
-    private static final class Case {
+    static final class Case {
         String tokenRole = "auto";
         int nodes = 2;
         int used = 1;

@@ -156,6 +156,7 @@ public final class IsolatedSideStays extends DowningStrategy {
      * Counts restarted members trying to join this side. Their old actor systems are gone, so they cannot be on
      * another side. Otherwise a lone survivor could never admit a node.
      */
+    @SuppressWarnings("ReferenceEquality")
     private int returned() {
         int count = 0;
         scala.collection.Iterator<Member> all = allMembersInDC().iterator();
@@ -175,6 +176,7 @@ public final class IsolatedSideStays extends DowningStrategy {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public Set<UniqueAddress> nodesToDown(Decision decision) {
         // After a quarantine, Pekko's own resolver downs this node.
         boolean own = decision == DowningStrategy.DownReachable$.MODULE$

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,8 @@ final class RedirectTemplate {
                 variable.find();
                 from = variable.end()) {
             parts.add(location.substring(from, variable.start()));
-            parts.add(variable.group(1).equals("request.query") ? "query" : variable.group(1));
+            String name = Objects.requireNonNull(variable.group(1));
+            parts.add(name.equals("request.query") ? "query" : name);
         }
         parts.add(location.substring(from));
         absolute = location.startsWith("http") || location.startsWith("//") || location.startsWith("{request.scheme}");

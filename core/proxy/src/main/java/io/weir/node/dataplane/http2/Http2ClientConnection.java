@@ -83,6 +83,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         return connection;
     }
 
+    @SuppressWarnings("TimeUnitConversionChecker") // the constant is whole seconds
     private Http2ClientConnection(
             ConnectionAdmission admission,
             LoopExchanges traffic,

@@ -156,6 +156,7 @@ public final class LoopTimer {
     }
 
     /** Moves entries whose deadlines were extended, so that the loop does not wake for them. Returns whether the slot is empty. */
+    @SuppressWarnings("ReferenceEquality")
     private boolean moveExtended(long tick) {
         TimerEntry head = heads[(int) (tick & (SLOTS - 1))];
         for (TimerEntry timed = known(head.next); timed != head; timed = known(head.next)) {
@@ -171,6 +172,7 @@ public final class LoopTimer {
         return true;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void expire(TimerEntry head, long nowNanos) {
         TimerEntry timed = known(head.next);
         while (timed != head) {

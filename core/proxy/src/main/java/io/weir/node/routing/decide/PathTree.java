@@ -228,6 +228,7 @@ final class PathTree {
 
         private RouteSelector[] choices = OPEN;
 
+        @SuppressWarnings("ReferenceEquality")
         private boolean isSealed() {
             return choices != OPEN;
         }
@@ -337,6 +338,7 @@ final class PathTree {
                     at.stream().mapToInt(Integer::intValue).toArray()));
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private void put(byte[] value, int[] at) {
             int slot = hash(value, 0, value.length) & (values.length - 1);
             while (positions[slot] != FREE) {
@@ -363,6 +365,7 @@ final class PathTree {
             return route;
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private int[] find(byte[] buffer, int start, int end) {
             int slot = hash(buffer, start, end) & (values.length - 1);
             while (positions[slot] != FREE && !ByteSlices.equal(buffer, start, end, values[slot])) {

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -128,7 +129,7 @@ final class RouteRegexes {
             Matcher matcher =
                     regex.matcher(new String(value.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
             if (matcher.find()) {
-                collect(matcher, before, groups, group -> encoded(matcher.group(group)));
+                collect(matcher, before, groups, group -> encoded(Objects.requireNonNull(matcher.group(group))));
                 return true;
             }
         }

@@ -85,7 +85,7 @@ class HostileHttp2Test {
     }
 
     /** Frames, sent again and again up to a bound. */
-    private record Flood(String name, byte[] opening, byte[] frames, int max, Http2Code code) {
+    record Flood(String name, byte[] opening, byte[] frames, int max, Http2Code code) {
         @Override
         public String toString() {
             return name + ": " + code;

@@ -18,7 +18,7 @@ final class ReferenceMatcher {
         return IntStream.range(0, routes.size())
                 .boxed()
                 .filter(i -> takes(routes.get(i), method, host, path))
-                .min(Comparator.comparing((Integer i) -> -hostLength(routes.get(i), host))
+                .min(Comparator.comparingInt((Integer i) -> -hostLength(routes.get(i), host))
                         .thenComparing(i -> shape(routes.get(i).path()))
                         .thenComparing(i -> routes.get(i).methods().isEmpty())
                         .thenComparing(i -> i))

@@ -29,6 +29,7 @@ public final class Passwords {
     private Passwords() {}
 
     /** @param password UTF-8 */
+    @SuppressWarnings("ReferenceEquality")
     public static boolean matches(PasswordHash hash, byte[] password) {
         if (hash instanceof PasswordHash.Bcrypt bcrypt) {
             byte[] counted = password.length > BCRYPT_MAX_BYTES ? new byte[0] : password;

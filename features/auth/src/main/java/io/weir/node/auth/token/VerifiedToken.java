@@ -34,6 +34,7 @@ public abstract class VerifiedToken extends TokenCache.Entry {
     }
 
     /** The result that {@code by} cached at this revocation version, or {@code orElse}. Allocates nothing. */
+    @SuppressWarnings("ReferenceEquality")
     public final Object cachedResult(Object by, long version, Object orElse) {
         Seen last = seen;
         return last != null && last.by == by && last.version == version ? last.conclusion : orElse;

@@ -9,10 +9,7 @@ import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.Authenticator;
-import java.net.CookieHandler;
 import java.net.MalformedURLException;
-import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URL;
 import java.net.UnknownHostException;
@@ -23,9 +20,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import org.shredzone.acme4j.connector.HttpConnector;
 import org.shredzone.acme4j.connector.NetworkSettings;
@@ -85,13 +80,13 @@ final class AcmeServerProvider extends AbstractAcmeProvider {
     }
 
     @Override
-    protected HttpConnector createHttpConnector(NetworkSettings settings) {
-        return new HttpConnector(settings) {
-            @Override
-            public HttpClient.Builder createClientBuilder() {
-                return new OneClient(client);
-            }
+    public HttpClient createHttpClient(NetworkSettings settings) {
+        return client;
+    }
 
+    @Override
+    protected HttpConnector createHttpConnector(NetworkSettings settings, HttpClient httpClient) {
+        return new HttpConnector(settings, httpClient) {
             @Override
             public HttpRequest.Builder createRequestBuilder(URL url) {
                 URI target = URI.create(url.toString());
@@ -121,73 +116,6 @@ final class AcmeServerProvider extends AbstractAcmeProvider {
             return server.toURL();
         } catch (MalformedURLException e) {
             throw new IllegalArgumentException(e);
-        }
-    }
-
-    /**
-     * Always builds the same client. acme4j requests a new one for every request, which would cost a thread and a TLS
-     * handshake each time.
-     */
-    private static final class OneClient implements HttpClient.Builder {
-        private final HttpClient client;
-
-        OneClient(HttpClient client) {
-            this.client = client;
-        }
-
-        @Override
-        public HttpClient build() {
-            return client;
-        }
-
-        @Override
-        public HttpClient.Builder cookieHandler(CookieHandler handler) {
-            return this;
-        }
-
-        @Override
-        public HttpClient.Builder connectTimeout(Duration duration) {
-            return this;
-        }
-
-        @Override
-        public HttpClient.Builder sslContext(SSLContext context) {
-            return this;
-        }
-
-        @Override
-        public HttpClient.Builder sslParameters(SSLParameters parameters) {
-            return this;
-        }
-
-        @Override
-        public HttpClient.Builder executor(Executor executor) {
-            return this;
-        }
-
-        @Override
-        public HttpClient.Builder followRedirects(HttpClient.Redirect policy) {
-            return this;
-        }
-
-        @Override
-        public HttpClient.Builder version(HttpClient.Version version) {
-            return this;
-        }
-
-        @Override
-        public HttpClient.Builder priority(int priority) {
-            return this;
-        }
-
-        @Override
-        public HttpClient.Builder proxy(ProxySelector selector) {
-            return this;
-        }
-
-        @Override
-        public HttpClient.Builder authenticator(Authenticator authenticator) {
-            return this;
         }
     }
 }

@@ -225,8 +225,11 @@ public final class LimitCell {
         }
         long wakes = share.fromNanos();
         int slots = slots(share);
+        if (slots <= 0) {
+            return false;
+        }
         double nanos = 1e9 * tokens * slots / key.limit().ratePerSecond();
-        while (slots > 0) {
+        while (true) {
             long seen = (long) SHARE_EMPTY.getVolatile(this);
             long empty = later(seen, later(wakes, nowNanos - key.limit().fillNanos()));
             long next = nowNanos + (long) Math.min((double) MAX_RESET_NANOS, empty - nowNanos + nanos);
@@ -234,7 +237,6 @@ public final class LimitCell {
                 return true;
             }
         }
-        return false;
     }
 
     /** Whether a charge is too small to change an admission soon, so that it can be sent with others. */

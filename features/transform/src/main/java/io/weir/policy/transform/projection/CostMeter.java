@@ -260,6 +260,7 @@ final class CostMeter {
             }
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private static @Nullable Object restored(@Nullable Object from, @Nullable Object copy) {
             if (from instanceof Number || from instanceof String || from == Jsonata.NULL_VALUE) {
                 return from;

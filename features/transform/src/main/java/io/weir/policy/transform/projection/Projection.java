@@ -399,6 +399,7 @@ public final class Projection {
             return exponent > -300 && exponent < 300;
         }
 
+        @SuppressWarnings("ReferenceEquality")
         JsonNode node(@Nullable Object value, int deepest) throws ProjectionException {
             if (value instanceof Map<?, ?> map) {
                 ObjectNode object = JsonNodeFactory.instance.objectNode();

@@ -9,6 +9,7 @@ import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.Transform.Types;
 import java.io.ByteArrayOutputStream;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.stream.Stream;
@@ -311,7 +312,9 @@ final class HostileBodiesTest {
     @ParameterizedTest(name = "{3}")
     @MethodSource("encodings")
     void xmlIsReadInTheEncodingThatItHas(String xml, String encoding, String charset, String reason) throws Exception {
-        assertThat(XML.read(xml.getBytes(encoding), charset).get("a").textValue())
+        assertThat(XML.read(xml.getBytes(Charset.forName(encoding)), charset)
+                        .get("a")
+                        .textValue())
                 .as(reason)
                 .isEqualTo("\u00fc");
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class CreditSimulationTest {
     private static final BucketKey KEY = BucketKey.of(new LimitSpec("sim", 100, 100, WhenOwnerLost.SHARE), "k");
 
-    private enum Mistake implements Slip {
+    enum Mistake implements Slip {
         REPORTS_ARE_NOT_COUNTED {
             @Override
             public MemberMessage arriving(MemberMessage message, long now) {
