@@ -82,8 +82,8 @@
       <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>10.26.4</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><version>5.65.21</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></dependency>
-      <!-- Only its script is used. -->
-      <dependency><groupId>com.scalar.maven</groupId><artifactId>scalar-core</artifactId><version>0.6.60</version>
+      <!-- Only its script is used. That of 0.6.60 does not start in the portal's frame. -->
+      <dependency><groupId>com.scalar.maven</groupId><artifactId>scalar-core</artifactId><version>0.5.55</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><version>4.14.1</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>

@@ -412,7 +412,9 @@ class ProcessKubernetesTest {
             String cookie = "Cookie: "
                     + get(0, "/sticky", "").header("set-cookie").orElseThrow().split(";")[0] + "\r\n";
             String revision = metric(0, "weir_config_revision");
-            CompletableFuture<Answer> slow = CompletableFuture.supplyAsync(() -> get(1, "/cart/slow", ""));
+            // On two cores the common pool has one thread, which the client of the API server needs.
+            CompletableFuture<Answer> slow =
+                    CompletableFuture.supplyAsync(() -> get(1, "/cart/slow", ""), task -> new Thread(task).start());
             slowArrived.await();
             Hammer load = load(IntStream.range(0, NODES).boxed().toList());
             String old = "first";

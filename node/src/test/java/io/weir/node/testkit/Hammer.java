@@ -31,7 +31,11 @@ public final class Hammer implements AutoCloseable {
 
     private Hammer(int count, List<Integer> ports) {
         this.ports = List.copyOf(ports);
-        this.clients = Executors.newFixedThreadPool(count);
+        this.clients = Executors.newFixedThreadPool(count, task -> {
+            Thread thread = new Thread(task, "hammer");
+            thread.setDaemon(true); // so that a JVM ends whose test has failed
+            return thread;
+        });
     }
 
     /**
