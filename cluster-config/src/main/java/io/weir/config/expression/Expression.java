@@ -52,7 +52,9 @@ public final class Expression {
     private static final Optional<Boolean> HOLDS = Optional.of(true);
     private static final Optional<Boolean> DOES_NOT_HOLD = Optional.of(false);
 
+    @SuppressWarnings("deprecation") // a rule must mean the same on the nodes of the last release
     private static final CelOptions OPTIONS = CelOptions.current()
+            .enableTimestampEpoch(false)
             .maxExpressionCodePointSize(MAX_LENGTH)
             .maxParseRecursionDepth(MAX_DEPTH)
             .maxParseErrorRecoveryLimit(4)
@@ -64,8 +66,10 @@ public final class Expression {
     private static final CelCompiler COMPILER = compiler();
 
     /** The check cannot find a concatenation of values whose types it does not know, so the runtime has none. */
-    private static final CelRuntime RUNTIME = CelRuntimeFactory.plannerRuntimeBuilder()
+    @SuppressWarnings("deprecation") // the planner cannot search a map or a list of claims that contains null
+    private static final CelRuntime RUNTIME = CelRuntimeFactory.legacyCelRuntimeBuilder()
             .setOptions(OPTIONS)
+            .setStandardEnvironmentEnabled(false)
             .setStandardFunctions(CelStandardFunctions.newBuilder()
                     .filterFunctions((function, overload) ->
                             overload != AddOverload.ADD_STRING && overload != AddOverload.ADD_LIST)
