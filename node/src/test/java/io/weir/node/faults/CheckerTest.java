@@ -173,6 +173,21 @@ class CheckerTest {
                 .containsExactly(false, true);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"DAMAGE_FILES", "ERASE_DISK"})
+    void aCoreNodeThatHasLostFilesMakesNoMajorityUntilTheOthersCanAdmitIt(Kind loss) {
+        Event[] faults = {fault(1, Fault.isolate(List.of(C2))), fault(2, Kind.KILL.of(C3))};
+        Event lost = fault(3, loss.of(C3));
+        Event[] start = {fault(4, Kind.START.of(C3)), new Listening(5_000, C3)};
+        Event healed = fault(50, Kind.HEAL.of());
+
+        assertThat(broken(join(join(faults, start), calm(40, E1)))).containsExactly(Promise.SERVED);
+        assertThat(broken(join(join(join(faults, lost), start), calm(40, E1), healed, calm(52, E1))))
+                .isEmpty();
+        assertThat(broken(join(join(join(faults, lost), start), healed, calm(66, E1))))
+                .containsExactly(Promise.SERVED);
+    }
+
     @Test
     void aCrashOfAllCoreNodesMayLoseOnlyTheSessionsOfItsLastMinute() {
         Event started = fault(101, Kind.START.of(Host.CORES));

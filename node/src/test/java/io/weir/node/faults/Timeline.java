@@ -117,6 +117,13 @@ final class Timeline {
             return runs(host) && clear ? side : Set.of();
         }
 
+        /** Whether this is a running core node, and the others that it reaches are no majority without it. */
+        boolean lacksAMajorityOfOthers(Host host) {
+            List<Host> others =
+                    cores.stream().filter(core -> core != host && runs(core)).toList();
+            return cores.contains(host) && runs(host) && reached(host, others).size() * 2 <= cores.size();
+        }
+
         /** Whether all cuts are those around one whole region, or there is none. */
         boolean cutsOnlyARegion() {
             return cuts.isEmpty() || Host.CORES.stream().anyMatch(this::cutsOnlyTheRegionOf);
@@ -202,7 +209,7 @@ final class Timeline {
         }
         if (kind.isStart() || restarts) {
             for (Host host : event.fault().hosts()) {
-                long booted = booted(event, host, listenings);
+                long booted = Math.max(booted(event, host, listenings), admissible(event, host));
                 if (booted < Long.MAX_VALUE) {
                     faults.add(new Injected(booted, Kind.START.of(host)));
                 }
@@ -223,6 +230,30 @@ final class Timeline {
                                         && event.fault().hosts().contains(host)))
                 .mapToLong(Event::at)
                 .reduce(timed ? start.at() + MAX_START_MILLIS : Long.MAX_VALUE, Math::min);
+    }
+
+    /** A core node that has lost files has no vote until a majority of the others admits it. So its start counts only when they can. */
+    private long admissible(Injected start, Host host) {
+        long lost = last(
+                injected,
+                start.at(),
+                fault -> fault.kind().losesFiles() && fault.hosts().contains(host));
+        if (lost == ALWAYS || start.fault().kind() != Kind.START) {
+            return start.at();
+        }
+        long ready = readies.stream()
+                .filter(event -> event.host() == host && event.at() >= lost)
+                .mapToLong(Ready::at)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        State state = State.WHOLE;
+        for (Injected event : injected) {
+            state = state.after(event.fault());
+            if (event.at() >= start.at() && !state.lacksAMajorityOfOthers(host)) {
+                return Math.min(event.at(), ready);
+            }
+        }
+        return ready;
     }
 
     /** If a link breaks while the cluster recovers from another fault, the sides stay unclear. */
