@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.node.support.Daemons;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.Hammer;
 import io.weir.node.testkit.Hashes;
@@ -414,7 +415,7 @@ class ProcessKubernetesTest {
             String revision = metric(0, "weir_config_revision");
             // On two cores the common pool has one thread, which the client of the API server needs.
             CompletableFuture<Answer> slow =
-                    CompletableFuture.supplyAsync(() -> get(1, "/cart/slow", ""), task -> new Thread(task).start());
+                    CompletableFuture.supplyAsync(() -> get(1, "/cart/slow", ""), task -> Daemons.start("slow", task));
             slowArrived.await();
             Hammer load = load(IntStream.range(0, NODES).boxed().toList());
             String old = "first";

@@ -1,5 +1,6 @@
 package io.weir.node.testkit;
 
+import io.weir.node.support.Daemons;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
 import java.io.IOException;
@@ -31,11 +32,8 @@ public final class Hammer implements AutoCloseable {
 
     private Hammer(int count, List<Integer> ports) {
         this.ports = List.copyOf(ports);
-        this.clients = Executors.newFixedThreadPool(count, task -> {
-            Thread thread = new Thread(task, "hammer");
-            thread.setDaemon(true); // so that a JVM ends whose test has failed
-            return thread;
-        });
+        // Other threads would keep the JVM of a failed test running.
+        this.clients = Executors.newFixedThreadPool(count, Daemons.named("hammer"));
     }
 
     /**
