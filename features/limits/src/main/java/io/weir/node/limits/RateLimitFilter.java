@@ -244,7 +244,7 @@ public final class RateLimitFilter implements Filter {
                 Limiter next = terms.meters[passed].limiter;
                 Admission local = next.admit(key, 0, key.length, System.nanoTime(), status);
                 if (local == Admission.WAIT) {
-                    next.await(key, 0, key.length, loop, this);
+                    awaitAgain(next);
                 } else {
                     decided(local, status);
                 }
@@ -253,6 +253,15 @@ public final class RateLimitFilter implements Filter {
             } else {
                 exchange.resume(outcome);
             }
+        }
+
+        /** A further meter has its whole time, however long the earlier ones have taken. */
+        private void awaitAgain(Limiter next) {
+            if (!terms.shadow) {
+                CoreContext.of(exchange).extendWait(next.extraWaitNanos());
+                exchange.resume(Outcome.WAIT);
+            }
+            next.await(key, 0, key.length, loop, this);
         }
 
         void watchCost() {

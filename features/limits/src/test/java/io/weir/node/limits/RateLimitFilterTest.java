@@ -146,6 +146,25 @@ final class RateLimitFilterTest {
     @ParameterizedTest
     @CsvSource({"true, 0, 1", "false, 1, 0"})
     void theQuotaOfARequestThatMayBeReplayedIsCountedLater(boolean replayable, int before, int after) {
+        RateLimitFilter filter = withRateAndQuota();
+
+        assertThat(quotaHeaders(filter.before(head -> replayable))).isEqualTo(before);
+        assertThat(quotaHeaders(filter.after(head -> replayable))).isEqualTo(after);
+        assertThat(quotaHeaders(filter.withoutQuota())).isZero();
+    }
+
+    @Test
+    void aQuotaHasItsWholeTimeAfterAWaitForTheRate() {
+        limiter.next = Limiter.Admission.WAIT;
+        List<String> calls = new ArrayList<>();
+        withRateAndQuota().onRequest(recording(calls));
+
+        Objects.requireNonNull(limiter.waiter).decided(Limiter.Admission.ADMITTED, new LimitStatus());
+
+        assertThat(calls).containsExactly("extendWait 0", "extendWait 0", "resume WAIT");
+    }
+
+    private RateLimitFilter withRateAndQuota() {
         Policy.RateLimit policy = (Policy.RateLimit) ConfigReader.read(
                         "weir: 1\npolicies: [{ name: p, rate-limit: { key: address, rate: 5/s, quota: { requests: 9, per: day } } }]",
                         "test.yaml")
@@ -163,12 +182,8 @@ final class RateLimitFilterTest {
                 return limiter;
             }
         };
-        RateLimitFilter filter = new RateLimitFilter(
+        return new RateLimitFilter(
                 KeyReader.of(policy.keys(), new byte[0], ""), new CompiledRateLimit(policy, limiters));
-
-        assertThat(quotaHeaders(filter.before(head -> replayable))).isEqualTo(before);
-        assertThat(quotaHeaders(filter.after(head -> replayable))).isEqualTo(after);
-        assertThat(quotaHeaders(filter.withoutQuota())).isZero();
     }
 
     @ParameterizedTest(name = "{0}, cost {1}, shadow {2}, {3}: [{4}]")
@@ -203,7 +218,7 @@ final class RateLimitFilterTest {
         TestExchange exchange = TestExchange.of("GET /");
         return (CoreContext) Proxy.newProxyInstance(
                 TestExchange.class.getClassLoader(), TestExchange.class.getInterfaces(), (proxy, method, arguments) -> {
-                    if (Set.of("billUnits", "extendWait", "blame").contains(method.getName())) {
+                    if (Set.of("billUnits", "extendWait", "resume", "blame").contains(method.getName())) {
                         calls.add(method.getName() + " " + arguments[0]);
                     }
                     return method.getName().equals("log") ? proxy : method.invoke(exchange, arguments);
