@@ -201,6 +201,21 @@ final class RetryOnTheWireTest {
         }
     }
 
+    @Test
+    void aStatusOnAKeptConnectionDoesNotMakeAnEarlierResetLookStale() {
+        try (TestBackend bad = resetting();
+                TestBackend busy = TestBackend.answering(request -> BUSY);
+                TestGateway gateway = TestGateway.single(Documents.to(bad, busy)
+                        .upstream("balance: first, retry: { on: [reset, 503] }")
+                        .toString());
+                WireClient client = gateway.client()) {
+            for (int i = 1; i <= 2; i++) {
+                assertThat(client.get("/").body()).isEqualTo("busy");
+                assertThat(bad.requests()).hasSize(i);
+            }
+        }
+    }
+
     @EveryTransport
     void aKeptConnectionThatDiedUnnoticedCostsNothingEvenWithOneEndpoint(Transport transport) {
         AtomicInteger served = new AtomicInteger();

@@ -28,8 +28,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts of an exchange. Each gets an endpoint, a slot and a connection, and sends the request. This class decides what follows
- * a failure or a deadline, and {@link ResponseReceiver} takes the response. Reused; confined to its loop.
+ * The attempts of an exchange. {@link #attempt} gets an endpoint and a slot, {@link #connect} a connection, and {@link #onConnection}
+ * sends the request. {@link ResponseReceiver} takes the response.
+ *
+ * <p>A status that is retried leads to {@link #retriesAfter}, a broken connection to {@link #onFailure}, and a timeout to
+ * {@link #onDeadline}. {@link RetryState} then decides between {@link #retry} and the end. Reused; confined to its loop.
  */
 final class Forwarder implements ConnectionRequester {
     private final Exchange exchange;
@@ -381,7 +384,7 @@ final class Forwarder implements ConnectionRequester {
         exchange.record.upstreamCredentials = rules().plan.credentials() != null;
         CredentialsWriter.onResponse(
                 CredentialsWriter.of(rules().plan, exchange), head, exchange.call, exchange.record.upstreamStartNanos);
-        if (!attempts.shouldRetry(head, use.endpoint(), isReplayable())) {
+        if (!attempts.plansRetry(head, use.endpoint(), isReplayable())) {
             return false;
         }
         dropConnection(ended);
@@ -480,7 +483,7 @@ final class Forwarder implements ConnectionRequester {
             exchange.context.timesSent--;
         }
         use.onFailed(failure);
-        if (attempts.shouldRetry(failure, use.endpoint(), isReplayable())) {
+        if (attempts.plansRetry(failure, use.endpoint(), isReplayable())) {
             retry();
         } else {
             leave();
@@ -528,7 +531,7 @@ final class Forwarder implements ConnectionRequester {
         } else if (deadlines.isTotalOver()) {
             giveUp(DataPlaneProblems.TOTAL_TIMEOUT);
         } else if (stream == null ? receiver.isTranslating() : receiver.waitsForWorkers() || upload.waits()) {
-            giveUp(DataPlaneProblems.OVERLOADED);
+            giveUp(DataPlaneProblems.OVERLOADED); // the delay is that of the node's own workers, not of the endpoint
         } else if (stream == null && deadlines.canConnectLonger() && !attempts.hasAlternative(use.endpoint())) {
             deadlines.connectLonger();
         } else if (stream == null) {
@@ -558,7 +561,7 @@ final class Forwarder implements ConnectionRequester {
         }
     }
 
-    /** The client left or was disconnected; endpoint health is unaffected. */
+    /** Ends the attempt without a failure of its endpoint. If the request was sent, its time can still mark the endpoint as slow. */
     void abandon() {
         if (wait != null) {
             wait.cancel();

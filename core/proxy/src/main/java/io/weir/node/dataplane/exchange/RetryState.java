@@ -135,8 +135,8 @@ final class RetryState {
     }
 
     /**
-     * Picks an endpoint that has not failed in this exchange. If there is no other, one that failed only through a
-     * stale or closing connection is eligible again.
+     * Picks an endpoint that has not failed in this exchange. If there is none, and the last attempt failed only through a stale or
+     * closing connection, all are eligible again.
      */
     private @Nullable EndpointPlan pick(UpstreamPlan plan) {
         EndpointPlan endpoint =
@@ -251,6 +251,7 @@ final class RetryState {
     void sent(boolean used) {
         sent = true;
         reused = used;
+        lastFailure = null; // it is that of an earlier attempt
     }
 
     boolean isSent() {
@@ -262,8 +263,8 @@ final class RetryState {
         excluded |= rules().plan.bit(endpoint);
     }
 
-    /** Whether to retry after this failure. */
-    boolean shouldRetry(UpstreamFailure failure, EndpointPlan endpoint, boolean replayable) {
+    /** Returns whether a retry follows this failure. If so, it has its share of the budget, its endpoint and its delay. */
+    boolean plansRetry(UpstreamFailure failure, EndpointPlan endpoint, boolean replayable) {
         // The limits of this node say nothing against the endpoint, so a session does not leave it for them.
         boolean ownLimit = failure == UpstreamFailure.OVERLOADED || failure == UpstreamFailure.NO_SOCKET;
         if (!(ownLimit && hasSessionAt(endpoint)) && preparesRetry(failure, endpoint, replayable)) {
@@ -361,8 +362,8 @@ final class RetryState {
         return lostReused;
     }
 
-    /** Whether to retry instead of forwarding this response. */
-    boolean shouldRetry(ParsedResponse head, EndpointPlan endpoint, boolean replayable) {
+    /** Returns whether a retry replaces this response, and prepares it. The attempt is not counted in {@link #failures} yet. */
+    boolean plansRetry(ParsedResponse head, EndpointPlan endpoint, boolean replayable) {
         int status = head.status();
         GrpcCode code = exchange.call.reportedCode();
         boolean wanted;

@@ -11,7 +11,7 @@ public enum UpstreamFailure {
     CONNECT_TIMEOUT,
     /** The TLS handshake failed, or either side rejected the other's certificate. */
     TLS,
-    /** All connections are busy and the queue is full. Nothing was sent. */
+    /** All connections are busy, and their queue is full or has taken too long. Nothing was sent. */
     OVERLOADED,
     /** The node could not open a socket. Nothing was sent. */
     NO_SOCKET,
@@ -19,7 +19,7 @@ public enum UpstreamFailure {
     NO_CREDENTIALS,
     /** The node has no memory for the response. */
     NO_MEMORY,
-    /** The endpoint refused the request without processing it. */
+    /** The endpoint has accepted the connection, but refused the request without processing it. */
     REFUSED,
     /** The head exceeds the endpoint's limit, which is not an endpoint fault. Nothing was sent. */
     TOO_LARGE,
@@ -37,7 +37,6 @@ public enum UpstreamFailure {
         }
         return cause instanceof ConnectTimeoutException ? CONNECT_TIMEOUT : CONNECT;
     }
-    ;
 
     /** Whether it is evidence about the health of the endpoint. */
     public boolean blamesEndpoint() {
