@@ -481,10 +481,14 @@ public record Upstream(
                     usual.connect(),
                     response.orElse(usual.response()),
                     idle.orElse(usual.idle()),
-                    total.orElse(usual.total()),
+                    total(upstream),
                     usual.failover(),
                     usual.tcpIdle(),
                     usual.maxAge());
+        }
+
+        public Duration total(Upstream upstream) {
+            return total.orElse(upstream.timeouts().total());
         }
     }
 }

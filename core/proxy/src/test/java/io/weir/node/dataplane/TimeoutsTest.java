@@ -10,6 +10,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.Filter;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,6 +20,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -92,6 +94,28 @@ final class TimeoutsTest {
                 TestGateway gateway = gateway(Transport.AUTO, silent, "total: 100ms");
                 WireClient client = gateway.client()) {
             assertProblem(client.send(GET), "504 timeout");
+        }
+    }
+
+    @Test
+    void aRequestIsNotSentIfAPolicyHasUsedUpItsTotalTime() {
+        Filter slow = context -> {
+            CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, context.loop())
+                    .execute(() -> context.resume(Filter.Outcome.CONTINUE));
+            return Filter.Outcome.WAIT;
+        };
+        try (TestBackend backend = TestBackend.saying("ok");
+                TestGateway gateway = TestGateway.filtering(
+                        slow,
+                        Documents.to(backend)
+                                .more("  - { name: hasty, match: { path: /hasty }, to: backend,"
+                                        + " timeouts: { total: 10ms } }")
+                                .toString());
+                WireClient client = gateway.client()) {
+            assertThat(client.get("/before").status()).isEqualTo(200); // leaves an open connection
+            assertThat(client.get("/hasty").problem()).isEqualTo("timeout");
+            assertThat(client.get("/after").status()).isEqualTo(200);
+            assertThat(backend.requests()).extracting(WireMessage::target).containsExactly("/before", "/after");
         }
     }
 

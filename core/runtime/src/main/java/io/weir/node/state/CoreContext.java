@@ -118,6 +118,9 @@ public interface CoreContext extends FilterContext {
     /** Adds to the timeout of the wait that the calling filter is about to begin. */
     void extendWait(long nanos);
 
+    /** As {@link #extendWait}, for a wait that the filter ends in any case. The total timeout of the request ends it sooner, with 504. */
+    void extendWaitUpToTotal(long nanos);
+
     /** Returns {@code WAIT}, and runs {@code then} after the delay unless the request has ended. */
     Filter.Outcome injectDelay(long nanos, Runnable then);
 

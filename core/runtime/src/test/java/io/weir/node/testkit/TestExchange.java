@@ -311,6 +311,9 @@ public final class TestExchange implements StubContext, CoreContext {
     public void extendWait(long nanos) {}
 
     @Override
+    public void extendWaitUpToTotal(long nanos) {}
+
+    @Override
     public void releaseAtEnd(Slot slot) {
         throw new UnsupportedOperationException();
     }

@@ -17,6 +17,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The policy {@code fault}. */
 @ExtendWith(NoLeaks.class)
@@ -77,6 +79,21 @@ final class FaultTest {
             gateway.change(config(backend, "delay: 1h"));
             call = client.request("POST", "/a.B/C", true, "content-type", "application/grpc", "grpc-timeout", "20m");
             assertThat(client.answer(call).head().field("grpc-status")).contains("4");
+            assertThat(backend.requests()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"total: 20ms, response: 1m", "total: 0, total: 20ms"})
+    void theTotalTimeoutEndsADelay(String ofUpstream, String ofRoute) {
+        try (TestBackend backend = TestBackend.saying("ok");
+                TestGateway gateway = TestGateway.single(Documents.to(backend)
+                        .upstream("timeouts: { " + ofUpstream + " }")
+                        .route("policies: [f], timeouts: { " + ofRoute + " }")
+                        .more("policies: [{ name: f, fault: { delay: 1h } }]\n")
+                        .toString());
+                WireClient client = gateway.client()) {
+            assertThat(client.get("/").problem()).isEqualTo("timeout");
             assertThat(backend.requests()).isEmpty();
         }
     }

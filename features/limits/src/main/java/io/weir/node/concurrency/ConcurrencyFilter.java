@@ -120,7 +120,7 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
             context.releaseAtEnd(slot);
             return Outcome.CONTINUE;
         }
-        context.extendWait(LONGEST_WAIT_NANOS);
+        context.extendWaitUpToTotal(LONGEST_WAIT_NANOS);
         Consumer<Verdict> resume = verdict -> resume(exchange, limit, verdict);
         context.releaseAtEnd(
                 new Waiting(limit, key, context.importance(), client(exchange), exchange.loop(), resume).enqueue());

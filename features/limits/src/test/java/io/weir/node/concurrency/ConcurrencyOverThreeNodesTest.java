@@ -42,12 +42,16 @@ class ConcurrencyOverThreeNodesTest {
               - { name: narrow, endpoints: ["%1$s"], limits: { concurrency: 2, queue: 2, wait: 5m } }
               - { name: wide, endpoints: ["%1$s"] }
               - { name: adaptive, endpoints: ["%1$s"], limits: { concurrency: adaptive } }
-            policies: [{ name: each, concurrency: { key: "header:X-Client", max: 1, wait: 5m } }]
+            policies:
+              - { name: each, concurrency: { key: "header:X-Client", max: 1, wait: 5m } }
+              - { name: queued, concurrency: { key: address, max: 1, queue: 1, wait: 1h } }
             routes:
               - { name: narrow, match: { path: /narrow/** }, to: narrow }
               - { name: low, match: { path: /low/** }, to: narrow, importance: low }
               - { name: each, match: { path: /each/** }, policies: [each], to: wide }
               - { name: hasty, match: { path: /hasty }, to: wide, timeouts: { total: 100ms } }
+              - { name: queued, match: { path: /queued/first }, policies: [queued], to: wide }
+              - { name: late, match: { path: /queued/late }, policies: [queued], to: wide, timeouts: { total: 100ms } }
               - { name: copy, match: { path: /copy }, to: wide, mirror: [{ to: narrow }] }
               - { name: adaptive, match: { path: /adaptive/** }, to: adaptive }
               - { name: wide, to: wide }
@@ -164,6 +168,19 @@ class ConcurrencyOverThreeNodesTest {
             }
         }
         await("policy/each", Counts::active, 0);
+    }
+
+    @Test
+    @Order(2)
+    void theTotalTimeoutEndsTheWaitInThePolicysQueue() {
+        try (WireClient first = begin(0, "/queued/first", "");
+                WireClient late = send(1, "/queued/late", "")) {
+            assertThat(late.answer().problem()).isEqualTo("timeout");
+            await("policy/queued", Counts::queued, 0);
+            finish(first, "/queued/first");
+        }
+        await("policy/queued", Counts::active, 0);
+        assertThat(RESPONSES).doesNotContainKey("/queued/late");
     }
 
     @Test

@@ -135,6 +135,8 @@ public final class Exchange {
             case FORWARD -> {
                 if (credential.isLost()) {
                     credential.deny();
+                } else if (waiting.hasUsedUpTotal()) {
+                    responder.sendProblem(DataPlaneProblems.TOTAL_TIMEOUT);
                 } else {
                     forwarding.start();
                 }
@@ -157,7 +159,7 @@ public final class Exchange {
         progress.onSuspended();
     }
 
-    /** Goes on after the wait of a filter, of the loop or of the upstream's queue. */
+    /** Goes on after the wait of a filter, of the loop or of the upstream's queue. {@link Progress} has what is not repeated. */
     void resume(Filter.Outcome outcome) {
         if (phase != Phase.AWAIT) {
             return;

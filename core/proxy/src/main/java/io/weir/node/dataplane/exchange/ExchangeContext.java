@@ -393,12 +393,8 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Override
     public Filter.Outcome injectDelay(long nanos, Runnable then) {
         exchange.record.faultDelayed = true;
-        long left = exchange.call.deadline() == Long.MAX_VALUE
-                ? Long.MAX_VALUE
-                : exchange.call.deadline() - System.nanoTime();
-        Runnable next = left > nanos ? then : () -> exchange.resume(deny(DataPlaneProblems.TOTAL_TIMEOUT));
-        delay = loop.events().schedule(next, Math.min(nanos, left), TimeUnit.NANOSECONDS);
-        extendWait(nanos);
+        delay = loop.events().schedule(then, nanos, TimeUnit.NANOSECONDS);
+        extendWaitUpToTotal(nanos);
         return Filter.Outcome.WAIT;
     }
 
@@ -430,7 +426,12 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
 
     @Override
     public void extendWait(long nanos) {
-        exchange.waiting.extendNext(nanos);
+        exchange.waiting.extendNext(nanos, false);
+    }
+
+    @Override
+    public void extendWaitUpToTotal(long nanos) {
+        exchange.waiting.extendNext(nanos, true);
     }
 
     @Override
@@ -569,6 +570,11 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
             target = target == null ? targets().pick(this, (int) loop.random()) : target;
             exchange.record.upstream = target.name();
         }
+        return target;
+    }
+
+    @Nullable
+    UpstreamPlan chosenUpstream() {
         return target;
     }
 

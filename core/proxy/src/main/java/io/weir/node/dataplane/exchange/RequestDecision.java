@@ -2,7 +2,6 @@ package io.weir.node.dataplane.exchange;
 
 import io.weir.node.dataplane.exchange.LoopExchanges.AcmeChallengeResponder;
 import io.weir.node.dataplane.exchange.RequestHeadWriter.RepeatedHead;
-import io.weir.node.dataplane.exchange.RequestWait.Wait;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.ExchangeRecord;
@@ -264,7 +263,7 @@ final class RequestDecision {
     /** The time in the queue counts towards the request's total timeout. */
     boolean passUpstreamQueue() {
         if (exchange.progress.hasPassedPolicies()) {
-            return true;
+            return true; // the request goes on after its wait in the queue
         }
         exchange.progress.onPoliciesPassed();
         UpstreamPlan upstream = exchange.context.upstream();
@@ -273,15 +272,6 @@ final class RequestDecision {
         }
         if (exchange.phase() == Phase.AWAIT) {
             record.onHold = upstream.admission().isOnHold();
-            long total = exchange.route()
-                    .overrides()
-                    .timeouts(upstream.model())
-                    .total()
-                    .toNanos();
-            long end = Math.min(exchange.call.deadline(), total == 0 ? Long.MAX_VALUE : record.startNanos + total);
-            if (end != Long.MAX_VALUE) {
-                exchange.waiting.begin(Wait.UPSTREAM_QUEUE_WITH_TIMEOUT, end);
-            }
         }
         return false;
     }
@@ -291,7 +281,7 @@ final class RequestDecision {
         return exchange.context.failover != null
                 && exchange.progress.hasPassedPolicies()
                 && exchange.phase() != Phase.AWAIT
-                && problem.status() > 501
+                && problem.status() >= 502 // another upstream cannot help after a 500 or 501 of the gateway
                 && !problem.equals(DataPlaneProblems.TOTAL_TIMEOUT)
                 && !problem.equals(DataPlaneProblems.LOW_MEMORY)
                 && exchange.context.failsOver(null);

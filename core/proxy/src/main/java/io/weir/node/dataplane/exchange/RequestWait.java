@@ -3,6 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.weir.node.dataplane.decide.WaitingList;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.StalenessGuard;
+import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.Filter;
 import io.weir.protocol.http.Problem;
 import java.util.Objects;
@@ -30,8 +31,8 @@ final class RequestWait {
         BODY(Clock.REAL, DataPlaneProblems.CLIENT_TIMEOUT),
         /** The upstream is on hold, or at its concurrency limit. */
         UPSTREAM_QUEUE(Clock.NODE, DataPlaneProblems.TOTAL_TIMEOUT),
-        /** The request is in that queue, and has a total timeout or the deadline of a gRPC call. */
-        UPSTREAM_QUEUE_WITH_TIMEOUT(Clock.REAL, DataPlaneProblems.TOTAL_TIMEOUT),
+        /** The request is in a queue or is delayed on purpose, and has a total timeout or the deadline of a gRPC call. */
+        UP_TO_TOTAL(Clock.REAL, DataPlaneProblems.TOTAL_TIMEOUT),
         /** A 503 is held back, so that clients which retry at once do not keep the loop busy. The client gets the policy's problem. */
         REJECTION(Clock.REAL, DataPlaneProblems.INTERNAL);
 
@@ -61,12 +62,18 @@ final class RequestWait {
     /** What a filter has added to the time of the wait that it is about to begin. */
     private long extraNanos;
 
+    /** Whether the total timeout ends that wait. */
+    private boolean endsWithTotal;
+
+    private boolean hasWaitedForFilter;
+
     RequestWait(Exchange exchange) {
         this.exchange = exchange;
     }
 
     void clear() {
-        extraNanos = 0;
+        extendNext(0, false);
+        hasWaitedForFilter = false;
     }
 
     boolean is(Wait wait) {
@@ -81,8 +88,9 @@ final class RequestWait {
         current = Wait.NONE;
     }
 
-    void extendNext(long nanos) {
+    void extendNext(long nanos, boolean upToTotal) {
         extraNanos = nanos;
+        endsWithTotal = upToTotal;
     }
 
     /** The guard against stale configurations ends this wait sooner than its deadline. */
@@ -100,15 +108,44 @@ final class RequestWait {
         if (exchange.record.trace != null) {
             exchange.record.trace.waits();
         }
+        boolean inUpstreamQueue = exchange.progress.hasPassedPolicies();
         long extra = extraNanos;
-        extraNanos = 0;
+        long total = inUpstreamQueue || endsWithTotal ? totalDeadline() : Long.MAX_VALUE;
+        extendNext(0, false);
+        hasWaitedForFilter = true;
         if (exchange.held.isAwaited()) {
             forMoreOfBody();
             exchange.clientConnection.sendContinue();
             exchange.client().resume();
+        } else if (total != Long.MAX_VALUE) {
+            begin(Wait.UP_TO_TOTAL, total);
         } else {
-            beginOnNodeClock(exchange.progress.hasPassedPolicies() ? Wait.UPSTREAM_QUEUE : Wait.POLICY, extra);
+            beginOnNodeClock(inUpstreamQueue ? Wait.UPSTREAM_QUEUE : Wait.POLICY, extra);
         }
+    }
+
+    /** Whether policies, or an upstream that was tried before, have left no time to forward the request. */
+    boolean hasUsedUpTotal() {
+        return (hasWaitedForFilter || exchange.record.retries > 0) && System.nanoTime() >= totalDeadline();
+    }
+
+    /** The end of the total timeout or of a gRPC call, or {@code Long.MAX_VALUE}. Until an upstream is chosen, the latest end counts. */
+    private long totalDeadline() {
+        UpstreamPlan chosen = exchange.context.chosenUpstream();
+        if (chosen != null) {
+            return totalDeadline(chosen);
+        }
+        UpstreamPlan[] targets = exchange.route().targets().upstreams();
+        long latest = targets.length == 0 ? exchange.call.deadline() : Long.MIN_VALUE;
+        for (UpstreamPlan target : targets) {
+            latest = Math.max(latest, totalDeadline(target));
+        }
+        return latest;
+    }
+
+    private long totalDeadline(UpstreamPlan upstream) {
+        long total = exchange.route().overrides().total(upstream.model()).toNanos();
+        return Math.min(exchange.call.deadline(), total == 0 ? Long.MAX_VALUE : exchange.record.startNanos + total);
     }
 
     void onBodyRequested() {
