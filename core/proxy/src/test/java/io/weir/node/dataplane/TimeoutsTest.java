@@ -3,6 +3,7 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.node.state.CoreContext;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.NoLeaks;
@@ -12,6 +13,7 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.http.Problem;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nobody is waited for longer than configured. */
 @ExtendWith(NoLeaks.class)
@@ -116,6 +120,22 @@ final class TimeoutsTest {
             assertThat(client.get("/hasty").problem()).isEqualTo("timeout");
             assertThat(client.get("/after").status()).isEqualTo(200);
             assertThat(backend.requests()).extracting(WireMessage::target).containsExactly("/before", "/after");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"response: 1m, 418", "total: 10ms, 504"})
+    void onlyTheRoutesOwnTotalTimeAppliesWhileAPolicyMayChooseAnotherUpstream(String ofRoute, int status) {
+        CoreContext.UpstreamChooser chooser = context -> CoreContext.of(context)
+                .injectDelay(50_000_000, () -> context.resume(context.deny(Problem.of(418, "waited", "Waited"))));
+        try (TestGateway gateway = TestGateway.filtering(
+                        chooser,
+                        Documents.toAddresses("127.0.0.1:1")
+                                .upstream("timeouts: { total: 10ms }")
+                                .route("timeouts: { " + ofRoute + " }")
+                                .toString());
+                WireClient client = gateway.client()) {
+            assertThat(client.get("/").status()).isEqualTo(status);
         }
     }
 

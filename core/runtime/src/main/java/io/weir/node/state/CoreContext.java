@@ -211,6 +211,9 @@ public interface CoreContext extends FilterContext {
     /** Replaces the choice of {@link #upstream} by another of {@link #targets}. */
     default void sendTo(UpstreamPlan upstream) {}
 
+    /** A filter that may send a request to an upstream outside of its route's targets, whose timeouts then do not apply. */
+    interface UpstreamChooser extends Filter {}
+
     /** Names the plugin whose filter runs or is awaited; null ends that. */
     default void enterPlugin(@Nullable PluginCall call) {}
 

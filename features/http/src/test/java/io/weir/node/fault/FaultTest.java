@@ -84,13 +84,13 @@ final class FaultTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"total: 20ms, response: 1m", "total: 0, total: 20ms"})
-    void theTotalTimeoutEndsADelay(String ofUpstream, String ofRoute) {
+    @CsvSource({"total: 20ms, response: 1m, 1h", "total: 0, total: 20ms, 1h", "total: 20ms, response: 1m, 20ms"})
+    void theTotalTimeoutEndsADelay(String ofUpstream, String ofRoute, String delay) {
         try (TestBackend backend = TestBackend.saying("ok");
                 TestGateway gateway = TestGateway.single(Documents.to(backend)
                         .upstream("timeouts: { " + ofUpstream + " }")
                         .route("policies: [f], timeouts: { " + ofRoute + " }")
-                        .more("policies: [{ name: f, fault: { delay: 1h } }]\n")
+                        .more("policies: [{ name: f, fault: { abort: 429, delay: " + delay + " } }]\n")
                         .toString());
                 WireClient client = gateway.client()) {
             assertThat(client.get("/").problem()).isEqualTo("timeout");

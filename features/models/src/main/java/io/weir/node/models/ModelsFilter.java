@@ -5,7 +5,6 @@ import io.weir.config.model.RouteDescription;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.DryRun;
 import io.weir.policy.api.ConsumerPlan;
-import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.HeaderName;
@@ -23,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a request to the first provider of its model that has not paused, and to the next one if that fails. */
-final class ModelsFilter implements Filter {
+final class ModelsFilter implements CoreContext.UpstreamChooser {
     private static final Problem UNKNOWN = Problem.of(404, "model-not-found", "There is no such model");
     private static final Problem NO_OPERATION = Problem.of(404, "operation-not-found", "There is no such operation")
             .withDetail("Send POST with the path as the provider documents it.");

@@ -393,7 +393,10 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Override
     public Filter.Outcome injectDelay(long nanos, Runnable then) {
         exchange.record.faultDelayed = true;
-        delay = loop.events().schedule(then, nanos, TimeUnit.NANOSECONDS);
+        // The timer of deadlines is coarser, so a delay that ends just after the total timeout would come before it.
+        if (System.nanoTime() + nanos < exchange.waiting.totalDeadline()) {
+            delay = loop.events().schedule(then, nanos, TimeUnit.NANOSECONDS);
+        }
         extendWaitUpToTotal(nanos);
         return Filter.Outcome.WAIT;
     }

@@ -1,6 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.node.dataplane.decide.WaitingList;
+import io.weir.node.state.CoreContext;
 import io.weir.node.state.NodeResources;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.state.UpstreamPlan;
@@ -130,10 +131,13 @@ final class RequestWait {
     }
 
     /** The end of the total timeout or of a gRPC call, or {@code Long.MAX_VALUE}. Until an upstream is chosen, the latest end counts. */
-    private long totalDeadline() {
+    long totalDeadline() {
         UpstreamPlan chosen = exchange.context.chosenUpstream();
         if (chosen != null) {
             return totalDeadline(chosen);
+        }
+        if (exchange.route().overrides().total().isEmpty() && mayGoElsewhere()) {
+            return exchange.call.deadline();
         }
         UpstreamPlan[] targets = exchange.route().targets().upstreams();
         long latest = targets.length == 0 ? exchange.call.deadline() : Long.MIN_VALUE;
@@ -141,6 +145,15 @@ final class RequestWait {
             latest = Math.max(latest, totalDeadline(target));
         }
         return latest;
+    }
+
+    private boolean mayGoElsewhere() {
+        for (Filter filter : exchange.route().filters()) {
+            if (filter instanceof CoreContext.UpstreamChooser) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private long totalDeadline(UpstreamPlan upstream) {
