@@ -158,7 +158,7 @@ final class RequestWait {
 
     private long totalDeadline(UpstreamPlan upstream) {
         long total = exchange.route().overrides().total(upstream.model()).toNanos();
-        return Math.min(exchange.call.deadline(), total == 0 ? Long.MAX_VALUE : exchange.record.startNanos + total);
+        return UpstreamDeadlines.endOf(exchange, total);
     }
 
     void onBodyRequested() {

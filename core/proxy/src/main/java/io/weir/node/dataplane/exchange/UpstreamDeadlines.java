@@ -33,8 +33,13 @@ final class UpstreamDeadlines {
     }
 
     void begin(ForwardingRules rules) {
-        long total = rules.totalNanos == 0 ? Long.MAX_VALUE : exchange.record.startNanos + rules.totalNanos;
-        endBefore = Math.min(total, exchange.call.deadline());
+        endBefore = endOf(exchange, rules.totalNanos);
+    }
+
+    /** The earlier of the total timeout, for which 0 means none, and the deadline of a gRPC call. */
+    static long endOf(Exchange exchange, long totalNanos) {
+        long total = totalNanos == 0 ? Long.MAX_VALUE : exchange.record.startNanos + totalNanos;
+        return Math.min(total, exchange.call.deadline());
     }
 
     /** Only a call's own deadline limits a stream of events. */
