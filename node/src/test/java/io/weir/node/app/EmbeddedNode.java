@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.Home;
 import io.weir.node.support.NodeClock;
 import io.weir.node.support.NodeEnvironment;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -144,6 +146,17 @@ public final class EmbeddedNode implements TestNode {
     /** The cluster port of an edge node's home. Empty while it has none. */
     public Optional<Integer> homePort() {
         return Home.get(processSystem()).address().flatMap(Address::getPort);
+    }
+
+    /** Blocks the thread of the log for this time, as a slow disk does. Returns when that has begun. */
+    public void stallLog(Duration time) {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CoreLog.get(processSystem()).follow(status -> {
+            if (begun.complete(null)) {
+                Await.sleep(time.toMillis());
+            }
+        });
+        begun.join();
     }
 
     /** As SIGUSR1. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.node.app.EmbeddedNode;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.KeepAliveClient;
@@ -94,7 +95,7 @@ class RolesEndToEndTest {
                     .isEqualTo(409);
             IntStream.range(0, REQUESTS).forEach(i -> get(0, "/counted"));
 
-            theOnlyCoreNodeHandsOverWhenItStops();
+            theOnlyCoreNodeHandsOverWhenItStops(started.node(0));
             aNodeFindsTheClusterWithoutItsSeed();
             theFormerCoreNodeReturnsAsAnEdgeNode();
             anEdgeNodeAdmitsAnEmptyNode();
@@ -103,16 +104,18 @@ class RolesEndToEndTest {
         }
     }
 
-    private void theOnlyCoreNodeHandsOverWhenItStops() throws IOException {
+    private void theOnlyCoreNodeHandsOverWhenItStops(EmbeddedNode first) throws IOException {
         try (KeepAliveClient one = client(1);
                 KeepAliveClient two = client(2)) {
             for (KeepAliveClient kept : List.of(one, two)) {
                 assertThat(kept.get("/limit", "X-Client: a\r\n").status()).isEqualTo(200);
             }
 
-            cluster.node(0).terminate();
+            // The log learns of the stop only after the node has first considered whether it may go.
+            first.stallLog(RoleKeeper.INTERVAL.multipliedBy(3));
+            first.terminate();
 
-            Await.until(() -> "a successor in " + roles(1), () -> {
+            Await.until(() -> "a successor in " + roles(1) + ", after:\n" + first.output(), () -> {
                 core = roles(1).contains("node-1 core") ? 1 : 2;
                 return roles(core).equals(rolesAfterHandover());
             });

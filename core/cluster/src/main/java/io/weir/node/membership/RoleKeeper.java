@@ -42,7 +42,7 @@ final class RoleKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(RoleKeeper.class);
 
     /** Also the time in which nodes that are stopped together have all said so. */
-    private static final Duration INTERVAL = Duration.ofMillis(500);
+    static final Duration INTERVAL = Duration.ofMillis(500);
 
     /** Longer than the time between two questions of a node. */
     private static final long QUESTION_NANOS = Duration.ofSeconds(3).toNanos();
@@ -235,6 +235,11 @@ final class RoleKeeper {
         }
     }
 
+    /** The log has its own thread, which may be waiting for the disk. Until it knows, the plan counts this voter as running. */
+    private boolean logKnowsOfStop() {
+        return status().filter(log -> log.self().phase() == Peer.Phase.RUNNING).isEmpty();
+    }
+
     /** The verdicts for the open questions, by their senders. */
     private Map<String, Verdict> decide(Members members, boolean due) {
         Map<String, CorePlan.Candidate> applicants = new HashMap<>();
@@ -249,8 +254,9 @@ final class RoleKeeper {
             return applicants.keySet().stream().collect(Collectors.toMap(node -> node, node -> Verdict.CORE));
         }
         List<CorePlan.Candidate> asking = List.copyOf(applicants.values());
+        boolean planHasStop = logKnowsOfStop(); // read first, so that the plan is no older
         CorePlan plan = plan(members, asking);
-        if (due && !plan.handsOver()) {
+        if (due && planHasStop && !plan.handsOver()) {
             relieve();
         }
         resignIfSurplus(members, plan);
