@@ -4,7 +4,9 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** The events of one run. Any thread may add to it. */
@@ -17,7 +19,9 @@ final class History {
     final Instant start = Instant.now();
 
     private final long begun = System.nanoTime();
-    private final Queue<Event> events = new ConcurrentLinkedQueue<>();
+
+    /** Each event is listed under its class and under {@code Event.class}, and a request also under its route. */
+    private final Map<Object, Queue<Event>> events = new ConcurrentHashMap<>();
 
     History(boolean timed) {
         this(timed, false);
@@ -31,7 +35,7 @@ final class History {
     /** The events so far, to be judged with times. */
     History timedCopy() {
         History copy = new History(true, regions);
-        copy.events.addAll(events);
+        listed(Event.class).forEach(copy::add);
         return copy;
     }
 
@@ -46,25 +50,32 @@ final class History {
     }
 
     <E extends Event> E add(E event) {
-        events.add(event);
+        listed(Event.class).add(event);
+        listed(event.getClass()).add(event);
+        if (event instanceof Event.Request request) {
+            listed(request.route()).add(event);
+        }
         return event;
     }
 
     /** Ordered by their beginning. */
     <E extends Event> List<E> all(Class<E> kind) {
-        return events.stream()
-                .filter(kind::isInstance)
+        return ordered(kind, kind);
+    }
+
+    List<Event.Request> requests(Event.Route route) {
+        return ordered(route, Event.Request.class);
+    }
+
+    private <E extends Event> List<E> ordered(Object key, Class<E> kind) {
+        return listed(key).stream()
                 .map(kind::cast)
                 .sorted(Comparator.comparingLong(Event::at))
                 .toList();
     }
 
-    List<Event.Request> requests(Event.Route route) {
-        return events.stream()
-                .filter(event -> event instanceof Event.Request request && request.route() == route)
-                .map(Event.Request.class::cast)
-                .sorted(Comparator.comparingLong(Event::at))
-                .toList();
+    private Queue<Event> listed(Object key) {
+        return events.computeIfAbsent(key, any -> new ConcurrentLinkedQueue<>());
     }
 
     static String line(Event event) {
