@@ -1,6 +1,8 @@
 package io.weir.suite;
 
 import io.weir.suite.TestClasses.Entry;
+import io.weir.suite.TestClasses.Entry.Kind;
+import io.weir.suite.WorkerProcess.Priority;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -11,13 +13,12 @@ final class Backlog {
     /** Their JVMs are cold and have the system's clock, so more of them would starve each other. */
     private static final int MAX_WITH_PROCESSES = 2;
 
-    /**
-     * Most others wait for the classes with processes. Then come the slow ones, so that no JVM is left alone with one at the end, and then those
-     * that start the most.
-     */
-    private static final Comparator<Entry> ORDER = Comparator.comparing(Entry::hasProcesses)
+    /** Their nodes and observers use CPU for as long as they run. More of them would each run longer, and need twice as much. */
+    private static final int MAX_WITH_CLUSTERS = 3;
+
+    /** Those that start the most come first, and among them the slow ones, so that no JVM is left alone with one at the end. */
+    private static final Comparator<Entry> ORDER = Comparator.comparing(Entry::kind)
             .thenComparing(Entry::isSlow)
-            .thenComparing(Entry::kind)
             .reversed()
             .thenComparing(Entry::name);
 
@@ -28,19 +29,21 @@ final class Backlog {
         waiting = new ArrayList<>(classes.stream().sorted(ORDER).toList());
     }
 
-    /** Waits until a class may begin. Empty if none is left. */
-    synchronized Optional<Entry> take() throws InterruptedException {
-        Optional<Entry> next = poll();
-        while (next.isEmpty() && !waiting.isEmpty()) {
+    /** Waits until a class may begin. Empty if none is left for such a worker. */
+    synchronized Optional<Entry> take(Priority worker) throws InterruptedException {
+        Optional<Entry> next = poll(worker);
+        while (next.isEmpty() && waiting.stream().anyMatch(worker::runs)) {
             wait();
-            next = poll();
+            next = poll(worker);
         }
         return next;
     }
 
     /** Empty if no class may begin now. */
-    synchronized Optional<Entry> poll() {
-        Optional<Entry> next = waiting.stream().filter(this::mayBegin).findFirst();
+    synchronized Optional<Entry> poll(Priority worker) {
+        Optional<Entry> next = waiting.stream()
+                .filter(entry -> worker.runs(entry) && (worker == Priority.BACKGROUND || mayBegin(entry)))
+                .findFirst();
         next.ifPresent(entry -> {
             waiting.remove(entry);
             running.add(entry);
@@ -58,11 +61,20 @@ final class Backlog {
         if (entry.needsIdleMachine()) {
             return running.isEmpty() && waiting.stream().allMatch(Entry::needsIdleMachine);
         }
-        if (entry.hasProcesses()) {
-            return running.stream().filter(Entry::hasProcesses).count() < MAX_WITH_PROCESSES;
-        }
         // Processes keep dozens of threads busy, so gateways and clusters in a JVM would starve beside them.
-        return entry.kind() == Entry.Kind.UNIT
-                || waiting.stream().noneMatch(other -> other.hasProcesses() && !other.needsIdleMachine());
+        return switch (entry.kind()) {
+            case PROCESS -> running(Kind.PROCESS) < MAX_WITH_PROCESSES;
+            case CLUSTER -> !waits(Kind.PROCESS) && running(Kind.CLUSTER) < MAX_WITH_CLUSTERS;
+            case WIRE -> !waits(Kind.PROCESS);
+            case UNIT -> !entry.isComputation() || !waits(Kind.PROCESS) && !waits(Kind.CLUSTER);
+        };
+    }
+
+    private long running(Kind kind) {
+        return running.stream().filter(entry -> entry.kind() == kind).count();
+    }
+
+    private boolean waits(Kind kind) {
+        return waiting.stream().anyMatch(entry -> entry.kind() == kind && !entry.needsIdleMachine());
     }
 }

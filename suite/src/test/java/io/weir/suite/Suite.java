@@ -1,6 +1,7 @@
 package io.weir.suite;
 
 import io.weir.suite.TestClasses.Entry;
+import io.weir.suite.WorkerProcess.Priority;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
 /** Shares the test classes among a few {@link Worker} JVMs. Each runs one class at a time, so tests may use what their JVM has only once. */
 final class Suite {
     /** Most tests wait much of their time. But each JVM has to load and compile the code again. */
-    private static final int MAX_WORKERS = Integer.getInteger("weir.test.workers", 5);
+    private static final int NORMAL_WORKERS = 4;
+
+    /** The last one runs in the background. */
+    private static final int MAX_WORKERS = NORMAL_WORKERS + 1;
 
     /** Starting a JVM costs more than it saves for fewer classes. */
     private static final int CLASSES_PER_WORKER = 12;
@@ -49,7 +53,8 @@ final class Suite {
                 1, Math.min(MAX_WORKERS, Integer.getInteger("weir.test.workers", classes.size() / CLASSES_PER_WORKER)));
         List<WorkerProcess> workers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            workers.add(new WorkerProcess(reports, excluded));
+            workers.add(
+                    new WorkerProcess(reports, excluded, i < NORMAL_WORKERS ? Priority.NORMAL : Priority.BACKGROUND));
         }
         Suite suite = new Suite(classes, !excluded.contains(Entry.Kind.PROCESS.toString()));
         suite.run(workers);
@@ -86,7 +91,9 @@ final class Suite {
 
     private void work(WorkerProcess worker) {
         try (worker) {
-            for (Optional<Entry> next = backlog.take(); next.isPresent(); next = backlog.take()) {
+            for (Optional<Entry> next = backlog.take(worker.priority);
+                    next.isPresent();
+                    next = backlog.take(worker.priority)) {
                 try {
                     summary.add(next.get(), worker.run(next.get().name()), worker);
                 } finally {

@@ -37,12 +37,13 @@ final class TestClasses {
                     .reduce(Kind.UNIT, (cheaper, dearer) -> dearer);
         }
 
-        boolean hasProcesses() {
-            return kind() == Kind.PROCESS;
-        }
-
         boolean isSlow() {
             return tags.contains("slow");
+        }
+
+        /** Such a class, mostly a simulation, waits for nothing. So it passes with whatever time the others leave. */
+        boolean isComputation() {
+            return isSlow() && kind() == Kind.UNIT;
         }
 
         /** Only a long run judges the times of a cluster under faults. */

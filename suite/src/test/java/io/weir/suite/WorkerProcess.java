@@ -14,15 +14,39 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link Worker} as the suite sees it. It starts with the first class, and again after a class has ended its JVM. */
 final class WorkerProcess implements AutoCloseable {
+    /** Computations run long enough to gain from the optimizing compiler, if it takes only their hottest methods. */
+    private static final List<String> FOR_COMPUTATIONS = List.of(
+            "-XX:TieredStopAtLevel=4",
+            "-XX:Tier4InvocationThreshold=100000",
+            "-XX:Tier4MinInvocationThreshold=12000",
+            "-XX:Tier4CompileThreshold=300000",
+            "-XX:Tier4BackEdgeThreshold=800000",
+            "-Djunit.jupiter.execution.timeout.default=1h");
+
+    enum Priority {
+        NORMAL,
+        /** It yields the processors to the other workers, and runs only computations. */
+        BACKGROUND;
+
+        boolean runs(TestClasses.Entry entry) {
+            return this == NORMAL || entry.isComputation();
+        }
+    }
+
+    final Priority priority;
     private final ProcessBuilder command;
     private volatile @Nullable Process process;
 
     /** Its JVM also gets the flags of this one. */
-    WorkerProcess(Path reports, List<String> excludedTags) {
-        List<String> words = new ArrayList<>();
+    WorkerProcess(Path reports, List<String> excludedTags, Priority priority) {
+        this.priority = priority;
+        List<String> words = new ArrayList<>(priority == Priority.BACKGROUND ? List.of("nice") : List.of());
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         words.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         words.addAll(List.of("-Xms1g", "-Xmn500m", "-Xmx2g"));
+        if (priority == Priority.BACKGROUND) {
+            words.addAll(FOR_COMPUTATIONS);
+        }
         if (Boolean.getBoolean("weir.long")) {
             words.addAll(List.of("-XX:TieredStopAtLevel=4", "-Djunit.jupiter.execution.timeout.default=2h"));
         }

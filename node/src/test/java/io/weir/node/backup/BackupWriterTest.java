@@ -26,12 +26,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.commons.codec.digest.DigestUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class BackupWriterTest {
     private static final Instant TIME = Instant.parse("2027-01-20T03:00:00Z");
     private static final String START = "daily-" + DigestUtils.sha256Hex("ours").substring(0, 8) + "-";

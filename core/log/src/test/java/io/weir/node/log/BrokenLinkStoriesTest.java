@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log while only the link between two nodes fails. Every story ends with {@link World#heal}, which checks that nothing was lost. */
 @ExtendWith(LibraryErrors.class)
+@Tag("slow")
 class BrokenLinkStoriesTest {
     private static final long HAND_OVER_MILLIS = 10_000;
 

@@ -17,9 +17,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An owner that follows the heartbeats decides exactly as one that is fed every member before each decision. */
+@Tag("slow")
 class FollowingOwnerTest {
     private static final BucketKey KEY = BucketKey.of(Fixture.limit(30, 300), "k");
     private static final List<String> NAMES = List.of("a", "b", "c", "edge1", "edge2", "edge3", "edge4");

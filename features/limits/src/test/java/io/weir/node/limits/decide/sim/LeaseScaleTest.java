@@ -15,11 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The cost of limits follows their traffic, and they hold with many edge nodes. */
+@Tag("slow")
 final class LeaseScaleTest {
 
     private static final BucketKey KEY = BucketKey.of(new LimitSpec("sim", 400, 400, WhenOwnerLost.SHARE), "k");

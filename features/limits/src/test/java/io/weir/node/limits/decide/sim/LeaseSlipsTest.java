@@ -3,10 +3,12 @@ package io.weir.node.limits.decide.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.policy.api.testkit.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simulator sees what it is there to see: each known mistake breaks the promise within a few thousand schedules. */
+@Tag("slow")
 class LeaseSlipsTest {
     private static final int ENOUGH = 5_000;
 
