@@ -108,7 +108,7 @@ final class RoleKeeper {
         actor.tell(() -> {
             stopping = true;
             Members members = Members.of(system);
-            CorePlan plan = plan(members, List.of());
+            CorePlan plan = plan(members, status(), List.of());
             if (!members.isCore()
                     || plan.candidates().isEmpty() && plan.newcomers().isEmpty()) {
                 relieved.complete(null);
@@ -236,8 +236,8 @@ final class RoleKeeper {
     }
 
     /** The log has its own thread, which may be waiting for the disk. Until it knows, the plan counts this voter as running. */
-    private boolean logKnowsOfStop() {
-        return status().filter(log -> log.self().phase() == Peer.Phase.RUNNING).isEmpty();
+    private static boolean knowsOfStop(Optional<LogStatus> status) {
+        return status.filter(log -> log.self().phase() == Peer.Phase.RUNNING).isEmpty();
     }
 
     /** The verdicts for the open questions, by their senders. */
@@ -254,9 +254,9 @@ final class RoleKeeper {
             return applicants.keySet().stream().collect(Collectors.toMap(node -> node, node -> Verdict.CORE));
         }
         List<CorePlan.Candidate> asking = List.copyOf(applicants.values());
-        boolean planHasStop = logKnowsOfStop(); // read first, so that the plan is no older
-        CorePlan plan = plan(members, asking);
-        if (due && planHasStop && !plan.handsOver()) {
+        Optional<LogStatus> status = status();
+        CorePlan plan = plan(members, status, asking);
+        if (due && knowsOfStop(status) && !plan.handsOver()) {
             relieve();
         }
         resignIfSurplus(members, plan);
@@ -309,9 +309,9 @@ final class RoleKeeper {
         });
     }
 
-    private CorePlan plan(Members members, List<CorePlan.Candidate> asking) {
+    private CorePlan plan(Members members, Optional<LogStatus> status, List<CorePlan.Candidate> asking) {
         seating.observe(
-                status(),
+                status,
                 nodes(members.voters().stream().filter(members.expected()::contains)),
                 nodes(members.edges().stream()
                         .filter(edge -> edge.hasRole(Members.AUTO_ROLE) && members.isReachable(edge))),
