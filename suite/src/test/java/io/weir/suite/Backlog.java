@@ -42,7 +42,7 @@ final class Backlog {
     /** Empty if no class may begin now. */
     synchronized Optional<Entry> poll(Priority worker) {
         Optional<Entry> next = waiting.stream()
-                .filter(entry -> worker.runs(entry) && (worker == Priority.BACKGROUND || mayBegin(entry)))
+                .filter(entry -> worker.runs(entry) && mayBegin(entry, worker))
                 .findFirst();
         next.ifPresent(entry -> {
             waiting.remove(entry);
@@ -57,7 +57,7 @@ final class Backlog {
         notifyAll();
     }
 
-    private boolean mayBegin(Entry entry) {
+    private boolean mayBegin(Entry entry, Priority worker) {
         if (entry.needsIdleMachine()) {
             return running.isEmpty() && waiting.stream().allMatch(Entry::needsIdleMachine);
         }
@@ -66,7 +66,9 @@ final class Backlog {
             case PROCESS -> running(Kind.PROCESS) < MAX_WITH_PROCESSES;
             case CLUSTER -> !waits(Kind.PROCESS) && running(Kind.CLUSTER) < MAX_WITH_CLUSTERS;
             case WIRE -> !waits(Kind.PROCESS);
-            case UNIT -> !entry.isComputation() || !waits(Kind.PROCESS) && !waits(Kind.CLUSTER);
+            // At normal priority, a computation would delay the clusters.
+            case UNIT ->
+                !entry.isComputation() || worker == Priority.BACKGROUND || !waits(Kind.PROCESS) && !waits(Kind.CLUSTER);
         };
     }
 
