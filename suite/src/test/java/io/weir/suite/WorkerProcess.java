@@ -20,8 +20,7 @@ final class WorkerProcess implements AutoCloseable {
             "-XX:Tier4InvocationThreshold=100000",
             "-XX:Tier4MinInvocationThreshold=12000",
             "-XX:Tier4CompileThreshold=300000",
-            "-XX:Tier4BackEdgeThreshold=800000",
-            "-Djunit.jupiter.execution.timeout.default=1h");
+            "-XX:Tier4BackEdgeThreshold=800000");
 
     enum Priority {
         NORMAL,
