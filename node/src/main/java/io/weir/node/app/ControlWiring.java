@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import io.weir.node.state.UnservedFiles;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.model.EnumNames;
@@ -91,6 +92,7 @@ final class ControlWiring {
                 NodeServices.NONE
                         .with(NodeClock.class, process.scope.clock())
                         .with(Snapshots.class, snapshots)
+.with(UnservedFiles.class, UnservedFiles.of(process.settings, process.settingsFile, () -> snapshots.current().document()))
                         .with(ClusterCalls.class, calls)
                         .with(NodeCalls.class, calls)
                         .with(ExchangeObservers.class, telemetry)

@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import java.nio.file.Path;
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.admin.NodeLifecycle;
 import io.weir.node.app.Main.BuildVersion;
@@ -68,6 +69,9 @@ final class NodeProcess {
 
     /** Set before the start. {@code weir status} shows it until the node stops. */
     Optional<String> startWarning = Optional.empty();
+
+    /** Set before the start. */
+    Optional<Path> settingsFile = Optional.empty();
 
     private final long startedNanos;
     private final NodeStart start;

@@ -87,6 +87,32 @@ class FirstStartTest {
         }
     }
 
+    @Test
+    void aRootBesideTheConfigurationServesNoneOfTheNodesFiles() throws IOException {
+        Files.writeString(folder.resolve("index.html"), "page");
+        Files.writeString(folder.resolve("keys.txt"), "ann:" + "0".repeat(64) + "\n");
+        Files.writeString(folder.resolve("users"), "ann:$apr1$r31.....$HqJZimcKQFAMYayBlzkrA/\n");
+        Path settings = Files.writeString(folder.resolve("node.conf"), "weir.node.zone = a\n");
+        Path file = Files.writeString(folder.resolve("weir.yaml"), """
+                weir: 1
+                listeners: [{ name: public, address: "127.0.0.1:%d" }]
+                policies:
+                  - { name: keys, authenticate: { any-of: [{ api-key: { header: X-Key, keys: "file:keys.txt" } }] } }
+                  - { name: users, authenticate: { any-of: [{ basic: { users: "file:users" } }] } }
+                  - { name: stored, cache: { disk: { path: "%s" } } }
+                routes: [{ name: site, files: { root: . } }]
+                """.formatted(port, folder.resolve("responses")));
+        Files.writeString(Files.createDirectory(folder.resolve("responses")).resolve("segment"), "response");
+        try (EmbeddedNode node = start(file.toString(), "--config", settings.toString())) {
+            awaitBody("/", "page");
+            for (String path : List.of("data/admin-token", "data/log-synced",  "weir.yaml", "node.conf", "keys.txt", "users", "responses/segment")) {
+                assertThat(folder.resolve(path)).exists();
+                assertThat(body("/" + path)).as(path).contains("no-file");
+            }
+            assertThat(node.isAlive()).isTrue();
+        }
+    }
+
     /** Runs the unit's {@code ExecReload}, which has to find the node by its settings. */
     private String reloadService() throws IOException {
         Files.writeString(folder.resolve("node.conf"), "weir { node.data-dir = \"" + folder.resolve("data") + "\" }\n");

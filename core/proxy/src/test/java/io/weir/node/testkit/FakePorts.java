@@ -1,5 +1,9 @@
 package io.weir.node.testkit;
 
+import io.weir.config.model.GatewayConfig;
+import java.util.Optional;
+import java.util.List;
+import io.weir.node.state.UnservedFiles;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.CookieSigner;
@@ -57,6 +61,9 @@ public final class FakePorts {
         throw new IOException(ref + " does not exist");
     };
 
+    /** Those of a node without settings and secrets. */
+    public static final UnservedFiles UNSERVED = new UnservedFiles(Path.of(""), Path.of(""), List.of(), Optional.empty(), () -> GatewayConfig.EMPTY);
+
     private FakePorts() {}
 
     public static CompletableFuture<HttpCalls.Reply> nobodyThere(HttpCalls.Call call) {
@@ -85,7 +92,8 @@ public final class FakePorts {
                 FakeServices.addAll(NodeServices.NONE
                         .with(NodeClock.class, new TestClock())
                         .with(PolicyStates.class, FakeServices.localStates())
-                        .with(Spending.class, Spending.NONE)
+                        .with(UnservedFiles.class, UNSERVED)
+.with(Spending.class, Spending.NONE)
                         .with(Thresholds.class, use -> {})
                         .with(Limiters.class, limiters)
                         .with(

@@ -1,5 +1,6 @@
 package io.weir.policy.cache;
 
+import io.weir.config.model.PrivateFolder;
 import io.weir.config.model.Policy;
 import java.time.Duration;
 import java.util.List;
@@ -56,7 +57,7 @@ public record CachePolicy(
      * @param path a directory, absolute or relative to the data directory; each policy gets a subdirectory
      * @param sizeBytes capacity per node
      */
-    public record Disk(String path, long sizeBytes) {}
+    public record Disk(String path, long sizeBytes) implements PrivateFolder {}
 
     /**
      * @param sorted whether the order of parameters with different names is irrelevant

@@ -1,5 +1,6 @@
 package io.weir.node.files;
 
+import io.weir.node.state.UnservedFiles;
 import io.weir.config.model.ContentCoding;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.StaticFiles;
@@ -57,15 +58,14 @@ public final class FilesFilter implements Filter {
      * @param compress the route's policy, if it has one
      */
     public FilesFilter(
-            Path root,
-            StaticFiles settings,
+            Path root, UnservedFiles unserved, StaticFiles settings,
             boolean hasRegex,
             Action fallback,
             @Nullable CompressFilter compress,
             InstantSource clock) {
         this.root = root;
         this.hasRegex = hasRegex;
-        site = new Site(root, settings, compress, clock);
+        site = new Site(root, unserved, settings, compress, clock);
         codings = site.codings();
         missing =
                 fallback instanceof Action.Respond fixed ? Problem.of(fixed.status(), "no-file", "No such file") : null;

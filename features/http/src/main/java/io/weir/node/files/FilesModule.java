@@ -1,5 +1,6 @@
 package io.weir.node.files;
 
+import io.weir.node.state.UnservedFiles;
 import io.weir.config.model.StaticFiles;
 import io.weir.node.compression.CodingPolicy;
 import io.weir.node.compression.CompressFilter;
@@ -15,7 +16,7 @@ public final class FilesModule implements CoreModule {
                     .map(CompressFilter::new)
                     .orElse(null);
             return new FilesFilter(
-                    gateway.files().path(folder.root()),
+                    gateway.files().path(folder.root()), gateway.service(UnservedFiles.class),
                     folder,
                     route.match().pathRegex().isPresent(),
                     fallback,

@@ -1,5 +1,6 @@
 package io.weir.node.files;
 
+import io.weir.node.state.UnservedFiles;
 import io.weir.node.files.decide.FilePaths;
 import io.weir.protocol.http.value.PercentEncoding;
 import java.io.IOException;
@@ -20,12 +21,13 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Finds and opens files below a folder, and none outside of it. Blocks. */
+/** Finds and opens files below a folder, and none that is outside of it or private. Blocks. */
 final class RootFolder {
     private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
 
     private final Path root;
     private final String uri;
+    private final UnservedFiles unserved;
 
     /** @param path without links */
     record Entry(Path path, BasicFileAttributes attributes) {
@@ -44,7 +46,8 @@ final class RootFolder {
     }
 
     /** Resolves links now: a deployment may point the root to another folder at any time. */
-    RootFolder(Path configured) throws IOException {
+    RootFolder(Path configured, UnservedFiles unserved) throws IOException {
+ this.unserved = unserved;
         root = configured.toRealPath();
         uri = root.toUri().toString().replaceFirst("/$", "");
     }
@@ -56,10 +59,9 @@ final class RootFolder {
         StringBuilder named = new StringBuilder(uri);
         segments.forEach(name -> named.append('/').append(PercentEncoding.encode(name, PercentEncoding.UNRESERVED)));
         try {
-            Path path = segments.isEmpty()
-                    ? root
-                    : Path.of(URI.create(named.toString())).toRealPath();
-            return isInside(path)
+            Path requested = segments.isEmpty() ? root : Path.of(URI.create(named.toString()));
+ Path path = requested.toRealPath();
+ return isInside(path) && !unserved.contains(requested, path)
                     ? new Entry(path, Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS))
                     : null;
         } catch (AccessDeniedException e) {

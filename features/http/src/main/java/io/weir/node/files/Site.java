@@ -1,5 +1,6 @@
 package io.weir.node.files;
 
+import io.weir.node.state.UnservedFiles;
 import io.weir.config.model.ContentCoding;
 import io.weir.config.model.FileTypes;
 import io.weir.config.model.StaticFiles;
@@ -42,6 +43,7 @@ final class Site {
     private static final Problem FAILED = Problem.of(500, "file-failed", "Reading the file has failed");
 
     private final Path root;
+ private final UnservedFiles unserved;
     private final InstantSource clock;
     private final StaticFiles settings;
     private final @Nullable CompressFilter compress;
@@ -49,9 +51,10 @@ final class Site {
     /** @param name of the file as it was asked for, which may be a link */
     private record Choice(List<String> name, RootFolder.Entry file, String cacheControl) {}
 
-    Site(Path root, StaticFiles settings, @Nullable CompressFilter compress, InstantSource clock) {
+    Site(Path root, UnservedFiles unserved, StaticFiles settings, @Nullable CompressFilter compress, InstantSource clock) {
         this.clock = clock;
         this.root = root;
+ this.unserved = unserved;
         this.settings = settings;
         this.compress = compress;
     }
@@ -102,7 +105,7 @@ final class Site {
 
     private Found lookUp(FileCache.Key key) throws IOException {
         Optional<List<String>> segments = FilePaths.segments(key.path());
-        RootFolder folder = new RootFolder(root);
+        RootFolder folder = new RootFolder(root, unserved);
         boolean isFolder = key.path().endsWith("/");
         Choice choice = null;
         if (segments.isPresent()) {

@@ -1,5 +1,6 @@
 package io.weir.node.files;
 
+import io.weir.node.testkit.FakePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -308,7 +309,7 @@ final class StaticFilesTest {
     void anOpenFileNeverGivesTheBytesOfAnotherVersion(String change, boolean readable) throws IOException {
         write(change, "old");
         Path path = root.resolve(change);
-        RootFolder site = new RootFolder(root);
+        RootFolder site = new RootFolder(root, FakePorts.UNSERVED);
         try (OpenFile open = new OpenFile(site, Objects.requireNonNull(site.file(List.of(change))))) {
             switch (change) {
                 case "overwritten" -> Files.writeString(path, "new");
@@ -341,7 +342,7 @@ final class StaticFilesTest {
     @Test
     void aFileThatIsReplacedAfterTheLookUpIsNotTakenForTheOldOne() throws IOException {
         write("replaced", "old");
-        RootFolder site = new RootFolder(root);
+        RootFolder site = new RootFolder(root, FakePorts.UNSERVED);
         RootFolder.Entry found = Objects.requireNonNull(site.file(List.of("replaced")));
         Files.move(Files.writeString(root.resolve("upload"), "new"), found.path(), StandardCopyOption.ATOMIC_MOVE);
 
@@ -368,7 +369,7 @@ final class StaticFilesTest {
     @Test
     void aLinkThatReplacesAFolderAfterTheLookUpIsNotFollowed() throws IOException {
         write("swapped/secret", "public");
-        RootFolder site = new RootFolder(root);
+        RootFolder site = new RootFolder(root, FakePorts.UNSERVED);
         RootFolder.Entry found = Objects.requireNonNull(site.file(List.of("swapped", "secret")));
         Files.move(root.resolve("swapped"), root.resolve("away"));
         link("swapped", "..");
