@@ -838,6 +838,11 @@ spec:
                           nullable: true
                           type: "array"
                           "items": { nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                        "ignore-cookies":
+                          description: "Cookies that are not forwarded, unless they are in cookies or the request bypasses the cache. A name that ends in * is a prefix, as in _ga*.\n\nType: list: cookie name. Default: none."
+                          nullable: true
+                          type: "array"
+                          "items": { nullable: true, x-kubernetes-preserve-unknown-fields: true }
                         "query":
                           description: "The parameters that distinguish responses. The others are not forwarded, unless a rule of the route uses them.\n\nType: list: parameter name. Default: the whole query."
                           nullable: true

@@ -68,7 +68,7 @@ spec:
           "spec.authorize.any-of.certificate": {"san":"","subject":"","issuer":""},
           "spec.authorize.any-of": {"not":"spec.authorize.any-of","anyone":"","authenticated":"","group":"","scope":"","claim":"spec.authorize.any-of.claim","consumer":"","plan":"","method":"","certificate":"spec.authorize.any-of.certificate","cel":"","all-of":"spec.authorize.any-of","any-of":"spec.authorize.any-of"},
           "spec.authorize": {"not":"spec.authorize.not","anyone":"","authenticated":"","group":"","scope":"","claim":"spec.authorize.claim","consumer":"","plan":"","method":"","certificate":"spec.authorize.certificate","cel":"","groups":"","all-of":"spec.authorize.all-of","any-of":"spec.authorize.any-of"},
-          "spec.cache.key": {"headers":"","cookies":"","consumer":"","authenticated":"","sort-query":"","ignore-query":"","ignore-headers":"","query":""},
+          "spec.cache.key": {"headers":"","cookies":"","consumer":"","authenticated":"","sort-query":"","ignore-query":"","ignore-headers":"","ignore-cookies":"","query":""},
           "spec.cache.disk": {"path":"","size":""},
           "spec.cache.bypass": {"cookies":"","headers":"","query":""},
           "spec.cache": {"memory":"","max-entry":"","key":"spec.cache.key","heuristic":"","negative":"","strip-tags":"","cluster":"","disk":"spec.cache.disk","client-no-cache":"","bypass":"spec.cache.bypass","status-header":""},

@@ -16,6 +16,9 @@ import java.util.Map;
  * }</pre>
  */
 public final class Uses {
+    /** How the names of headers with credentials usually end. */
+    public static final List<String> CREDENTIAL_ENDINGS = List.of("authorization", "api-key", "apikey", "-token");
+
     private final String owner;
     private final Step step;
     private final List<Use> all;
@@ -109,11 +112,7 @@ public final class Uses {
     /** Whether the name of this header suggests a credential. */
     public static boolean isCredential(String header) {
         String name = header.toLowerCase(Locale.ROOT).replace('_', '-');
-        return name.endsWith("authorization")
-                || name.equals("cookie")
-                || name.endsWith("api-key")
-                || name.endsWith("apikey")
-                || name.endsWith("-token");
+        return name.equals("cookie") || CREDENTIAL_ENDINGS.stream().anyMatch(name::endsWith);
     }
 
     public List<Use> list() {

@@ -66,8 +66,7 @@ public final class CacheFilter implements Filter {
         if (bypass != null && bypass.applies(exchange.current())) {
             return pass(exchange, "bypass", "rule");
         }
-        rule.unkeyedParameters(exchange, route).forEach(exchange.request()::removeQueryParameter);
-        CacheRequest asked = CacheRequest.of(exchange, rule, route);
+        CacheRequest asked = withoutUnkeyed(exchange);
         if (asked.preconditions() || !store.isCurrent()) {
             return asked.control().onlyIfCached() ? nothing(exchange) : pass(exchange, "bypass", "");
         }
@@ -87,8 +86,7 @@ public final class CacheFilter implements Filter {
             note.accept("bypass: the request has a cookie, header or parameter of bypass");
             return Outcome.CONTINUE;
         }
-        rule.unkeyedParameters(exchange, route).forEach(exchange.request()::removeQueryParameter);
-        CacheRequest asked = CacheRequest.of(exchange, rule, route);
+        CacheRequest asked = withoutUnkeyed(exchange);
         CachedResponse stored = store.find(asked, exchange.head());
         if (asked.preconditions() || !store.isCurrent()) {
             note.accept(
@@ -113,6 +111,13 @@ public final class CacheFilter implements Filter {
             note.accept("stored, but must be revalidated");
         }
         return asked.control().onlyIfCached() ? exchange.deny(NOT_STORED) : Outcome.CONTINUE;
+    }
+
+    /** Removes the parameters and cookies that the policy leaves out of the key. */
+    private CacheRequest withoutUnkeyed(FilterContext exchange) {
+        rule.unkeyedParameters(exchange, route).forEach(exchange.request()::removeQueryParameter);
+        rule.credentials().removeIgnored(exchange);
+        return CacheRequest.of(exchange, rule, route);
     }
 
     /** Loads the Vary index and then the response from disk, if they may be there. */

@@ -49,6 +49,7 @@ final class CacheKeyRule {
     private final List<HeaderName> headers;
     private final List<String> cookies;
     private final PassedOn passedOn;
+    private final UnkeyedCredentials credentials;
     private final boolean consumer;
     private final boolean authenticated;
     private final CachePolicy.QueryRules queryRules;
@@ -65,6 +66,11 @@ final class CacheKeyRule {
         cookies = policy.cookies();
         consumer = policy.consumer();
         passedOn = new PassedOn(policy);
+        credentials = new UnkeyedCredentials(policy);
+    }
+
+    UnkeyedCredentials credentials() {
+        return credentials;
     }
 
     /** Headers that the gateway sets itself. */

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * @param queryRules further rules for the query in the key
  * @param ignoresClient whether {@code Cache-Control} and {@code Pragma} of requests have no effect
  * @param statusHeader a response header for the outcome in one word
+ * @param ignoredCookies cookies that are not forwarded; a final {@code *} matches any rest of a name
  */
 public record CachePolicy(
         String name,
@@ -44,7 +45,8 @@ public record CachePolicy(
         boolean ignoresClient,
         Bypass bypass,
         Optional<String> statusHeader,
-        List<String> ignoredHeaders)
+        List<String> ignoredHeaders,
+        List<String> ignoredCookies)
         implements Policy {
     public static final long MEMORY = 64L << 20;
     public static final long MAX_ENTRY = 8L << 20;
@@ -71,14 +73,7 @@ public record CachePolicy(
         }
 
         boolean ignores(String name) {
-            for (String pattern : ignored) {
-                if (pattern.endsWith("*")
-                        ? name.regionMatches(0, pattern, 0, pattern.length() - 1)
-                        : name.equals(pattern)) {
-                    return true;
-                }
-            }
-            return false;
+            return matches(ignored, name);
         }
     }
 
@@ -97,18 +92,24 @@ public record CachePolicy(
         cookies = List.copyOf(cookies);
     }
 
+    /** @param patterns a final {@code *} matches any rest of a name */
+    static boolean matches(List<String> patterns, String name) {
+        for (String pattern : patterns) {
+            if (pattern.endsWith("*")
+                    ? name.regionMatches(0, pattern, 0, pattern.length() - 1)
+                    : name.equals(pattern)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
-     * Identifies the policy across nodes and on disk. Must stay equal to the record's string form from before {@code
-     * authenticated} was added, or existing disk caches are lost.
+     * Identifies the policy across nodes and on disk: responses that were stored under another identity are not used. It differs from
+     * that of the releases before 0.8.0, which have stored personal responses. Leave out a new component while it has its default.
      */
     public String identity() {
-        String text = toString()
-                .replace(", queryRules=" + QueryRules.NONE, "")
-                .replace(", ignoresClient=" + ignoresClient, "")
-                .replace(", bypass=" + Bypass.NONE, "")
-                .replace(", statusHeader=" + statusHeader, "")
-                .replace(", ignoredHeaders=[]", "");
-        return authenticated ? text.replace(", authenticated=true,", ",") : text;
+        return toString().replace(", ignoresClient=" + ignoresClient, "").replace(", statusHeader=" + statusHeader, "");
     }
 
     @Override

@@ -103,6 +103,11 @@ final class CachePolicyReader {
                 key.map(of -> of.about("Headers that policies set and on which responses do not"
                                         + " depend, such as a trace id from `ext-authz`.")
                                 .words("ignore-headers", ValueTypes.HEADER))
+                        .orElse(List.of()),
+                key.map(of -> of.about(
+                                        "Cookies that are not forwarded, unless they are in `cookies` or the request bypasses the cache."
+                                                + " A name that ends in `*` is a prefix, as in `_ga*`.")
+                                .words("ignore-cookies", COOKIE))
                         .orElse(List.of()));
         key.ifPresent(MappingReader::end);
         fields.end();

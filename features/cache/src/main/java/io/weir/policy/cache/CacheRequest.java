@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param preconditions that only the backend can evaluate
  * @param authorized has a credential that the response could depend on
  * @param sharedOnly accepts only responses marked as shared, because others were requested without a credential
+ * @param credentials see {@link UnkeyedCredentials#in}
  */
 record CacheRequest(
         String primary,
@@ -34,7 +35,8 @@ record CacheRequest(
         boolean ranged,
         boolean preconditions,
         boolean authorized,
-        boolean sharedOnly) {
+        boolean sharedOnly,
+        List<String> credentials) {
     static final HeaderName IF_NONE_MATCH = HeaderName.of("if-none-match");
     static final HeaderName IF_MODIFIED_SINCE = HeaderName.of("if-modified-since");
     static final HeaderName RANGE = HeaderName.of("range");
@@ -44,9 +46,6 @@ record CacheRequest(
     private static final HeaderName CACHE_CONTROL = HeaderName.of("cache-control");
     private static final HeaderName PRAGMA = HeaderName.of("pragma");
     static final HeaderName AUTHORIZATION = HeaderName.of("authorization");
-    /** Appended to the discriminator; see {@link #sharedOnly}. */
-    private static final String SHARED_ONLY = "\n+";
-
     private static final CacheControl NO_CACHE = CacheControl.parse("no-cache");
 
     static CacheRequest of(FilterContext exchange, CacheKeyRule rule, RouteKey route) {
@@ -67,7 +66,8 @@ record CacheRequest(
                 has(head, IF_MATCH) || has(head, IF_UNMODIFIED_SINCE),
                 (known ? !ofItsOwn : has(head, AUTHORIZATION) || rule.byConsumer() && route.guardedElsewhere())
                         || rule.own().hasExtraIdentity(exchange),
-                rule.isSharedOnly(exchange));
+                rule.isSharedOnly(exchange),
+                rule.credentials().in(exchange, head));
     }
 
     static String authority(RequestHead head, boolean secure) {
@@ -85,11 +85,11 @@ record CacheRequest(
         String authority = authority(head, ask.secure());
         String query = head.hasQuery() ? "?" + head.text(head.queryStart(), head.queryEnd()) : "";
         String target = head.forwardedPath() + query;
+        String text = ask.discriminator(); // see peerDiscriminator
+        int end = text.indexOf('\n');
         return new CacheRequest(
                 primary(ask.secure(), authority, target),
-                ask.discriminator().endsWith(SHARED_ONLY)
-                        ? ask.discriminator().substring(0, ask.discriminator().length() - SHARED_ONLY.length())
-                        : ask.discriminator(),
+                text.substring(end + 1),
                 ask.route(),
                 authority,
                 target,
@@ -98,7 +98,8 @@ record CacheRequest(
                 false,
                 false,
                 false,
-                ask.discriminator().endsWith(SHARED_ONLY));
+                text.startsWith("+"),
+                end <= 1 ? List.of() : List.of(text.substring(1, end).split(",", -1)));
     }
 
     /** A copy without the client's conditions, ranges and directives, whose response suits all clients. */
@@ -114,7 +115,8 @@ record CacheRequest(
                 false,
                 false,
                 authorized,
-                sharedOnly);
+                sharedOnly,
+                credentials);
     }
 
     /** Whether it needs a complete response rather than one still arriving. */
@@ -161,12 +163,27 @@ record CacheRequest(
 
     /** Whether a response stored under its key may serve it. */
     boolean accepts(CachedResponse found) {
-        return found.route().equals(route) && (!sharedOnly || Storability.isShareable(found.control()));
+        return found.route().equals(route)
+                && (!sharedOnly || Storability.isShareable(found.control()))
+                && (credentials.isEmpty()
+                        || found.isForEveryone()
+                        || found.isFreshAsset()
+                        || !isPersonal(found.head()));
     }
 
-    /** The discriminator as sent to peers. */
+    /** Whether the backend gets a credential that neither the key nor this response's {@code Vary} has. */
+    boolean isPersonal(StoredHead response) {
+        return !credentials.isEmpty() && !response.vary().containsAll(credentials);
+    }
+
+    /** The discriminator as sent to peers, after a line with what {@link #accepts} needs. */
     String peerDiscriminator() {
-        return sharedOnly ? discriminator + SHARED_ONLY : discriminator;
+        return (sharedOnly ? "+" : "-") + String.join(",", credentials) + '\n' + discriminator;
+    }
+
+    /** Decides the owner, which is the same for requests with and without credentials. */
+    String ownerKey() {
+        return primary + '\n' + route + '\n' + discriminator;
     }
 
     /** The key for request coalescing. */

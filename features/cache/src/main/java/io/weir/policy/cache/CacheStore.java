@@ -267,9 +267,15 @@ final class CacheStore {
 
     /** Builds the peer request for a cache request. */
     PeerCacheRequest peerRequest(PeerCacheRequest.Kind kind, String from, long flight, CacheRequest asked) {
-        String known = !asked.peerDiscriminator().isEmpty() ? fingerprint + CacheStores.BY_DISCRIMINATOR : fingerprint;
         return new PeerCacheRequest(
-                kind, from, flight, asked.isSecure(), policy.name(), known, asked.route(), asked.peerDiscriminator());
+                kind,
+                from,
+                flight,
+                asked.isSecure(),
+                policy.name(),
+                fingerprint,
+                asked.route(),
+                asked.peerDiscriminator());
     }
 
     /** The matching purges that predate this entry, to send to a peer; see {@link #hasUnseenPurge}. */

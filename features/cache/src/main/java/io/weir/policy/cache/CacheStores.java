@@ -46,12 +46,6 @@ public final class CacheStores implements Caches {
     private static final int CLOSE_SECONDS = 3;
     private static final int MAX_DEPTH = 8;
 
-    /**
-     * Appended to a policy fingerprint when the discriminator must match exactly. Release 0.1.0 could return another
-     * response; it does not recognize this fingerprint and returns nothing.
-     */
-    static final String BY_DISCRIMINATOR = "-d";
-
     private final Map<String, CacheStore> byName = new HashMap<>();
     private final Set<CacheStore> all = Collections.newSetFromMap(new WeakHashMap<>());
     private final Map<String, CacheStore> staged = new HashMap<>();
@@ -224,10 +218,7 @@ public final class CacheStores implements Caches {
     }
 
     /** The cache with this policy name and fingerprint, or null. */
-    synchronized @Nullable CacheStore named(String policy, String asked) {
-        String print = asked.endsWith(BY_DISCRIMINATOR)
-                ? asked.substring(0, asked.length() - BY_DISCRIMINATOR.length())
-                : asked;
+    synchronized @Nullable CacheStore named(String policy, String print) {
         CacheStore known = byName.get(policy);
         if (known == null || !known.fingerprint().equals(print)) {
             known = staged.get(policy); // the peer activated the revision first

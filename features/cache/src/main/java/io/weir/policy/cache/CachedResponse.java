@@ -4,6 +4,9 @@ import io.weir.policy.api.StoredBody;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.decide.CacheControl;
 import io.weir.policy.cache.decide.CacheReuse;
+import io.weir.policy.cache.decide.Storability;
+import io.weir.protocol.http.value.HttpDate;
+import io.weir.protocol.http.value.MediaType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,8 +127,23 @@ final class CachedResponse implements CacheValue {
 
     /** Whether each use needs its own request to the backend, so that waiting for another request gains nothing. */
     boolean isAlwaysRevalidated() {
-        CacheControl control = control();
-        return control.noCache() || lifetime == 0 && (control.forbidsStale() || control.staleWhileRevalidate() <= 0);
+        return Storability.isAlwaysRevalidated(control(), lifetime);
+    }
+
+    /** See {@link Storability#isForEveryone}. */
+    boolean isForEveryone() {
+        return Storability.isForEveryone(control(), head.expires(), lifetime);
+    }
+
+    /**
+     * Whether it is a fresh style sheet, script, font or image from a file, which visitors and users get alike. A stale one does not
+     * count, because a 304 to a user would not show that visitors may still have it.
+     */
+    boolean isFreshAsset() {
+        return head.status() == 200
+                && head.times().lastModified() != HttpDate.NONE
+                && at(System.nanoTime()).isGood()
+                && Storability.isAsset(MediaType.essence(head.header("content-type")));
     }
 
     CacheControl control() {

@@ -57,7 +57,7 @@ final class PeerFetch implements PeerTransfer.TransferListener {
         this.stale = stale;
         this.circle = circle;
         this.then = then;
-        this.ranking = Rendezvous.cacheRanking(asked.coalescingKey(), circle.members());
+        this.ranking = Rendezvous.cacheRanking(asked.ownerKey(), circle.members());
         this.selecting = PeerCacheProtocol.copy(exchange.head(), asked);
     }
 
@@ -81,7 +81,7 @@ final class PeerFetch implements PeerTransfer.TransferListener {
     static boolean shouldQueryPeer(CacheStore store, CacheRequest asked) {
         PeerDirectory.Group circle = store.peering().circle();
         return isShared(store, asked, circle)
-                && !Rendezvous.cacheRanking(asked.coalescingKey(), circle.members())
+                && !Rendezvous.cacheRanking(asked.ownerKey(), circle.members())
                         .get(0)
                         .equals(circle.self());
     }

@@ -197,6 +197,11 @@ record StoredHead(
         return List.copyOf(tags);
     }
 
+    /** Whether it has an {@code Expires} that applies. */
+    boolean expires() {
+        return times.expires() != HttpDate.NONE && !targeted;
+    }
+
     /** Whether it has a {@code Set-Cookie} that no directive excludes. */
     boolean setsCookie() {
         return !isTakenOut("set-cookie") && has("set-cookie");

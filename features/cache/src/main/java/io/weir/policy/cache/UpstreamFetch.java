@@ -197,8 +197,9 @@ final class UpstreamFetch implements ResponseObserver {
         Storability.Response response = new Storability.Response(
                 arrived.status(),
                 arrived.control(),
-                arrived.has("expires") && !arrived.targeted(),
+                arrived.expires(),
                 asked.authorized(),
+                asked.isPersonal(arrived),
                 arrived.setsCookie(),
                 store.rule().isBeyondKey(arrived.vary()),
                 arrived.canBeRevalidated());

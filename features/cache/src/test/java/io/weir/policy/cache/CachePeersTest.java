@@ -183,6 +183,61 @@ final class CachePeersTest {
     }
 
     @Test
+    void noNodeSharesAPageBetweenVisitorsAndUsers() {
+        try (TestBackend backend = TestBackend.answering(CachePeersTest::page);
+                CacheCircle circle = circle(backend)) {
+            for (String cookie : List.of("who=a", "", "who=b", "")) {
+                for (CacheCircle.Node node : circle.ranking("/a", "all")) {
+                    assertEquals(
+                            "for " + cookie,
+                            get(node, cookie.isEmpty() ? "" : "Cookie: " + cookie + "\r\n")
+                                    .body());
+                }
+            }
+            assertEquals(3 + 1 + 3, backend.requests().size());
+        }
+    }
+
+    @Test
+    void concurrentRequestsDoNotGetThePageOfAUser() {
+        CountDownLatch release = new CountDownLatch(1);
+        TestBackend backend = TestBackend.answering(request -> {
+            Await.until(() -> "the release", () -> release.getCount() == 0);
+            return page(request);
+        });
+        try (backend;
+                CacheCircle circle = new CacheCircle(document(backend), "n1");
+                WireClient ann = circle.ranking("/a", "all").get(0).gateway().client();
+                WireClient bob = circle.ranking("/a", "all").get(0).gateway().client();
+                WireClient visitor =
+                        circle.ranking("/a", "all").get(0).gateway().client()) {
+            ann.send(REQUEST.replace("\r\n\r\n", "\r\nCookie: who=a\r\n\r\n"));
+            Await.until(() -> "the first request", () -> backend.requests().size() == 1);
+            bob.send(REQUEST.replace("\r\n\r\n", "\r\nCookie: who=b\r\n\r\n"));
+            visitor.send(REQUEST);
+            Await.until(
+                    () -> "a waiting request",
+                    () -> circle.ranking("/a", "all")
+                                    .get(0)
+                                    .caches()
+                                    .stats()
+                                    .get(0)
+                                    .coalesced()
+                            > 0);
+            release.countDown();
+
+            assertEquals("for who=a", ann.answer().body());
+            assertEquals("for who=b", bob.answer().body());
+            assertEquals("for ", visitor.answer().body());
+        }
+    }
+
+    private static String page(WireMessage request) {
+        return answer("", "for " + request.field("Cookie").orElse(""))
+                .replace("Cache-Control: max-age=60", "Last-Modified: Mon, 01 Jan 2024 00:00:00 GMT");
+    }
+
+    @Test
     void whatIsNotFitIsForwardedByEachNode() {
         TestBackend backend = TestBackend.answering(
                 request -> "HTTP/1.1 200 OK\r\nCache-Control: no-store\r\nContent-Length: 3\r\n\r\nown");

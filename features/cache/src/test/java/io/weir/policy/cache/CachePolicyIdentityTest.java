@@ -18,14 +18,13 @@ final class CachePolicyIdentityTest {
                 .identity();
     }
 
-    /** As release 0.1.0 made it: with another identity nobody finds what that release has stored on disk. */
+    /** The identity names the cache on disk and at other nodes. */
     @Test
-    void whatAnEarlierReleaseHasStoredIsFound() {
-        String stored = "CachePolicy[name=assets, memoryBytes=1048576, maxEntryBytes=65536, query=Optional[[id]], "
+    void whatReleasesWithPersonalResponsesHaveStoredIsNotFound() {
+        String upTo070 = "CachePolicy[name=assets, memoryBytes=1048576, maxEntryBytes=65536, query=Optional[[id]], "
                 + "headers=[X-Tenant], cookies=[], consumer=false, heuristic=PT10M, negative=PT0S, stripTags=false, "
                 + "cluster=true, disk=Optional[Disk[path=cache, sizeBytes=1073741824]]]";
 
-        assertThat(identity("")).isEqualTo(stored);
-        assertThat(identity(", authenticated: false")).isNotEqualTo(stored);
+        assertThat(identity("")).isNotEqualTo(upTo070).isNotEqualTo(identity(", authenticated: false"));
     }
 }

@@ -63,6 +63,7 @@ final class DiskTierTest {
                 false,
                 CachePolicy.Bypass.NONE,
                 Optional.empty(),
+                List.of(),
                 List.of());
     }
 

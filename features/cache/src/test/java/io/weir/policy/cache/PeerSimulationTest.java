@@ -68,6 +68,7 @@ final class PeerSimulationTest {
             false,
             CachePolicy.Bypass.NONE,
             Optional.empty(),
+            List.of(),
             List.of());
 
     private static final SimRoute ROUTE = new SimRoute(

@@ -12,6 +12,7 @@ public final class Storability {
         NO_STORE("no-store"),
         PRIVATE("private"),
         AUTHORIZATION("authorization"),
+        PERSONAL("personal"),
         SET_COOKIE("set-cookie"),
         VARY_ANYTHING("vary"),
         USELESS("no-freshness"),
@@ -33,6 +34,7 @@ public final class Storability {
      * The relevant properties of a response.
      *
      * @param authorized the request had a credential
+     * @param personal the request had a cookie or the like that is in neither the key nor {@code Vary}
      * @param setsCookie it sets a cookie that no directive excludes
      * @param validator it can be revalidated
      */
@@ -41,6 +43,7 @@ public final class Storability {
             CacheControl control,
             boolean expires,
             boolean authorized,
+            boolean personal,
             boolean setsCookie,
             boolean variesByAnything,
             boolean validator) {}
@@ -65,8 +68,13 @@ public final class Storability {
         if (control.isPrivate()) {
             return Verdict.PRIVATE;
         }
-        if (response.authorized() && !isShareable(control)) {
+        boolean forEveryone = isForEveryone(control, response.expires(), lifetime);
+        boolean namesSharedCaches = control.isPublic() || control.sMaxAge() >= 0;
+        if (response.authorized() && !namesSharedCaches && !(control.mustRevalidate() && forEveryone)) {
             return Verdict.AUTHORIZATION;
+        }
+        if (response.personal() && !forEveryone) {
+            return Verdict.PERSONAL;
         }
         if (response.setsCookie()) {
             return Verdict.SET_COOKIE;
@@ -77,6 +85,28 @@ public final class Storability {
     /** §3.5: directives that allow sharing a response to an authenticated request. */
     public static boolean isShareable(CacheControl control) {
         return control.mustRevalidate() || control.isPublic() || control.sMaxAge() >= 0;
+    }
+
+    /**
+     * Whether the response itself allows its use without a request to the backend. A lifetime from the policy does not, and neither does a
+     * validator: backends answer conditional requests with 304 whoever sends them.
+     */
+    public static boolean isForEveryone(CacheControl control, boolean expires, long lifetime) {
+        boolean stated = expires || control.maxAge() >= 0 || control.sMaxAge() >= 0;
+        return (control.isPublic() || stated && lifetime > 0) && !isAlwaysRevalidated(control, lifetime);
+    }
+
+    /** Whether each use needs its own request to the backend. */
+    public static boolean isAlwaysRevalidated(CacheControl control, long lifetime) {
+        return control.noCache() || lifetime == 0 && (control.forbidsStale() || control.staleWhileRevalidate() <= 0);
+    }
+
+    /** @param type a media type in lower case, without parameters */
+    public static boolean isAsset(String type) {
+        return switch (type) {
+            case "text/css", "text/javascript", "application/javascript", "application/wasm" -> true;
+            default -> type.startsWith("image/") || type.startsWith("font/");
+        };
     }
 
     private static Verdict useful(Response response, long lifetime) {

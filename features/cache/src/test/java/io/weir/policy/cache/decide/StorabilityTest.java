@@ -65,6 +65,7 @@ final class StorabilityTest {
                 CacheControl.parse(said),
                 facts.contains("e"),
                 facts.contains("a"),
+                facts.contains("p"),
                 facts.contains("c"),
                 facts.contains("v"),
                 facts.contains("t"));
