@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.weir</groupId>
   <artifactId>weir</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>Weir</name>
   <description>A clustered API gateway and L7 load balancer</description>

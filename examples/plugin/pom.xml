@@ -5,7 +5,7 @@
   <artifactId>tenant</artifactId>
   <version>1.0</version>
   <properties>
-    <weir.version>0.7.0</weir.version>
+    <weir.version>0.8.0</weir.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Equal sources give equal jars, which nodes compare. -->

@@ -126,13 +126,6 @@ class ProcessUpdateTest {
                 // The way back, when all nodes have used what only this release has.
                 cluster.update(1, previous);
                 change(cluster, NODES, 1, configuration, "back");
-                for (String path : List.of("/v1/secrets/key", "/v1/files/" + Sha256.hex("x"))) {
-                    assertThat(cluster.send(0, "PUT", path, "text/plain", "x").body())
-                            .contains("update-unfinished");
-                }
-                assertThat(cluster.send(0, "PUT", "/v1/config/sources/git", "application/json", "{\"keep\":[\"main\"]}")
-                                .body())
-                        .contains("need release 0.7.0 on all nodes");
                 requests += spend(cluster);
                 awaitSessions(cluster, 1, sessions);
                 assertThat(cluster.get(1, "/v1/revocations")).contains("leaked");

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * {@code weir/releases/VERSION}, where all checkouts and test JVMs share it.
  */
 public enum PreviousRelease {
+    V0_7_0("64ff52da1", "policy-api", "core/*", "features/*", "cli", "kubernetes", "importers"),
     V0_6_0("76153868f", "policy-api", "core/*", "features/*", "cli", "kubernetes", "importers"),
     V0_5_0("8a07d038", "policy-api", "core/*", "features/*", "cli", "kubernetes", "importers"),
     V0_4_0("9ea6379e", "policy-api", "policies/*", "cli", "kubernetes", "importers"),

@@ -12,7 +12,8 @@ public enum Release {
     /** Nodes of 0.6.0 require these roles of each member. */
     V0_5_0("quiet", "serves-edges", "refreshes", "log", "release:0.5.0"),
     V0_6_0("release:0.6.0"),
-    V0_7_0("release:0.7.0");
+    V0_7_0("release:0.7.0"),
+    V0_8_0("release:0.8.0");
 
     /** The oldest release that may be a member. */
     public static final Release REQUIRED = V0_6_0;
