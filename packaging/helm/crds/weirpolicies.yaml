@@ -646,7 +646,7 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                       properties:
                         "not": { description: "True if this condition is known to be false.\n\nType: mapping. Default: none.", nullable: true, type: "object", x-kubernetes-preserve-unknown-fields: true }
-                        "anyone": { description: "Always true. Use it for routes that are public on purpose.\n\nType: true. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                        "anyone": { description: "Always true. Use it for routes that are public on purpose, or that lead around a guard (docs/reference/policies/together.md#a-guard-covers-every-way) on purpose.\n\nType: true. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                         "authenticated": { description: "True if the caller has a valid credential other than anonymous.\n\nType: true. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                         "group": { description: "True if the consumer is in this group, by its configuration or by its token.\n\nType: text. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                         "scope": { description: "True if the credential has this scope. Tokens have scopes, and so do API keys with scopes.\n\nType: scope. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
@@ -681,7 +681,7 @@ spec:
                           nullable: true
                           type: "array"
                           "items": { nullable: true, type: "object", x-kubernetes-preserve-unknown-fields: true }
-                    "anyone": { description: "Always true. Use it for routes that are public on purpose.\n\nType: true. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                    "anyone": { description: "Always true. Use it for routes that are public on purpose, or that lead around a guard (docs/reference/policies/together.md#a-guard-covers-every-way) on purpose.\n\nType: true. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                     "authenticated": { description: "True if the caller has a valid credential other than anonymous.\n\nType: true. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                     "group": { description: "True if the consumer is in this group, by its configuration or by its token.\n\nType: text. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                     "scope": { description: "True if the credential has this scope. Tokens have scopes, and so do API keys with scopes.\n\nType: scope. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
@@ -721,7 +721,7 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                         properties:
                           "not": { description: "True if this condition is known to be false.\n\nType: mapping. Default: none.", nullable: true, type: "object", x-kubernetes-preserve-unknown-fields: true }
-                          "anyone": { description: "Always true. Use it for routes that are public on purpose.\n\nType: true. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                          "anyone": { description: "Always true. Use it for routes that are public on purpose, or that lead around a guard (docs/reference/policies/together.md#a-guard-covers-every-way) on purpose.\n\nType: true. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                           "authenticated": { description: "True if the caller has a valid credential other than anonymous.\n\nType: true. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                           "group": { description: "True if the consumer is in this group, by its configuration or by its token.\n\nType: text. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                           "scope": { description: "True if the credential has this scope. Tokens have scopes, and so do API keys with scopes.\n\nType: scope. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
@@ -766,7 +766,7 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                         properties:
                           "not": { description: "True if this condition is known to be false.\n\nType: mapping. Default: none.", nullable: true, type: "object", x-kubernetes-preserve-unknown-fields: true }
-                          "anyone": { description: "Always true. Use it for routes that are public on purpose.\n\nType: true. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                          "anyone": { description: "Always true. Use it for routes that are public on purpose, or that lead around a guard (docs/reference/policies/together.md#a-guard-covers-every-way) on purpose.\n\nType: true. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                           "authenticated": { description: "True if the caller has a valid credential other than anonymous.\n\nType: true. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                           "group": { description: "True if the consumer is in this group, by its configuration or by its token.\n\nType: text. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                           "scope": { description: "True if the credential has this scope. Tokens have scopes, and so do API keys with scopes.\n\nType: scope. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }

@@ -1,5 +1,7 @@
 package io.weir.importers;
 
+import io.weir.config.model.ClosedRoute;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.Units;
@@ -215,6 +217,12 @@ final class Draft {
             if (mistakes.isEmpty()) {
                 return text;
             }
+            if (declareOpen(ConfigReader.readTolerantly(text, "weir.yaml")
+                    .document()
+                    .map(GatewayConfig::closed)
+                    .orElse(Map.of()))) {
+                continue;
+            }
             // Later sections refer to earlier ones, so their mistakes may only be consequences.
             String first = sections.keySet().stream()
                     .filter(name ->
@@ -230,6 +238,23 @@ final class Draft {
                 }
             }
         }
+    }
+
+    /** The source has these ways around the guards of other routes, so they stay. Returns whether there were any. */
+    private boolean declareOpen(Map<String, ClosedRoute> ways) {
+        boolean changed = false;
+        for (Item route : section("routes")) {
+            ClosedRoute way = ways.get(route.fields.get("name"));
+            if (way != null) {
+                List<Object> policies = new ArrayList<>((List<?>) route.fields.getOrDefault("policies", List.of()));
+                String open = share("policies", "open", route.origin, map("authorize", map("anyone", true)));
+                changed |= !policies.contains(open) && policies.add(open);
+                route.fields.put("policies", policies);
+                route.origin.differs(
+                        "as in the source, " + way.reason() + "; it is declared open with the policy " + open);
+            }
+        }
+        return changed;
     }
 
     private void reject(String section, Item item, String field, ParseResult.Mistake mistake) {

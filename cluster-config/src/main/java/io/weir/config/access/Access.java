@@ -85,7 +85,7 @@ public final class Access {
 
     /** With the conditions on portal customers, even if there are none. */
     List<Grant> exact(RouteDescription route) {
-        if (isClosed(route)) {
+        if (isClosed(route) || config.closed().containsKey(route.name())) {
             return List.of();
         }
         List<Condition> place = place(route.match());

@@ -6,13 +6,15 @@ import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.model.Template;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The paths that the backend of a route can get, after its adaptation, its {@code path-rewrite} and its {@code rewrite} policies.
  *
  * @param pattern as in {@code match.path}. It may have more paths than that
+ * @param upstreams with the root of its files. Of a route that blocks its paths, those from which it keeps them
  */
-record BackendPaths(RouteDescription route, String pattern) {
+record BackendPaths(RouteDescription route, String pattern, Set<String> upstreams) {
 
     /** Empty if the gateway or a table chooses a part of the path, so that nothing is known about it. */
     static Optional<BackendPaths> of(RouteDescription route) {
@@ -22,7 +24,13 @@ record BackendPaths(RouteDescription route, String pattern) {
                         : Optional.<Template>empty().stream())
                 .reduce((earlier, later) -> later);
         return (template.isPresent() ? filled(template.get(), route) : Optional.of(rewritten(route)))
-                .map(pattern -> new BackendPaths(route, pattern));
+                .map(pattern -> new BackendPaths(route, pattern, backendsOf(route)));
+    }
+
+    private static Set<String> backendsOf(RouteDescription route) {
+        Set<String> all = route.upstreams();
+        route.route().flatMap(Route::files).ifPresent(files -> all.add("files " + files.root()));
+        return all;
     }
 
     private static String rewritten(RouteDescription route) {
@@ -73,6 +81,20 @@ record BackendPaths(RouteDescription route, String pattern) {
     /** The prefix that the backend gets, with a slash at its end. */
     String received() {
         return RoutePaths.prefix(pattern);
+    }
+
+    /** The paths that clients send to this route to reach those of the other one. */
+    String sentFor(BackendPaths other) {
+        return sent()
+                + (other.pattern.startsWith(received())
+                        ? other.pattern.substring(received().length())
+                        : RoutePaths.REST);
+    }
+
+    /** Whether the two turn the same path of a client into the same path of the backend. */
+    boolean mapsLike(BackendPaths other) {
+        return other.sent().startsWith(sent())
+                && other.received().equals(received() + other.sent().substring(sent().length()));
     }
 
     boolean isMapped() {

@@ -150,13 +150,6 @@ public final class Grant {
                 : and(missing.not());
     }
 
-    /** Without the conditions on methods and listeners. */
-    Grant withoutPlace() {
-        return with(conditions.stream()
-                .filter(condition -> condition.kind() != Kind.METHOD && condition.kind() != Kind.LISTENER)
-                .toList());
-    }
-
     /** As it is where nobody has signed up, or can. */
     Optional<Grant> withoutCustomers() {
         return requires(Kind.CUSTOMER)

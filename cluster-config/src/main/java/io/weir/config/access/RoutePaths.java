@@ -4,8 +4,10 @@ import io.weir.config.model.Route.Match;
 import io.weir.config.model.RouteDescription;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -13,6 +15,7 @@ import java.util.stream.Stream;
 /** Finds the routes that can match the same requests. It compares hosts, paths, methods and listeners; in doubt, they overlap. */
 final class RoutePaths {
     static final String REST = "**";
+    static final String ANY_HOST = "";
 
     /** By the part of the path before any parameter, with a slash at its end. */
     private final NavigableMap<String, List<RouteDescription>> byPrefix = new TreeMap<>();
@@ -98,12 +101,44 @@ final class RoutePaths {
         return true;
     }
 
+    /** Whether the first pattern has all paths of the second. */
+    static boolean covers(String pattern, String other) {
+        List<String> wide = List.of(pattern.split("/"));
+        List<String> narrow = List.of(other.split("/"));
+        for (int i = 0; i < wide.size(); i++) {
+            if (wide.get(i).equals(REST)) {
+                return true;
+            }
+            if (i == narrow.size()
+                    || narrow.get(i).equals(REST)
+                    || !wide.get(i).equals(narrow.get(i)) && !wide.get(i).startsWith("{")) {
+                return false;
+            }
+        }
+        return wide.size() == narrow.size();
+    }
+
+    /** With {@link #ANY_HOST} in place of an empty list. */
+    static List<String> hostsOf(List<String> hosts) {
+        return hosts.isEmpty() ? List.of(ANY_HOST) : hosts;
+    }
+
+    /** The host, then the wildcards that have it, then {@link #ANY_HOST}. */
+    static Set<String> covering(String host) {
+        Set<String> all = new LinkedHashSet<>(List.of(host));
+        for (int dot = host.indexOf('.'); dot >= 0; dot = host.indexOf('.', dot + 1)) {
+            all.add("*" + host.substring(dot));
+        }
+        all.add(ANY_HOST);
+        return all;
+    }
+
     /** A pattern that has all its paths. */
     static String pattern(Match match) {
         return match.pathRegex().isPresent() ? prefix(match) + REST : match.path();
     }
 
-    private static boolean overlap(List<String> one, List<String> other) {
+    static boolean overlap(List<String> one, List<String> other) {
         return one.isEmpty() || other.isEmpty() || !Collections.disjoint(one, other);
     }
 

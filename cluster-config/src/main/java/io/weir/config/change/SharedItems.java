@@ -32,7 +32,8 @@ public final class SharedItems {
                 next.plans(),
                 next.webhooks(),
                 next.backups(),
-                next.defaults());
+                next.defaults(),
+                next.closed());
     }
 
     private static <T> List<T> share(List<T> before, List<T> next, Function<T, String> nameOf) {

@@ -1,14 +1,15 @@
 package io.weir.config.controller;
 
 import io.weir.config.formation.NodeSettings;
+import io.weir.config.parse.Parts;
 import java.io.IOException;
 import java.util.stream.Stream;
 
 /** Writes the part {@link #PART} of the configuration. Found by {@link java.util.ServiceLoader}. */
 public interface Controller {
-    String PART = "kubernetes";
+    String PART = Parts.CONTROLLER;
 
-    /** Whether a route is named as the controller does it: after its object and the position of its rule. */
+    /** Whether a route is named as the controller does it: after its object and its rule. */
     static boolean hasNamed(String route) {
         return Stream.of("httproute_", "grpcroute_", "ingress_").anyMatch(route::startsWith);
     }

@@ -1,6 +1,7 @@
 package io.weir.config.model;
 
 import io.weir.config.expression.Variables;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** An authorization rule. An unknown request attribute never makes a condition true, even under {@link Not}. */
 public sealed interface AccessRule {
@@ -75,6 +77,9 @@ public sealed interface AccessRule {
         private static final Pattern HEADER = Pattern.compile(
                 "request\\.headers\\s*(?:\\[\\??\\s*[\"']([^\"']+)[\"']|\\.\\??(\\w+))|[\"']([^\"']+)[\"']\\s+in\\s+request\\.headers");
 
+        private static final Pattern TEXT =
+                Pattern.compile("(request\\.path\\s*(?:\\.\\w+\\(|[!=]=)\\s*r?)?(?:\"([^\"]*)\"|'([^']*)')");
+
         public Cel {
             variables = Set.copyOf(variables);
         }
@@ -120,6 +125,24 @@ public sealed interface AccessRule {
             return false;
         });
         return names;
+    }
+
+    /** The texts that its expressions compare {@code request.path} with; empty if none reads the path. */
+    default Optional<List<String>> pathTexts() {
+        List<Cel> reading = new ArrayList<>();
+        has(condition -> {
+            if (condition instanceof Cel cel && cel.variables().contains(Variables.PATH)) {
+                reading.add(cel);
+            }
+            return false;
+        });
+        return Optional.of(reading)
+                .filter(all -> !all.isEmpty())
+                .map(all -> all.stream()
+                        .flatMap(cel -> Cel.TEXT.matcher(cel.text()).results())
+                        .flatMap(found -> Stream.of(Objects.requireNonNullElse(found.group(2), found.group(3)))
+                                .filter(text -> found.group(1) != null || text.startsWith("/")))
+                        .toList());
     }
 
     /** Whether any condition requires the policy {@code mcp}. */

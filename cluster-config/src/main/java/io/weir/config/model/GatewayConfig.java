@@ -7,7 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The whole gateway configuration. Resources refer to each other by name; names are unique per list. */
+/**
+ * The whole gateway configuration. Resources refer to each other by name; names are unique per list.
+ *
+ * @param closed the routes that the text shows to be unsafe, by {@link RouteDescription#name}. Only a stored revision has any
+ */
 public record GatewayConfig(
         List<Listener> listeners,
         List<Upstream> upstreams,
@@ -20,7 +24,8 @@ public record GatewayConfig(
         List<Plan> plans,
         List<Webhook> webhooks,
         List<BackupSchedule> backups,
-        Defaults defaults) {
+        Defaults defaults,
+        Map<String, ClosedRoute> closed) {
     public static final GatewayConfig EMPTY = new GatewayConfig(
             List.of(),
             List.of(),
@@ -47,6 +52,53 @@ public record GatewayConfig(
         plans = List.copyOf(plans);
         webhooks = List.copyOf(webhooks);
         backups = List.copyOf(backups);
+        closed = Map.copyOf(closed);
+    }
+
+    public GatewayConfig(
+            List<Listener> listeners,
+            List<Upstream> upstreams,
+            List<Policy> policies,
+            List<Api> apis,
+            List<Route> routes,
+            List<Consumer> consumers,
+            List<Certificate> certificates,
+            List<Alert> alerts,
+            List<Plan> plans,
+            List<Webhook> webhooks,
+            List<BackupSchedule> backups,
+            Defaults defaults) {
+        this(
+                listeners,
+                upstreams,
+                policies,
+                apis,
+                routes,
+                consumers,
+                certificates,
+                alerts,
+                plans,
+                webhooks,
+                backups,
+                defaults,
+                Map.of());
+    }
+
+    public GatewayConfig with(List<Route> otherRoutes, Map<String, ClosedRoute> otherClosed) {
+        return new GatewayConfig(
+                listeners,
+                upstreams,
+                policies,
+                apis,
+                otherRoutes,
+                consumers,
+                certificates,
+                alerts,
+                plans,
+                webhooks,
+                backups,
+                defaults,
+                otherClosed);
     }
 
     /**

@@ -2,7 +2,10 @@ package io.weir.config.model;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Describes which path variants backends distinguish. Determines whether a route's policies also apply to other
@@ -28,6 +31,12 @@ public record PathHandling(Map<Aspect, Boolean> distinct, boolean asSent) {
 
     public PathHandling {
         distinct = Collections.unmodifiableMap(new TreeMap<>(distinct));
+    }
+
+    /** What at least one of the backends may ignore. */
+    public static Set<Aspect> ignored(Stream<PathHandling> backends, PathHandling defaults) {
+        return backends.flatMap(own -> Stream.of(Aspect.values()).filter(aspect -> own.mayIgnore(aspect, defaults)))
+                .collect(Collectors.toSet());
     }
 
     /** Whether backends may ignore the aspect; true if neither this nor {@code defaults} configures it. */

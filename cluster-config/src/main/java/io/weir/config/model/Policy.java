@@ -52,6 +52,11 @@ public interface Policy {
     /** @param basePath the prefix of its paths; empty takes it from {@code servers} */
     record ApiDescription(JsonSource source, Optional<String> basePath) {}
 
+    /** Whether it is {@code authorize: { anyone: true }}, which rejects nobody. */
+    default boolean declaresOpen() {
+        return this instanceof Authorize authorize && authorize.rule() instanceof AccessRule.Anyone;
+    }
+
     /** Whether the reader has made this policy, from plans or from the target of a route. No written name begins so. */
     static boolean isImplied(String name) {
         return name.startsWith("@");
@@ -372,6 +377,19 @@ public interface Policy {
             boolean stripsElsewhere,
             List<String> consumerGroups)
             implements Policy {
+        /**
+         * Whether a policy of this name comes from a Kubernetes object. A namespace controls its issuers and password files, so these identify
+         * only the consumers of {@code consumer-groups}, and its password file admits only its own users.
+         */
+        public static boolean isOfNamespace(String name) {
+            return name.startsWith("weirpolicy_") || name.startsWith("ingress_");
+        }
+
+        /** Whether only the consumers' own keys and passwords can identify them. */
+        public boolean namesNoConsumers() {
+            return isOfNamespace(name) && consumerGroups.isEmpty();
+        }
+
         public Authenticate(
                 String name,
                 Requirement requirement,

@@ -93,7 +93,8 @@ public final class AuthorizeReader {
     }
 
     private static Optional<AccessRule> leaf(MappingReader fields) {
-        return fields.about("Always true. Use it for routes that are public on purpose.")
+        return fields.about(
+                        "Always true. Use it for routes that are public on purpose, or that lead [around a guard](reference/policies/together.md#a-guard-covers-every-way) on purpose.")
                 .value("anyone", TRUE)
                 .<AccessRule>map(always -> new AccessRule.Anyone())
                 .or(() -> fields.about("True if the caller has a valid credential other than `anonymous`.")

@@ -47,6 +47,9 @@ final class ConfigLists implements ListItemSink {
     private final Deque<ListOffsets.Run<ListId>> leftOut;
     private final Map<ListId, ListOffsets.Collector> reusable = new HashMap<>();
     private final List<Policy> targets = new ArrayList<>();
+    /** By part, in the order of the text. */
+    private final Map<String, Integer> firstRoutes = new LinkedHashMap<>();
+
     private int partOffset;
     private int leftOutBefore;
     private boolean displaced;
@@ -91,6 +94,7 @@ final class ConfigLists implements ListItemSink {
     /** Call before each part is parsed. */
     void enter(Parts.Segment part) {
         partOffset = part.offset();
+        firstRoutes.put(part.name(), routes.items.size());
         for (String field : List.of("upstreams", "routes", "consumers")) {
             Items<?> list = Objects.requireNonNull(all.get(field));
             list.starts = new ListOffsets.Collector();
@@ -162,6 +166,19 @@ final class ConfigLists implements ListItemSink {
                 .forEach(targets::add);
         targets.sort(Comparator.comparing(Policy::name));
         policies.items.addAll(targets);
+    }
+
+    /** @param all the routes that were read */
+    List<Route> outsideOf(String part, List<Route> all) {
+        int index = List.copyOf(firstRoutes.keySet()).indexOf(part);
+        if (index < 0) {
+            return all;
+        }
+        List<Integer> starts = new ArrayList<>(firstRoutes.values());
+        starts.add(all.size());
+        List<Route> others = new ArrayList<>(all.subList(0, starts.get(index)));
+        others.addAll(all.subList(starts.get(index + 1), all.size()));
+        return others;
     }
 
     /** Whether every omitted range lined up with an item boundary of its list. */

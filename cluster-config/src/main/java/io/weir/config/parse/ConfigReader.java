@@ -38,9 +38,12 @@ public final class ConfigReader {
         return read(text, fileName, HeapGuard.start());
     }
 
-    /** As {@link #read}, but {@link Conflicts} are only warnings. */
+    /** As {@link #read}, but accepts the {@link StoredMistakes}. */
     public static ParseResult readTolerantly(String text, String fileName) {
-        ReadContext reading = ReadContext.tolerant(fileName);
+        return read(text, fileName, ReadContext.tolerant(fileName));
+    }
+
+    static ParseResult read(String text, String fileName, ReadContext reading) {
         return read(text, fileName, reading, new ConfigLists(reading, HeapGuard.start()));
     }
 
@@ -68,6 +71,14 @@ public final class ConfigReader {
             return ParseResult.invalid(mistakes.explained(parts));
         }
         GatewayConfig document = document(reading, roots, lists);
+        if (mistakes.isEmpty()) {
+            // Kubernetes objects have the meaning that their APIs prescribe, and must not close the routes of others.
+            document = document.with(
+                    document.routes(),
+                    StoredMistakes.closedRoutes(
+                            document.with(lists.outsideOf(Parts.CONTROLLER, document.routes()), Map.of())));
+            reading.checks().reject(document.closed(), document.policies());
+        }
         return mistakes.isEmpty()
                 ? ParseResult.of(document, reading.names().places(NameRegistry.Kind.POLICY))
                 : ParseResult.invalid(mistakes.explained(parts));

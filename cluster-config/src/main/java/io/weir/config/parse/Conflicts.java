@@ -17,7 +17,6 @@ import io.weir.config.model.Use;
 import io.weir.config.model.Use.Part;
 import io.weir.config.model.Use.Role;
 import io.weir.config.model.Uses;
-import io.weir.config.parse.ParseResult.InvalidTextException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -34,10 +33,9 @@ import java.util.stream.Collectors;
  * Finds each write that follows a judgement of the same part of a request: the backend then gets something else than was judged. It
  * works on what the kinds declare, and knows none of them. Not thread-safe.
  *
- * <p>A stored revision may have such a conflict, because earlier releases accepted some. It still opens, with a warning. Only a change that
- * brings a new one is rejected.
+ * <p>A {@linkplain StoredMistakes stored revision} may have such a conflict.
  */
-public final class Conflicts {
+final class Conflicts {
     /** Those that choose their endpoints by something in the request. */
     private final Map<String, Upstream> upstreams = new HashMap<>();
 
@@ -51,7 +49,7 @@ public final class Conflicts {
     private final IdentityHashMap<List<Policy>, Boolean> cleanIfPlain = new IdentityHashMap<>();
 
     /** @param rejects false if it only gets a warning */
-    public record Conflict(String message, String expected, boolean rejects) {}
+    record Conflict(String message, String expected, boolean rejects) {}
 
     Conflicts(Collection<Upstream> upstreams) {
         for (Upstream upstream : upstreams) {
@@ -77,21 +75,16 @@ public final class Conflicts {
         return all;
     }
 
-    /** @throws InvalidTextException if {@code next} has a conflict that rejects it, and that {@code live} does not have */
-    public static void requireNoNew(GatewayConfig live, Configuration next, String fileName) {
-        Set<String> added = of(affected(live, next.document()), next.document().upstreams()).stream()
+    /** The messages of the conflicts that reject {@code next}, and that {@code live} does not have. */
+    static Set<String> added(GatewayConfig live, GatewayConfig next) {
+        Set<String> added = of(affected(live, next), next.upstreams()).stream()
                 .filter(Conflict::rejects)
                 .map(Conflict::message)
                 .collect(Collectors.toCollection(HashSet::new));
         if (!added.isEmpty()) {
             of(live).forEach(known -> added.remove(known.message()));
         }
-        if (!added.isEmpty()) {
-            // Only the reader knows the lines.
-            throw new InvalidTextException(ConfigReader.read(next.text(), fileName).mistakes().stream()
-                    .filter(mistake -> added.contains(mistake.message()))
-                    .toList());
-        }
+        return added;
     }
 
     /** Leaves out routes whose conflicts cannot have changed. */

@@ -2,6 +2,7 @@ package io.weir.config.parse;
 
 import io.weir.config.model.AddHeadersPolicy;
 import io.weir.config.model.Api;
+import io.weir.config.model.ClosedRoute;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Listener;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Checks that span several resources. Each is nearly linear in the configuration's size. */
 final class CrossChecks {
@@ -60,7 +62,8 @@ final class CrossChecks {
     private final TcpChecks tcp;
     private boolean clientCertificatesRequested;
     private boolean reusing;
-    private boolean toleratesConflicts;
+    private boolean toleratesAll;
+    private Predicate<String> tolerated = message -> false;
 
     CrossChecks(Mistakes mistakes) {
         this.mistakes = mistakes;
@@ -68,9 +71,28 @@ final class CrossChecks {
         this.tcp = new TcpChecks(mistakes);
     }
 
-    /** See {@link Conflicts}. */
-    void tolerateConflicts() {
-        toleratesConflicts = true;
+    /** See {@link StoredMistakes}. */
+    void tolerateAll() {
+        toleratesAll = true;
+    }
+
+    /** Only the stored mistakes with these messages. */
+    void tolerate(Predicate<String> messages) {
+        tolerated = messages;
+    }
+
+    /** Call after {@link #check}. */
+    void reject(Map<String, ClosedRoute> unsafe, List<Policy> policies) {
+        if (toleratesAll || unsafe.isEmpty()) {
+            return;
+        }
+        Describer describer = new Describer(policies);
+        for (Pending one : pending) {
+            ClosedRoute closed = unsafe.get(one.describe.apply(describer).name());
+            if (closed != null && !tolerated.test(closed.reason())) {
+                mistakes.add(one.policiesAt, closed.reason(), closed.remedy());
+            }
+        }
     }
 
     TcpChecks tcp() {
@@ -181,9 +203,9 @@ final class CrossChecks {
                     check(new Routable(branch, one.policiesAt, one.at), policies, upstreamByName);
                 }
             }
-            if (!toleratesConflicts) {
+            if (!toleratesAll) {
                 conflicts.of(route).stream()
-                        .filter(Conflicts.Conflict::rejects)
+                        .filter(conflict -> conflict.rejects() && !tolerated.test(conflict.message()))
                         .forEach(conflict -> mistakes.add(one.policiesAt, conflict.message(), conflict.expected()));
             }
         }

@@ -41,6 +41,9 @@ public record Parts(
         Map<String, String> sources) {
     public static final String MAIN = "main";
 
+    /** The part that the Kubernetes controller writes. */
+    public static final String CONTROLLER = "kubernetes";
+
     static final Comparator<String> ORDER =
             Comparator.comparing((String name) -> !name.equals(MAIN)).thenComparing(Comparator.naturalOrder());
 

@@ -82,7 +82,7 @@ final class PlanSelection {
                 !isTarget && policies.stream().allMatch(own -> own.stream().anyMatch(PlanSelection::isForCustomers));
         boolean priced = policies.stream()
                 .flatMap(List::stream)
-                .anyMatch(policy -> PolicyKind.of(policy).word().equals("budget"));
+                .anyMatch(policy -> PolicyKind.of(policy).has(PolicyKind.Rule.CHARGES));
         boolean ruled = policies.stream()
                 .allMatch(own -> own.stream()
                         .anyMatch(policy -> policy instanceof Policy.Authorize && !PlanReader.isOwn(policy.name())));

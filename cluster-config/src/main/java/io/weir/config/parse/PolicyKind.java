@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.config.model.ClosedRoute;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
@@ -58,6 +59,8 @@ public record PolicyKind<P extends Policy>(
         GUARDS,
         /** With {@link #GUARDS}: it judges the form or the number of requests. Any other guard is a condition in {@code weir access}. */
         ONLY_LIMITS,
+        /** With {@link #ONLY_LIMITS}: it takes money, so no route may lead around it. */
+        CHARGES,
         /** With {@link #GUARDS}: it runs after an adaptation, so that of the backend's version guards the adapted versions too. */
         FOLLOWS_ADAPTATION,
 
@@ -87,6 +90,11 @@ public record PolicyKind<P extends Policy>(
         /** Valid uses of its kinds that are probably unintended, one line each. */
         default List<String> warnings(GatewayConfig config, List<RouteDescription> routes) {
             return List.of();
+        }
+
+        /** The routes that are not safe, by name. It is called for every text that is read, and must follow from that alone. */
+        default Map<String, ClosedRoute> closedRoutes(GatewayConfig config) {
+            return Map.of();
         }
     }
 

@@ -28,7 +28,7 @@ record ReadContext(
 
     static ReadContext tolerant(String fileName) {
         ReadContext reading = of(fileName);
-        reading.checks.tolerateConflicts();
+        reading.checks.tolerateAll();
         return reading;
     }
 

@@ -240,8 +240,7 @@ final class RouteReader {
         String expected = "a mapping of conditions, such as { methods: [GET] }";
         List<MappingReader> all = fields.about("Excludes the requests that match these conditions, or one of several."
                                         + " It may contain one more `not`, for a second condition on the same"
-                                        + " field. Other [spellings](reference/paths.md) of a path are not"
-                                        + " excluded, so give a path its own route to protect it.")
+                                        + " field. Other [spellings](reference/paths.md) of an excluded path get 400.")
                                 .json("not")
                         instanceof SyntaxNode.Sequence
                 ? fields.items("not", expected, (item, at) -> fields.item(item, at, expected))

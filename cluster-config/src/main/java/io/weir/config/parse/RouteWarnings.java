@@ -1,12 +1,9 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Credential;
-import io.weir.config.model.EnclosingRoutes;
 import io.weir.config.model.GatewayConfig;
-import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
-import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.model.Use;
 import java.util.ArrayList;
@@ -16,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Warns about policies that are right alone, and do less together than it seems. Pure. */
@@ -32,64 +28,15 @@ final class RouteWarnings {
         all.add(Conflicts.of(routes, config.upstreams()).stream()
                 .map(conflict -> conflict.message() + " (expected " + conflict.expected() + ")")
                 .toList());
-        all.add(ofDetours(routes));
+        all.add(new TreeMap<>(config.closed())
+                .entrySet().stream()
+                        .map(closed ->
+                                "\"" + closed.getKey() + "\" is closed, and responds with 503: " + closed.getValue())
+                        .toList());
         all.add(ofForwardingKeys(config.policies()));
         all.add(ofSharedNames(routes, config.policies()));
         PolicyKind.providers().forEach(provider -> all.add(provider.warnings(config, routes)));
         return all;
-    }
-
-    /** A client chooses its headers, query and cookies, and with them a route that matches on these. */
-    private static List<String> ofDetours(List<RouteDescription> routes) {
-        List<RouteDescription> chosen =
-                routes.stream().filter(RouteWarnings::isChosenByClient).toList();
-        if (chosen.isEmpty()) {
-            return List.of();
-        }
-        EnclosingRoutes enclosing = new EnclosingRoutes(routes);
-        List<String> lines = new ArrayList<>();
-        for (RouteDescription route : chosen) {
-            for (RouteDescription usual : enclosing.of(route)) {
-                Set<String> avoided = guards(usual);
-                // Other guards suggest other callers, such as those with another kind of credential. A plan is meant
-                // for all.
-                boolean intended = !avoided.containsAll(guards(route));
-                avoided.removeAll(guards(route));
-                if (usual.forwards() && (avoided.contains(Plan.POLICY) || !avoided.isEmpty() && !intended)) {
-                    lines.add(route.label() + ": any client can choose it instead of " + usual.label()
-                            + ", and so avoid " + names(avoided) + "; "
-                            + (avoided.contains(Plan.POLICY)
-                                    ? "add it to the same plans"
-                                    : "give it the same policies"));
-                }
-            }
-        }
-        return lines;
-    }
-
-    private static boolean isChosenByClient(RouteDescription route) {
-        Route.Match match = route.match();
-        return !(match.headers().isEmpty()
-                        && match.query().isEmpty()
-                        && match.cookies().isEmpty())
-                && match.extras().addresses().isEmpty()
-                && !match.isInternal()
-                && !match.methods().equals(List.of("OPTIONS"))
-                && route.forwards();
-    }
-
-    private static Set<String> guards(RouteDescription route) {
-        return route.policies().stream()
-                .filter(policy -> PolicyKind.of(policy).has(PolicyKind.Rule.GUARDS))
-                .map(Policy::name)
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private static String names(Set<String> policies) {
-        return policies.stream()
-                .map(name -> PlanReader.isOwn(name) ? "its plans with their limits" : '"' + name + '"')
-                .distinct()
-                .collect(Collectors.joining(", "));
     }
 
     private static List<String> ofForwardingKeys(List<Policy> policies) {

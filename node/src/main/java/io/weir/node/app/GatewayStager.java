@@ -180,6 +180,9 @@ final class GatewayStager implements Stager {
                 read = files.withPreviousContents();
                 snapshot = read.recording(() -> compiler.compile(revision, documentHash, document, compilation));
             }
+            if (occasion == Occasion.CHANGE) {
+                snapshot.requireNoNewClosedRoute(snapshots.current());
+            }
             return staged(loaded, snapshot, read, dataPlane.stage(snapshot));
         } catch (RuntimeException e) {
             loaded.discard();

@@ -1,6 +1,7 @@
 package io.weir.node.status;
 
 import io.weir.config.controller.Controller;
+import io.weir.config.model.ClosedRoute;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.state.FormerRoutes;
 import io.weir.protocol.admin.StatusReport.Finding;
@@ -9,12 +10,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** What recent changes of the configuration have caused. Pure. */
 final class RevisionFindings {
     static final Duration RECENT = Duration.ofMinutes(15);
     static final int MAX_ROUTES = 5;
+    private static final int MAX_CLOSED = 20;
 
     private RevisionFindings() {}
 
@@ -51,6 +54,22 @@ final class RevisionFindings {
     /** The revision that repairs a route changes it too, and must not be blamed for the requests before it. */
     private static boolean isAfter(UsageReport.Row row, FormerRoutes.Former change) {
         return row.last() != null && Instant.parse(row.last()).toEpochMilli() > change.sinceMillis() + 100;
+    }
+
+    /** The first few, by name. */
+    static List<Finding> ofClosed(Map<String, ClosedRoute> closed) {
+        return closed.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .limit(MAX_CLOSED)
+                .map(route -> new Finding(
+                        Finding.CRITICAL,
+                        "route",
+                        route.getKey(),
+                        "is closed" + (closed.size() > MAX_CLOSED ? ", as one of " + closed.size() : "") + ": "
+                                + route.getValue(),
+                        "",
+                        ""))
+                .toList();
     }
 
     static Optional<Finding> ofRollback(List<ConfigService.Revision> history, Instant now) {

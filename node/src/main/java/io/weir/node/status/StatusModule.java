@@ -83,6 +83,9 @@ public final class StatusModule implements NodeModule {
         Sources sources = admin.get(Sources.class);
         HealthService health = admin.get(HealthService.class);
         Snapshots snapshots = admin.get(Snapshots.class);
+        admin.status()
+                .addQuick(() ->
+                        RevisionFindings.ofClosed(snapshots.current().routing().closed()));
         ClusterResource cluster = new ClusterResource(
                 admin.ports(), health, admin.get(NodeCalls.class), admin.get(InvitationService.class));
         admin.add(cluster);

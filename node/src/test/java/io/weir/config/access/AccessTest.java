@@ -40,6 +40,7 @@ class AccessTest {
               - {name: writers, authorize: {any-of: [{method: GET}, {group: staff}]}}
               - {name: staff, authorize: {group: staff}}
               - {name: write, authorize: {scope: write}}
+              - {name: open, authorize: {anyone: true}}
               - {name: gold, authorize: {cel: 'consumer.metadata.tier == "gold"'}}
               - {name: office, address: {allow: [10.0.0.0/16]}}
               - {name: server, ext-authz: {upstream: authz}}
@@ -62,7 +63,7 @@ class AccessTest {
             """.formatted("aa".repeat(32), "bb".repeat(32));
 
     private static GatewayConfig read(String text) {
-        return ConfigReader.read(text, "weir.yaml").orThrow();
+        return ConfigReader.readTolerantly(text, "weir.yaml").orThrow();
     }
 
     /** @param edits pairs of a text and its replacement */
@@ -299,7 +300,7 @@ class AccessTest {
     @Test
     void whatARouteLeadsToCanBeAGain() {
         String pub = "- {name: pub, match: {path: /pub/**}, to: app}";
-        assertThat(gainsWith(pub, "/pub/**},", "/pub/**}, path-rewrite: {strip-prefix: /pub},"))
+        assertThat(gainsWith(pub, "/pub/**},", "/pub/**}, policies: [open], path-rewrite: {strip-prefix: /pub},"))
                 .contains("route pub: anyone (its requests may now reach what other routes to its upstream guard)");
         assertThat(gainsWith(pub, "consumers:", "defaults: {paths: {case: sensitive}}\nconsumers:"))
                 .anyMatch(line -> line.matches("routes? .*pub.*: anyone .*"));
@@ -391,22 +392,22 @@ class AccessTest {
     }
 
     @Test
-    void theRewriteOfOneBranchGetsAWarning() {
+    void theRewriteOfOneBranchIsFound() {
         String split =
                 "  - {name: pub, match: {path: /pub/**}, to: [{upstream: web}, {upstream: app, path-rewrite: {strip-prefix: /pub}}]}\n";
         assertThat(Warnings.of(read(edited("  - {name: site", split + "  - {name: site"))))
-                .anyMatch(line -> line.startsWith("route \"pub\": its backend gets /pub/ as /"));
+                .anyMatch(line -> line.contains("route \"pub\": its backend gets /pub/ as /"));
     }
 
     @Test
-    void aRewrittenPathThatReachesAGuardedOneGetsAWarning() {
+    void aRewrittenPathThatReachesAGuardedOneIsFound() {
         String adapted = BASE.replace(
                         "  - {name: site",
                         "  - {name: secret, match: {path: /o/v2/admin/**}, policies: [key, staff], to: app}\n  - {name: site")
                 + "apis: [{name: o, path: /o, policies: [key], versions: [{name: v1, adapt: {from: v2}}, {name: v2, to: app}]}]\n";
         assertThat(Warnings.of(read(adapted)))
                 .anyMatch(line -> line.contains("API \"o/v1\"")
-                        && line.endsWith("add a route with those rules for /o/v1/admin/**"));
+                        && line.contains("a route for /o/v1/admin/** with `policies: [key, staff]`"));
         assertThat(Warnings.of(read(adapted.replace(
                         "  - {name: site",
                         "  - {name: old, match: {path: /o/v1/admin/**}, respond: {status: 404}}\n  - {name: site"))))
@@ -420,11 +421,11 @@ class AccessTest {
                                         edited(
                                                 "  - {name: site",
                                                 "  - {name: pub, match: {path: /pub/**}, path-rewrite: {strip-prefix: /pub}, to: app}\n  - {name: site"))))
-                .anyMatch(line -> line.startsWith("route \"pub\": its backend gets /pub/ as /"));
+                .anyMatch(line -> line.contains("route \"pub\": its backend gets /pub/ as /"));
     }
 
     @Test
-    void aRewriteOntoAWholeGuardedPrefixGetsAWarning() {
+    void aRewriteOntoAWholeGuardedPrefixIsFound() {
         String routes = edited(
                 "  - {name: site",
                 "  - {name: old, match: {path: /old/**}, policies: [key], path-rewrite: {prefix: /old, replacement: /orders/admin}, to: app}\n  - {name: site");
@@ -432,7 +433,7 @@ class AccessTest {
                 + "apis: [{name: o, path: /o, versions: [{name: v1, policies: [key], adapt: {from: v2}}, {name: v2, policies: [%s], to: app}]}]\n";
 
         for (String text : List.of(routes, api.formatted("key, staff"))) {
-            assertThat(Warnings.of(read(text))).anyMatch(line -> line.endsWith("give it those rules too"));
+            assertThat(Warnings.of(read(text))).anyMatch(line -> line.contains("expected `policies: [key, staff]`"));
         }
         assertThat(Warnings.of(read(api.formatted("token"))))
                 .noneMatch(line -> line.contains("avoid the access rules"));
@@ -460,10 +461,10 @@ class AccessTest {
                 "match: {path: '" + path + "'}, policies: [move]",
                 "  - {name: move, rewrite: {request: {path: '" + template + "'}}}");
         assertThat(Warnings.of(read(text)).stream()
-                        .anyMatch(line -> line.matches("route \"old\".*avoid the access rules.*")))
+                        .anyMatch(line -> line.matches("\"old\" is closed.*avoid the access rules.*")))
                 .isEqualTo(reaches);
         Access access = new Access(read(text), false);
-        assertThat(new Bypasses(access)
+        assertThat(new Aliases(access)
                         .leadingTo(access.routes().get(1)).stream()
                                 .anyMatch(route -> route.name().equals("old")))
                 .isEqualTo(reaches);
@@ -487,7 +488,7 @@ class AccessTest {
                 plans: [{name: pro, apis: [o], price: {unit: 1}}]
                 """.formatted(by, policy);
         assertThat(Warnings.of(read(text)))
-                .filteredOn(line -> line.startsWith("API \"o/v1\""))
+                .filteredOn(line -> line.contains("API \"o/v1\":"))
                 .hasSize(warning == null ? 0 : 1)
                 .allMatch(line -> line.contains(String.valueOf(warning)));
     }

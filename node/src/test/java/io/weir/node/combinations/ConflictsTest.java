@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
-import io.weir.config.parse.Conflicts;
 import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.RevisionReader;
+import io.weir.config.parse.StoredMistakes;
 import io.weir.config.parse.Warnings;
 import io.weir.node.testkit.NeedsFeature;
 import java.util.List;
@@ -91,8 +91,9 @@ class ConflictsTest {
         GatewayConfig live = read.apply(stored).document();
 
         assertThat(Warnings.of(live)).anyMatch(line -> line.contains("sets the header X-Team"));
-        Conflicts.requireNoNew(live, read.apply(stored.replace("1/s", "2/s")), "main");
-        assertThatThrownBy(() -> Conflicts.requireNoNew(live, read.apply(stored.replace("X-Team", "X-Org")), "main"))
+        StoredMistakes.requireNoNew(live, read.apply(stored.replace("1/s", "2/s")), "main");
+        assertThatThrownBy(
+                        () -> StoredMistakes.requireNoNew(live, read.apply(stored.replace("X-Team", "X-Org")), "main"))
                 .hasMessageStartingWith("main:7:")
                 .hasMessageContaining("sets the header X-Org");
     }

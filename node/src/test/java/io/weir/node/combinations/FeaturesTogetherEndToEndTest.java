@@ -3,6 +3,7 @@ package io.weir.node.combinations;
 import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
 import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -571,7 +572,7 @@ class FeaturesTogetherEndToEndTest {
     }
 
     @Test
-    void aRouteThatClientsCanChooseBesideThatOfAPlanGetsAWarning() {
+    void aRouteThatClientsCanChooseBesideThatOfAPlanIsRejected() {
         String document = """
                 policies: [KEYS]
                 routes:
@@ -579,7 +580,7 @@ class FeaturesTogetherEndToEndTest {
                   - { name: shop, match: { path: /shop/** }, policies: [keys], to: app }
                 plans: [{ name: gold, routes: [%s], quota: { requests: 5, per: year } }]
                 """;
-        assertThat(configure(document.formatted("shop"))).contains("testers", "avoid its plans with their limits");
+        assertThatThrownBy(() -> configure(document.formatted("shop"))).hasMessageContaining("the same plans as route");
         assertThat(configure(document.formatted("shop, testers"))).doesNotContain("testers");
     }
 

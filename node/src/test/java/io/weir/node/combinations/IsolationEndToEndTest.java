@@ -397,7 +397,7 @@ class IsolationEndToEndTest {
     }
 
     @Test
-    void aWayAroundAGuardOrAPriceGetsAWarning() {
+    void aWayAroundAGuardOrAPriceIsRejectedAndOneAroundALimitGetsAWarning() {
         String routes = """
             routes:
               - { name: guarded, match: { path: /o/v2/** }, policies: [key, guard], to: app }
@@ -427,6 +427,12 @@ class IsolationEndToEndTest {
             HttpResponse<String> change =
                     gateway.cluster.tryPut(0, gateway.document("", "  - { name: guard, " + guard + " }\n" + text));
             String report = change.body();
+            if (!guard.startsWith("request-limits")) {
+                if (change.statusCode() == 200 || !report.contains("so clients can avoid")) {
+                    faults.add(way + " around " + guard + " is not rejected");
+                }
+                return;
+            }
             assertThat(change.statusCode()).as(report).isEqualTo(200);
             assertThat(gateway.get("/o/v1/users", "Key: payer").status())
                     .as(report)

@@ -27,6 +27,7 @@ final class PathSpellingsTest {
               - { name: admin, match: { path: "/app/admin/**" }, policies: [in, admins], to: backend }
               - { name: secret, match: { path: /app/secret }, policies: [in, admins], to: backend }
               - { name: item, match: { path: "/app/items/{id}" }, policies: [in, items], to: backend }
+              - { name: rewritten, match: { path: "/i/**" }, respond: { status: 404 } }
               - { name: caret, match: { path: /app/a%%5Eb }, policies: [in, admins], to: backend }
               - { name: app, match: { path: "/app/**" }, to: backend }
               - { name: hidden, match: { path: "/files/hidden/**" }, respond: { status: 404 } }
@@ -41,6 +42,12 @@ final class PathSpellingsTest {
               - { name: suite, match: { path: /rooms/suite }, policies: [in], to: backend }
               - { name: club, match: { path: "/club/**" }, policies: [in, customers], to: backend }
               - { name: staff, match: { path: "/club/staff/**" }, policies: [in], to: backend }
+              - { name: except, match: { path: "/n/**", not: [{ path: /n/admin/** }, { path: /n/Secret }] }, to: backend }
+              - { name: folder, match: { path: "/f/**", not: { path: /f } }, to: backend }
+              - { name: except-strict, match: { path: "/ns/**", not: { path: /ns/admin/** } }, to: strict }
+              - { name: ruled, match: { path: "/e/**" }, policies: [not-admin], to: backend }
+              - { name: ruled-strict, match: { path: "/es/**" }, policies: [not-admin], to: strict }
+              - { name: listed, match: { path: "/l/**" }, policies: [listed], to: backend }
             plans: [{ name: free, routes: [orders, suite] }]
             apis:
               - name: shop
@@ -53,6 +60,8 @@ final class PathSpellingsTest {
               - { name: in, authenticate: { any-of: [{ api-key: { header: X-Api-Key } }] } }
               - { name: elsewhere, authenticate: { any-of: [{ api-key: { header: X-Other-Key } }] } }
               - { name: items, rewrite: { request: { path: "/i/{path.id}" } } }
+              - { name: not-admin, authorize: { cel: "!request.path.contains('/admin/') && request.path != '/e/Secret'" } }
+              - { name: listed, authorize: { cel: "request.path.startsWith('/l/API/') || request.path == '/l/health'" } }
               - { name: admins, authorize: { group: admins } }
               - { name: customers, authorize: { group: portal } }
             consumers:
@@ -122,6 +131,22 @@ final class PathSpellingsTest {
                 "/shop/internal/x          |      | 401 | a version in the path",
                 "/shop/Internal/x          |      | 401 | ",
                 "/shop/internal%2Fx        |      | 400 | ",
+                "/n/ADMIN/users            |      | 400 | match.not",
+                "/n/admin%2Fusers          |      | 400 | ",
+                "/n/secret/                |      | 400 | ",
+                "/n/Other/                 |      | /n/Other/ | ",
+                "/f/                       |      | /f/ | ",
+                "/ns/ADMIN/x               |      | /ns/ADMIN/x | ",
+                "/e/ADMIN/users            |      | 403 | an expression",
+                "/e/admin%2Fusers          |      | 403 | ",
+                "/e/admin;v=1/users        |      | 403 | ",
+                "/e/admin                  |      | 403 | ",
+                "/e/secret/                |      | 403 | ",
+                "/e/Other/                 |      | /e/Other/ | ",
+                "/es/ADMIN/x               |      | /es/ADMIN/x | ",
+                "/l/API/Orders/            |      | /l/API/Orders/ | a rule admits its own spelling",
+                "/l/API/                   |      | /l/API/ | ",
+                "/l/health                 |      | /l/health | ",
                 "/strict/ADMIN/x           |      | /strict/ADMIN/x | the backends tell these paths apart",
                 "/strict/admin%2Fx         |      | /strict/admin%2Fx | ",
                 "/strict/admin;x/y         |      | /strict/admin;x/y | ",

@@ -44,6 +44,7 @@ final class PathsAsSentTest {
             policies:
               - { name: closed, address: { allow: [192.0.2.1] } }
               - { name: by-path, authorize: { cel: "request.path.startsWith('/ruled/open/')" } }
+              - { name: open, authorize: { anyone: true } }
               - { name: moved, rewrite: { request: { path: "/new/{path.**}" } } }
               - { name: stored, cache: {} }
             routes:
@@ -56,7 +57,7 @@ final class PathsAsSentTest {
               - { name: u-keys, match: { path: "/u/{user}/keys" }, policies: [closed], to: store }
               - { name: item, match: { path: "/item/{id}" }, to: store }
               - { name: literal, match: { path: "/literal/**" }, to: literal }
-              - { name: stripped, match: { path: "/s/**" }, path-rewrite: { strip-prefix: /s }, to: store }
+              - { name: stripped, match: { path: "/s/**" }, policies: [open], path-rewrite: { strip-prefix: /s }, to: store }
               - { name: ruled, match: { path: "/ruled/**" }, policies: [by-path], to: store }
               - { name: moved, match: { path: "/moved/**" }, policies: [moved], to: store }
               - { name: mixed, match: { path: "/mixed/**" }, to: [{ upstream: store }, { upstream: app }] }

@@ -30,6 +30,7 @@ class RouteConditionsTest {
     policies:
       - { name: nobody, address: { deny: [0.0.0.0/0] } }
       - { name: cached, cache: {} }
+      - { name: open, authorize: { anyone: true } }
       - { name: url, rewrite: { request: { headers: { set: { X-A: "{request.scheme} {request.authority} {request.port} {request.uri} {request.query|-}" } } } } }
       - name: mapped
         rewrite:
@@ -70,7 +71,7 @@ class RouteConditionsTest {
       - { name: anyone, match: { path: /anyone }, policies: [anyone], to: b }
       - name: split
         match: { path: /split/** }
-        policies: [cached]
+        policies: [cached, open]
         request-headers: { set: { X-A: route } }
         response-headers: { set: { X-B: route } }
         to:

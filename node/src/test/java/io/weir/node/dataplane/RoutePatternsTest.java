@@ -25,6 +25,7 @@ class RoutePatternsTest {
     upstreams: [{ name: b, endpoints: ["BACKEND"] }]
     policies:
       - { name: nobody, address: { deny: [0.0.0.0/0] } }
+      - { name: open, authorize: { anyone: true } }
       - { name: group, rewrite: { request: { path: "/got/{match.1}" } } }
       - { name: named, rewrite: { request: { query: { set: { id: "{match.id}", t: "{match.2}" } } } } }
       - { name: rest, rewrite: { request: { path: "/got/{path.**}" } } }
@@ -54,7 +55,7 @@ class RoutePatternsTest {
       - { name: secret, match: { path: { regex: '^/app/(Secret|dir/|a%40b|%C3%84|k/\\d)$' } }, policies: [nobody], to: b }
       - { name: exception, match: { path: /app/k/0/** }, to: b }
       - { name: base, match: { hosts: [base] }, rewrite: { prefix: /, replacement: /base }, to: b }
-      - { name: strip, match: { path: /strip/** }, rewrite: { strip-prefix: /strip }, to: b }
+      - { name: strip, match: { path: /strip/** }, policies: [open], rewrite: { strip-prefix: /strip }, to: b }
       - { name: rest, match: { path: /rest/** }, policies: [rest, cached], to: b }
       - { name: r1, match: { path: { regex: '^/r1(.*)' } }, redirect: { location: "/{match.1}?{query}" } }
       - { name: r2, match: { path: { regex: '^/r2(.*)' } }, redirect: { location: "https://n.test{match.1}?a=1&{query}" } }

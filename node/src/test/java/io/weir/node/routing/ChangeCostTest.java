@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.management.ThreadMXBean;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
-import io.weir.config.parse.Conflicts;
 import io.weir.config.parse.RevisionReader;
+import io.weir.config.parse.StoredMistakes;
 import io.weir.config.parse.Warnings;
 import io.weir.node.state.Compilation;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
@@ -135,7 +135,7 @@ class ChangeCostTest {
             text += ROUTE.formatted("new" + change, 0);
             long before = threads.getCurrentThreadAllocatedBytes();
             GatewayConfig next = reader.read(text, "test.yaml", live.document()).orThrow();
-            Conflicts.requireNoNew(live.document(), new Configuration(text, next), "test.yaml");
+            StoredMistakes.requireNoNew(live.document(), new Configuration(text, next), "test.yaml");
             Snapshot compiled = compiler.compile(live.revision() + 1, "", next);
             FormerRouteTable.after(FormerRoutes.NONE, live, compiled, 0);
             assertThat(Warnings.of(next)).isEmpty();

@@ -70,6 +70,17 @@ public interface PolicyModule extends PolicyKind.Provider {
             return compile.get();
         }
 
+        /**
+         * Reports that a policy cannot keep its promise, for a reason that only its files show. A change that gives it to a route is
+         * rejected. In a stored revision, its routes respond with 503, and {@code weir status} shows both texts. Call it in every
+         * compilation, so outside of {@link #compiled}, and still return a filter.
+         *
+         * @param remedy what the configuration needs, worded to follow "expected"
+         */
+        default void closeRoutes(Policy policy, String reason, String remedy) {
+            throw new StagingException(reason + " (expected " + remedy + ")");
+        }
+
         /** Long work calls this between its steps. It throws if the revision is no longer wanted. */
         default void checkCancelled() {}
 

@@ -27,7 +27,7 @@ public record StatusReport(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> notes) {
     /**
      * @param severity {@code critical} or {@code warning}
-     * @param kind {@code upstream}, {@code endpoint}, {@code revision}, {@code node}, {@code zone}, {@code region}, {@code certificate}, {@code alert}, {@code confirmation}, {@code rollout}, {@code budget}, {@code model}, {@code plan} or {@code error}
+     * @param kind {@code upstream}, {@code endpoint}, {@code revision}, {@code route}, {@code node}, {@code zone}, {@code region}, {@code certificate}, {@code alert}, {@code confirmation}, {@code rollout}, {@code budget}, {@code model}, {@code plan} or {@code error}
      * @param name of the object; for an error, of its route
      * @param text {@code STATE} or {@code STATE: REASON}, worded to follow the name
      * @param since RFC 3339; empty if unknown

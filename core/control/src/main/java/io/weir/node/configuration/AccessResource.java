@@ -1,7 +1,7 @@
 package io.weir.node.configuration;
 
 import io.weir.config.access.Access;
-import io.weir.config.access.Bypasses;
+import io.weir.config.access.Aliases;
 import io.weir.config.access.Caller;
 import io.weir.config.access.Grant;
 import io.weir.config.change.RestoredAccess;
@@ -111,10 +111,10 @@ public final class AccessResource implements AdminExtension {
     /** The ways into the other routes through which the backends of these get the same requests. */
     private static List<AccessReport.Entry> throughOthers(
             Access access, List<RouteDescription> routes, Optional<Caller> caller) {
-        Bypasses bypasses = new Bypasses(access);
+        Aliases aliases = new Aliases(access);
         List<AccessReport.Entry> entries = new ArrayList<>();
         for (RouteDescription route : routes) {
-            for (RouteDescription other : bypasses.leadingTo(route)) {
+            for (RouteDescription other : aliases.leadingTo(route)) {
                 if (routes.contains(other)) {
                     continue;
                 }

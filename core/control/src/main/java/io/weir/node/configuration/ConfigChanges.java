@@ -11,11 +11,11 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.Configuration;
-import io.weir.config.parse.Conflicts;
 import io.weir.config.parse.HiddenValues;
 import io.weir.config.parse.ParseResult.InvalidTextException;
 import io.weir.config.parse.Parts;
 import io.weir.config.parse.Parts.Pending;
+import io.weir.config.parse.StoredMistakes;
 import io.weir.config.parse.UnknownNames;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminRequest;
@@ -355,7 +355,7 @@ public final class ConfigChanges {
         }
         Configuration next = validate(options.caller(), base, after);
         if (!first.change.restores()) {
-            Conflicts.requireNoNew(base.document(), next, Parts.MAIN);
+            StoredMistakes.requireNoNew(base.document(), next, Parts.MAIN);
             ConsumerMove.requireNoConflict(ports.consumers().consumers(), base.document(), next.document());
         }
         if (options.noNewAccess()) {

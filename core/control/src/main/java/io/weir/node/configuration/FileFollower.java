@@ -2,8 +2,8 @@ package io.weir.node.configuration;
 
 import io.weir.config.formation.NodeSettings.DocumentMode;
 import io.weir.config.parse.Configuration;
-import io.weir.config.parse.Conflicts;
 import io.weir.config.parse.Parts;
+import io.weir.config.parse.StoredMistakes;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.node.configuration.StartFile.Reading;
@@ -162,7 +162,7 @@ final class FileFollower {
         boolean isAutomatic =
                 live.revision() == 0 || mode == DocumentMode.ALWAYS || mode == DocumentMode.RESTART && isUntouched;
         if (isAutomatic && base.get().equals(replaced)) {
-            Conflicts.requireNoNew(live.document(), wanted, path.toString());
+            StoredMistakes.requireNoNew(live.document(), wanted, path.toString());
             if (!waitsForWriter(reading, live, wanted)) {
                 apply(reading, live, wanted);
             }

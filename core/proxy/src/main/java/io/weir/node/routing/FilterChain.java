@@ -2,6 +2,7 @@ package io.weir.node.routing;
 
 import io.weir.config.access.SharedCounts;
 import io.weir.config.model.Api.Adaptation;
+import io.weir.config.model.ClosedRoute;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Geo;
@@ -68,6 +69,9 @@ final class FilterChain implements CoreModule.CoreGateway {
     private final Map<List<String>, PolicySet> sets = new HashMap<>();
 
     private final Map<List<Filter>, Filter[]> chains = new HashMap<>();
+    /** By the name of the policy. */
+    private final Map<String, ClosedRoute> unsafe = new HashMap<>();
+
     private final FilterFactories factories = new FilterFactories();
     private final GatewayConfig document;
     private final CompilerPorts ports;
@@ -178,6 +182,25 @@ final class FilterChain implements CoreModule.CoreGateway {
     @Override
     public void checkCancelled() {
         compilation.checkCancelled();
+    }
+
+    @Override
+    public void closeRoutes(Policy policy, String reason, String remedy) {
+        unsafe.putIfAbsent(policy.name(), new ClosedRoute("policy " + policy.name() + ": " + reason, remedy));
+    }
+
+    /** By name. Call after all filters are made. */
+    Map<String, ClosedRoute> closedRoutes() {
+        if (unsafe.isEmpty()) {
+            return document.closed();
+        }
+        Map<String, ClosedRoute> closed = new HashMap<>(document.closed());
+        for (RouteDescription route : RouteDescription.of(document)) {
+            route.allPolicies().stream()
+                    .flatMap(policy -> Stream.ofNullable(unsafe.get(policy.name())))
+                    .forEach(why -> closed.putIfAbsent(route.name(), why));
+        }
+        return Map.copyOf(closed);
     }
 
     CompiledCache.Use compiled() {

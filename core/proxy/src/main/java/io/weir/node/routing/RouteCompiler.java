@@ -2,7 +2,9 @@ package io.weir.node.routing;
 
 import io.weir.config.change.ChangedRange;
 import io.weir.config.change.Survivors;
+import io.weir.config.controller.Controller;
 import io.weir.config.model.Api;
+import io.weir.config.model.ClosedRoute;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.HeaderEditMerger;
@@ -27,6 +29,7 @@ import io.weir.node.routing.decide.RouteTable.RouteSpec;
 import io.weir.node.routing.decide.SentPathGuards;
 import io.weir.node.routing.decide.VersionSelector;
 import io.weir.node.state.CoreModule.SideRoute;
+import io.weir.node.state.DenyFilter;
 import io.weir.node.state.KeyReader;
 import io.weir.node.state.ListenerGuard;
 import io.weir.node.state.RoutePlan;
@@ -48,7 +51,6 @@ import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -69,6 +71,9 @@ final class RouteCompiler {
     private static final Filter NO_TRACE = exchange -> exchange.head().method() == Method.TRACE
             ? exchange.deny(UpstreamCredentials.TRACE_DENIED)
             : Filter.Outcome.CONTINUE;
+
+    private static final Filter CLOSED = new DenyFilter(Problem.of(503, "route-closed", "Route closed")
+            .withDetail("The operator has to complete the configuration of this route."));
 
     private final GatewayConfig document;
     private final boolean hasPortal;
@@ -145,6 +150,8 @@ final class RouteCompiler {
                         .toList());
         plans.replaceAll(this::withSecrets);
         plans.replaceAll(SignedBodyFilter::addTo);
+        Map<String, ClosedRoute> closed = chain.closedRoutes();
+        plans.replaceAll(plan -> closed.containsKey(plan.name()) ? close(plan) : plan);
         Lookup lookup = previous == null
                 ? Lookup.of(specs, RouteTable.of(specs), guarded)
                 : previous.lookup.with(specs, guarded);
@@ -155,6 +162,7 @@ final class RouteCompiler {
                 new SentPathGuards(lookup.specs, lookup.guarded, asSent),
                 plans,
                 splits,
+                closed,
                 ambiguousPath(),
                 chain.listenerPages(),
                 chain.listenerGuard(),
@@ -183,6 +191,14 @@ final class RouteCompiler {
                             UpstreamPlan now = upstreams.get(upstream.name());
                             return now == null || now.model().paths().equals(upstream.paths());
                         });
+    }
+
+    /** It keeps its error pages. */
+    private static RoutePlan close(RoutePlan plan) {
+        return plan.with(
+                Stream.concat(Stream.of(plan.decided().filters()), Stream.of(CLOSED))
+                        .toArray(Filter[]::new),
+                plan.edits());
     }
 
     private RoutePlan withSecrets(RoutePlan plan) {
@@ -316,10 +332,9 @@ final class RouteCompiler {
             guarded.add(GuardedRoute.forwarding(
                             chain.guards(route.policies()),
                             chain.opens(route.policies()),
-                            EnumSet.allOf(PathHandling.Aspect.class).stream()
-                                    .filter(aspect -> PathHandling.NONE.mayIgnore(
-                                            aspect, document.defaults().paths()))
-                                    .collect(Collectors.toSet()))
+                            PathHandling.ignored(
+                                    Stream.of(PathHandling.NONE),
+                                    document.defaults().paths()))
                     .withCustomers(described, hasPortal));
         } else {
             guard(described, route.action());
@@ -508,15 +523,9 @@ final class RouteCompiler {
 
     /** The path differences that the backends may ignore. */
     private Set<PathHandling.Aspect> ignored(RouteDescription route, Action.Forward forward) {
-        Set<PathHandling.Aspect> ignored = EnumSet.noneOf(PathHandling.Aspect.class);
-        backends(route, forward).forEach(upstream -> {
-            for (PathHandling.Aspect aspect : PathHandling.Aspect.values()) {
-                if (upstream.paths().mayIgnore(aspect, document.defaults().paths())) {
-                    ignored.add(aspect);
-                }
-            }
-        });
-        return ignored;
+        return PathHandling.ignored(
+                backends(route, forward).map(Upstream::paths),
+                document.defaults().paths());
     }
 
     private UpstreamPlan upstream(String name) {
@@ -564,6 +573,7 @@ final class RouteCompiler {
         private final RouteTable table;
         private final PathGuards guards;
         private final SentPathGuards sentPaths;
+ private final FileGuards files;
         private final RoutePlan[] plans;
 
         /** Indexed like {@link #plans}; null if no route has branches. */
@@ -573,6 +583,7 @@ final class RouteCompiler {
         @SuppressWarnings("UnusedVariable")
         private final CompiledCache.Use compiled;
 
+        private final Map<String, ClosedRoute> closed;
         private final RoutePlan ambiguousPath;
         private final Routing.@Nullable ErrorPages listenerPages;
         private final @Nullable ListenerGuard listenerGuard;
@@ -584,6 +595,7 @@ final class RouteCompiler {
                 SentPathGuards sentPaths,
                 List<RoutePlan> plans,
                 Map<Integer, SplitPlan> splits,
+                Map<String, ClosedRoute> closed,
                 RoutePlan ambiguousPath,
                 Routing.@Nullable ErrorPages listenerPages,
                 @Nullable ListenerGuard listenerGuard,
@@ -601,6 +613,8 @@ final class RouteCompiler {
             this.sentPaths = sentPaths;
             this.plans = plans.toArray(RoutePlan[]::new);
             this.splits = splits.isEmpty() ? null : SplitPlan.byPlan(splits.values(), plans.size());
+            this.closed = closed;
+ this.files = new FileGuards(document, lookup.guards, lookup.guarded, plans);
             this.ambiguousPath = ambiguousPath;
             this.listenerPages = listenerPages;
             this.listenerGuard = listenerGuard;
@@ -666,13 +680,24 @@ final class RouteCompiler {
                     .collect(Collectors.toSet());
         }
 
+        @Override
+        public Map<String, ClosedRoute> closed() {
+            return closed;
+        }
+
+        @Override
+        public boolean guardsFile(RoutePlan route, String path, RequestHead head) {
+            return files.isGuarded(route.id(), path, head);
+        }
+
         private @Nullable RoutePlan find(RequestHead head, RouteMatch match) {
             int written = table.match(head, match);
             if (written == RouteTable.NONE) {
                 return null;
             }
             int route = guards.check(written, head, match);
-            if (route == PathGuards.AMBIGUOUS) {
+            // The APIs of Kubernetes do not let a rule take other spellings of its path.
+            if (route == PathGuards.AMBIGUOUS || route != written && Controller.hasNamed(plans[route].name())) {
                 return ambiguousPath;
             }
             if (sentPaths.appliesTo(route, head)) {

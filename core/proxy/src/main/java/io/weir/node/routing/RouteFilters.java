@@ -1,7 +1,10 @@
 package io.weir.node.routing;
 
+import io.weir.config.model.PathHandling;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RouteDescription;
+import io.weir.config.model.Upstream;
+import io.weir.node.routing.decide.PathReadings;
 import io.weir.node.state.CoreModule;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.RouteRules;
@@ -95,6 +98,24 @@ final class RouteFilters implements CoreModule.CoreRoute {
     @Override
     public byte[] key() {
         return description().name().getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public PathReadings pathReadings(List<String> texts) {
+        readMoreThanPolicies = true;
+        List<String> chosen = description.chosenUpstreams();
+        Stream<PathHandling> backends = Stream.concat(
+                Stream.of(targets).map(target -> target.model().paths()),
+                chosen.isEmpty()
+                        ? Stream.empty()
+                        : chain.configuration().upstreams().stream()
+                                .filter(upstream -> chosen.contains(upstream.name()))
+                                .map(Upstream::paths));
+        return PathReadings.of(
+                PathHandling.ignored(
+                        targets.length == 0 ? Stream.of(PathHandling.NONE) : backends,
+                        chain.configuration().defaults().paths()),
+                texts);
     }
 
     @Override

@@ -420,11 +420,19 @@ public final class TestGateway implements AutoCloseable {
     }
 
     /** @param meanwhile runs when the routes are live and the listeners are not yet */
-    public synchronized ListenerSet.Staged stage(String document, Runnable meanwhile) {
+    public ListenerSet.Staged stage(String document, Runnable meanwhile) {
+        return stage(ConfigReader.read(document, "test.yaml").orThrow(), meanwhile);
+    }
+
+    /** Makes a document live as a stored revision, which may have mistakes. */
+    public void restore(String document) {
+        stage(ConfigReader.readTolerantly(document, "test.yaml").orThrow(), () -> {})
+                .activate();
+    }
+
+    private synchronized ListenerSet.Staged stage(GatewayConfig read, Runnable meanwhile) {
         // As on a node, whose compiler reuses what it knows of unchanged items.
-        GatewayConfig next = SharedItems.of(
-                snapshots().current().document(),
-                ConfigReader.read(document, "test.yaml").orThrow());
+        GatewayConfig next = SharedItems.of(snapshots().current().document(), read);
         Snapshot snapshot = filtered(compiler.compile(++revision, "", next));
         ListenerSet.Staged sockets = plane.stage(snapshot);
         return new ListenerSet.Staged() {

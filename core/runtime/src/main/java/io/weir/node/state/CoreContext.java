@@ -177,6 +177,11 @@ public interface CoreContext extends FilterContext {
         return null;
     }
 
+    /** See {@link Routing#guardsFile}. Allocates. */
+    default boolean guardsFile(String path) {
+        return false;
+    }
+
     /** As in the access log, such as {@code h2}. */
     default String protocol() {
         return "http/1.1";

@@ -13,6 +13,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.Stage;
+import io.weir.protocol.http.RequestHead;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -151,6 +152,13 @@ public interface CoreModule extends PolicyModule {
         List<String> hosts();
 
         UpstreamPlan[] targets();
+
+        /**
+         * Finds the other paths that its backends could take that of a request for. Results that do the same are equal.
+         *
+         * @param texts those that a rule compares paths with. The paths are spelled like them
+         */
+        Function<RequestHead, List<String>> pathReadings(List<String> texts);
 
         /** The value of the key {@code route}. */
         byte[] key();

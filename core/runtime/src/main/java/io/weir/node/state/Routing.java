@@ -1,5 +1,6 @@
 package io.weir.node.state;
 
+import io.weir.config.model.ClosedRoute;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
@@ -8,6 +9,7 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +59,16 @@ public interface Routing {
     interface Sessions {
         /** Whether it has a valid session cookie of this upstream. */
         boolean hasCookieOf(UpstreamPlan upstream);
+    }
+
+    /** The routes that the configuration or the files of their policies show to be unsafe, by name. */
+    default Map<String, ClosedRoute> closed() {
+        return Map.of();
+    }
+
+    /** Whether the request would meet a guard that its route lacks, if it asked for a file by this other path. */
+    default boolean guardsFile(RoutePlan route, String path, RequestHead head) {
+        return false;
     }
 
     /** The names of all plans. */

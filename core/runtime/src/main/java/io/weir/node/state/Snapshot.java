@@ -1,5 +1,6 @@
 package io.weir.node.state;
 
+import io.weir.policy.api.StagingException;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.node.state.RoutePlan.WeightedTargets;
@@ -57,6 +58,20 @@ public record Snapshot(
         listeners = List.copyOf(listeners);
         upstreams = Map.copyOf(upstreams);
         tcp = Map.copyOf(tcp);
+    }
+
+    /**
+     * The proposer of a change checks its text; only a compilation shows what is wrong with its files.
+     *
+     * @throws StagingException if a file closes a route that is not closed in {@code live}
+     */
+    public Snapshot requireNoNewClosedRoute(Snapshot live) {
+        routing.closed().forEach((route, why) -> {
+            if (!live.routing.closed().containsKey(route) && !document.closed().containsKey(route)) {
+                throw new StagingException(why.toString());
+            }
+        });
+        return this;
     }
 
     /**

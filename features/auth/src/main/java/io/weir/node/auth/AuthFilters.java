@@ -19,6 +19,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.RequestHead;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -41,8 +42,8 @@ public final class AuthFilters {
     /** Shared, because an expression takes milliseconds to compile. */
     private final Map<String, AccessCondition> decisions = new HashMap<>();
 
-    /** By the names of the rule and of the policy that identifies the caller. */
-    private final Map<List<String>, AuthorizeFilter> authorize = new HashMap<>();
+    /** By the names of the rule and of the policy that identifies the caller, and by the readings of paths. */
+    private final Map<List<?>, AuthorizeFilter> authorize = new HashMap<>();
 
     private final Map<Set<String>, Optional<Filter>> withholding = new HashMap<>();
     private final Map<Set<String>, Optional<Filter>> referers = new HashMap<>();
@@ -156,10 +157,16 @@ public final class AuthFilters {
                         List.of(policy.rule()),
                         () -> AccessCondition.of(policy.rule())));
         Optional<Policy.Authenticate> who = gateway.firstPolicy(route.policies(), Policy.Authenticate.class);
+        Optional<Function<RequestHead, List<String>>> readings =
+                policy.rule().pathTexts().map(route::pathReadings);
         return authorize.computeIfAbsent(
-                List.of(policy.name(), who.map(Policy::name).orElse("")),
+                List.of(policy.name(), who.map(Policy::name).orElse(""), readings),
                 name -> new AuthorizeFilter(
-                        decision, who.map(this::authenticator), identityFields(route.policies()), denial(policy)));
+                        decision,
+                        who.map(this::authenticator),
+                        identityFields(route.policies()),
+                        denial(policy),
+                        readings));
     }
 
     private Function<FilterContext, Problem> denial(Policy.Authorize policy) {

@@ -6,6 +6,7 @@ import io.weir.config.change.RestoredAccess;
 import io.weir.config.expression.Variables;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.AccessRule;
+import io.weir.config.model.ClosedRoute;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RouteDescription;
@@ -38,6 +39,7 @@ import io.weir.node.usage.NameCheck;
 import io.weir.policy.api.Stage;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -57,8 +59,13 @@ public final class AuthModule implements NodeModule {
 
     @Override
     public List<String> warnings(GatewayConfig config, List<RouteDescription> routes) {
-        return Stream.concat(Bypasses.warnings(config, routes).stream(), Access.warnings(config).stream())
+        return Stream.concat(Bypasses.warnings(config).stream(), Access.warnings(config).stream())
                 .toList();
+    }
+
+    @Override
+    public Map<String, ClosedRoute> closedRoutes(GatewayConfig config) {
+        return Bypasses.closedRoutes(config);
     }
 
     private static Stage stageOf(Policy.Authorize policy) {

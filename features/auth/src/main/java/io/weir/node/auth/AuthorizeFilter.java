@@ -46,21 +46,27 @@ public final class AuthorizeFilter implements Filter {
     private final Set<String> challenges;
     private final HeaderName[] hidden;
     private final Function<FilterContext, Problem> denial;
+    private final @Nullable Function<RequestHead, List<String>> readings;
 
     /**
      * @param authenticate the route's authentication filter
      * @param hidden identity headers, which rules must not see
      */
     public AuthorizeFilter(AccessCondition decision, Optional<AuthenticateFilter> authenticate, HeaderName[] hidden) {
-        this(decision, authenticate, hidden, exchange -> FORBIDDEN);
+        this(decision, authenticate, hidden, exchange -> FORBIDDEN, Optional.empty());
     }
 
-    /** @param denial makes the 403 */
+    /**
+     * @param denial makes the 403
+     * @param readings finds the other paths that the rule must admit too; empty if it does not read the path
+     */
     AuthorizeFilter(
             AccessCondition decision,
             Optional<AuthenticateFilter> authenticate,
             HeaderName[] hidden,
-            Function<FilterContext, Problem> denial) {
+            Function<FilterContext, Problem> denial,
+            Optional<Function<RequestHead, List<String>>> readings) {
+        this.readings = readings.orElse(null);
         this.denial = denial;
         this.decision = decision;
         this.hidden = hidden;
@@ -72,6 +78,13 @@ public final class AuthorizeFilter implements Filter {
     public Outcome onRequest(FilterContext exchange) {
         RequestSubject subject = new RequestSubject(exchange, exchange.identity(), hidden);
         Ternary truth = decision.evaluate(subject);
+        if (truth == Ternary.YES && readings != null) {
+            List<String> paths = readings.apply(exchange.head());
+            for (int i = 0; i < paths.size() && truth == Ternary.YES; i++) {
+                subject.path = paths.get(i);
+                truth = decision.evaluate(subject);
+            }
+        }
         if (truth == Ternary.YES) {
             return Outcome.CONTINUE;
         }
@@ -142,6 +155,8 @@ public final class AuthorizeFilter implements Filter {
 
         /** A call that is judged in place of the request's own. */
         private @Nullable McpCall assumed;
+        /** The same for a path. */
+        private @Nullable String path;
 
         /** @param hidden identity headers, which rules must not see */
         RequestSubject(FilterContext exchange, @Nullable Identity identity, HeaderName[] hidden) {
@@ -152,7 +167,9 @@ public final class AuthorizeFilter implements Filter {
 
         /** The same request without an identity. */
         RequestSubject withoutCaller() {
-            return new RequestSubject(exchange, null, hidden);
+            RequestSubject other = new RequestSubject(exchange, null, hidden);
+            other.path = path;
+            return other;
         }
 
         @Override
@@ -245,7 +262,7 @@ public final class AuthorizeFilter implements Filter {
             return switch (variable) {
                 case Variables.METHOD -> method();
                 case Variables.HOST -> head.text(head.hostStart(), head.hostEnd());
-                case Variables.PATH -> head.text(head.pathStart(), head.pathEnd());
+                case Variables.PATH -> path != null ? path : head.text(head.pathStart(), head.pathEnd());
                 case Variables.HEADERS -> new RequestHeaderMap(exchange.current(), hidden);
                 case Variables.SECURE -> exchange.isSecure();
                 case Variables.ROUTE -> exchange.route().name();

@@ -1,5 +1,7 @@
 package io.weir.node.files;
 
+import io.weir.node.files.decide.FilePaths;
+import io.weir.node.state.CoreContext;
 import io.weir.node.state.UnservedFiles;
 import io.weir.config.model.ContentCoding;
 import io.weir.config.model.Route.Action;
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class FilesFilter implements Filter {
     private static final HeaderName ACCEPT_ENCODING = HeaderName.of("accept-encoding");
     private static final Problem BUSY = Problem.of(503, "disk-busy", "Too many requests wait for the disk");
+    private static final Problem GUARDED = Problem.of(400, "ambiguous-path", "Ambiguous path")
+            .withDetail("This path leads to a file whose own path has stricter policies.");
+
     private static final int THREADS = Math.max(4, Parallelism.ofProcess().cores());
 
     /** Not the workers of policies, because a disk can hang. Each transfer has one task at most. */
@@ -124,13 +129,21 @@ public final class FilesFilter implements Filter {
         }
         FileHead.Response response = file.head().respond(exchange.head(), isGet(exchange));
         FileBody body = new FileBody(file.content(), response.start(), isGet(exchange) ? response.length() : 0, DISK);
-        exchange.response().serve(new StreamingResponse(response.head(), body));
-        exchange.resume(Outcome.RESPONDED);
+        if (isGuarded(exchange, file.head())) {
+            exchange.resume(exchange.deny(GUARDED));
+        } else {
+            exchange.response().serve(new StreamingResponse(response.head(), body));
+            exchange.resume(Outcome.RESPONDED);
+        }
         body.closeIfUnused();
     }
 
     private Outcome respond(FilterContext exchange, Found found) {
         if (found instanceof Found.InMemory file) {
+            if (isGuarded(exchange, file.head())) {
+                file.content().release();
+                return exchange.deny(GUARDED);
+            }
             FileHead.Response response = file.head().respond(exchange.head(), isGet(exchange));
             long length = isGet(exchange) ? response.length() : 0;
             exchange.response().serve(new ServedResponse(response.head(), file.content(), response.start(), length));
@@ -146,6 +159,17 @@ public final class FilesFilter implements Filter {
             exchange.log().blame(Blame.GATEWAY);
         }
         return missing == null ? Outcome.CONTINUE : exchange.deny(missing);
+    }
+
+    /** An index, a suffix, a fallback or a sibling must not lead around the guard of a file. */
+    private static boolean isGuarded(FilterContext exchange, FileHead file) {
+        if (file.otherPaths().isEmpty()) {
+            return false;
+        }
+        String sent = exchange.head().text(exchange.head().pathStart(), exchange.head().pathEnd());
+        return file.otherPaths().stream()
+                .flatMap(path -> FilePaths.asSent(path, sent, exchange.request().path()).stream())
+                .anyMatch(CoreContext.of(exchange)::guardsFile);
     }
 
     /** Relative links in the index need the slash. */

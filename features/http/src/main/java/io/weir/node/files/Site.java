@@ -1,5 +1,7 @@
 package io.weir.node.files;
 
+import java.nio.charset.StandardCharsets;
+import io.weir.protocol.http.Octets;
 import io.weir.node.state.UnservedFiles;
 import io.weir.config.model.ContentCoding;
 import io.weir.config.model.FileTypes;
@@ -173,16 +175,17 @@ final class Site {
         for (ContentCoding coding : settings.precompressed() ? key.codings() : List.<ContentCoding>of()) {
             RootFolder.Entry sibling = folder.file(with(choice.name, SIBLINGS.getOrDefault(coding, "")));
             if (sibling != null && sibling.modifiedMillis() >= choice.file.modifiedMillis() - SIBLING_SLACK_MILLIS) {
-                FileHead.Description coded = new FileHead.Description(type, coding.token(), true, choice.cacheControl);
-                return read(folder, sibling, coded, key);
+                FileHead.Description coded = new FileHead.Description(type, coding.token(), true, choice.cacheControl,
+ otherPaths(key, choice.name, with(choice.name, SIBLINGS.getOrDefault(coding, ""))));
+ return read(folder, sibling, coded, key);
             }
         }
         long size = choice.file.attributes().size();
         boolean compressible = compress != null && size <= MAX_COMPRESSED && compress.compresses(type, size);
         if (compress != null && compressible) {
             for (ContentCoding coding : key.codings()) {
-                FileHead.Description coded = new FileHead.Description(type, coding.token(), true, choice.cacheControl);
-                Found compressed = compress.codings().contains(coding)
+                FileHead.Description coded = new FileHead.Description(type, coding.token(), true, choice.cacheControl, otherPaths(key, choice.name, choice.name));
+ Found compressed = compress.codings().contains(coding)
                         ? inMemory(folder, choice.file, coded, key, compress.compressing(coding))
                         : null;
                 if (compressed != null) {
@@ -191,7 +194,35 @@ final class Site {
             }
         }
         boolean varies = compressible || settings.precompressed();
-        return read(folder, choice.file, new FileHead.Description(type, "", varies, choice.cacheControl), key);
+        return read(folder, choice.file, new FileHead.Description(type, "", varies, choice.cacheControl, otherPaths(key, choice.name, choice.name)), key);
+    }
+
+    /** @param sent the file itself, or its sibling */
+    private List<String> otherPaths(FileCache.Key key, List<String> name, List<String> sent) {
+        String own = pathOf(name);
+        String plain = SIBLINGS.values().stream()
+                .filter(suffix -> settings.precompressed() && own.endsWith(suffix))
+                .map(suffix -> own.substring(0, own.length() - suffix.length()))
+                .findFirst()
+                .orElse(own);
+        int last = plain.lastIndexOf('/') + 1;
+        List<String> paths = new ArrayList<>(List.of(own, plain, pathOf(sent)));
+        if (settings.index().contains(plain.substring(last))) {
+            paths.add(plain.substring(0, last));
+        }
+        settings.suffixes().stream().filter(plain::endsWith).forEach(suffix -> paths.add(plain.substring(0, plain.length() - suffix.length())));
+        return paths.stream().distinct().filter(path -> !path.equals(key.path())).toList();
+    }
+
+    private static String pathOf(List<String> name) {
+        StringBuilder path = new StringBuilder();
+        for (String segment : name) {
+            path.append('/');
+            for (byte one : segment.getBytes(StandardCharsets.UTF_8)) {
+                path.append(Octets.isPath(one) && one != '%' ? String.valueOf((char) one) : "%%%02X".formatted(one));
+            }
+        }
+        return path.toString();
     }
 
     private Found read(RootFolder folder, RootFolder.Entry file, FileHead.Description description, FileCache.Key key)

@@ -79,18 +79,18 @@ final class StaticFilesTest {
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:0" }]
                 upstreams: [{ name: app, endpoints: ["127.0.0.1:@APP@"] }]
-                policies: [{ name: small, compress: {} }, { name: manual, rewrite: { request: { path: /docs/ } } }]
+                policies: [{ name: open, authorize: { anyone: true } }, { name: small, compress: {} }, { name: manual, rewrite: { request: { path: /docs/ } } }]
                 routes:
                   - { name: site, files: { root: "@ROOT@", suffixes: .html, types: { glb: model/gltf-binary } } }
                   - { name: private, match: { path: /@private/** }, respond: { status: 403 } }
-                  - { name: spa, match: { path: /spa/** }, path-rewrite: { strip-prefix: /spa }, files: { root: "file:@ROOT@", fallback: /index.html, cache-control: max-age=60 } }
-                  - { name: app, match: { path: /app/** }, path-rewrite: { strip-prefix: /app }, timeouts: { response: 1m }, files: { root: "@ROOT@", index: [], fallback: app } }
+                  - { name: spa, match: { path: /spa/** }, policies: [open], path-rewrite: { strip-prefix: /spa }, files: { root: "file:@ROOT@", fallback: /index.html, cache-control: max-age=60 } }
+                  - { name: app, match: { path: /app/** }, policies: [open], path-rewrite: { strip-prefix: /app }, timeouts: { response: 1m }, files: { root: "@ROOT@", index: [], fallback: app } }
                   - { name: bare, match: { path: /bare/** }, path-rewrite: { prefix: /bare/, replacement: /docs }, files: { root: "@ROOT@" } }
                   - { name: slash, match: { path: /slash/** }, path-rewrite: { prefix: /slash, replacement: /docs/ }, files: { root: "@ROOT@" } }
                   - { name: exact, match: { path: /exact }, policies: [manual], files: { root: "@ROOT@" } }
                   - { name: regex, match: { path: { regex: '^/regex$' } }, policies: [manual], files: { root: "@ROOT@" } }
                   - { name: gone, match: { path: /gone/** }, files: { root: "@ROOT@/missing", fallback: 410 } }
-                  - { name: coded, match: { path: /coded/** }, path-rewrite: { strip-prefix: /coded }, policies: [small], files: { root: "@ROOT@", precompressed: true } }
+                  - { name: coded, match: { path: /coded/** }, path-rewrite: { strip-prefix: /coded }, policies: [small, open], files: { root: "@ROOT@", precompressed: true } }
                   - { name: current, match: { path: /current/** }, path-rewrite: { strip-prefix: /current }, files: { root: "@ROOT@/../current" } }
                 """.replace("@ROOT@", root.toString()).replace("@APP@", String.valueOf(backend.port())));
     }
@@ -422,5 +422,29 @@ final class StaticFilesTest {
         assertThat(get("/app.js", "Range: bytes=4-9223372036854775807").body()).isEqualTo("js");
         assertThat(get("/app.js", "Range: bytes=-99999999999999999999999").status())
                 .isEqualTo(206);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/docs/index.html, /docs/, 400", "/docs/index.html, /docs/index.html, 403", "/docs/index.html, /, 200",
+        "/docs/, /docs/index.html, 400", "/about.html, /about, 400", "/about, /about.html, 400", "/about.html, /app.js, 200",
+        "/index.html, /nothing, 400", "/a.css, /a.css.gz, 400", "/a.css.gz, /a.css, 400"
+    })
+    void aFileMeetsTheGuardOfItsOwnPath(String guarded, String path, int status) {
+        for (String prefix : List.of("", "/site")) {
+            String files = (prefix.isEmpty() ? "" : "path-rewrite: { strip-prefix: /site }, ")
+                    + "files: { root: '" + root + "', suffixes: .html, fallback: /index.html, precompressed: true }";
+            try (TestGateway own = TestGateway.single("""
+                            weir: 1
+                            listeners: [{ name: public, address: "127.0.0.1:0" }]
+                            policies: [{ name: office, address: { allow: [10.0.0.0/8] } }]
+                            routes:
+                              - { name: site, match: { path: %s/** }, %s }
+                              - { name: guarded, match: { path: %1$s%3$s }, policies: [office], %2$s }
+                            """.formatted(prefix, files, guarded));
+                    WireClient client = own.client()) {
+                assertThat(client.get(prefix + path, "Accept-Encoding: gzip\r\n").status()).as(prefix + path).isEqualTo(status);
+            }
+        }
     }
 }

@@ -46,6 +46,7 @@ public final class BudgetModule implements NodeModule {
                         BudgetReader::read,
                         Rule.GUARDS,
                         Rule.ONLY_LIMITS,
+                        Rule.CHARGES,
                         Rule.FOLLOWS_ADAPTATION,
                         Rule.NEEDS_UPSTREAM,
                         Rule.NOT_WITH_GRPC)

@@ -213,6 +213,11 @@ public final class DryRunner {
         }
 
         @Override
+        public boolean guardsFile(RoutePlan route, String path, RequestHead head) {
+            return snapshot.routing().guardsFile(route, path, head);
+        }
+
+        @Override
         public ListenerGuard listenerGuard() {
             return this;
         }

@@ -696,4 +696,9 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
         slots.releaseFrom(failoverSlots);
         exchange.response.startOver(failoverHeaders);
     }
+
+    @Override
+    public boolean guardsFile(String path) {
+        return exchange.snapshot.routing().guardsFile(exchange.route(), path, head());
+    }
 }

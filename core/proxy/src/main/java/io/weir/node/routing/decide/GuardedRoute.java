@@ -33,12 +33,7 @@ public record GuardedRoute(
 
     /** @param ignored path differences that the backends may ignore */
     public static GuardedRoute forwarding(Set<String> guards, Set<String> opens, Set<PathHandling.Aspect> ignored) {
-        return new GuardedRoute(
-                guards,
-                opens,
-                ignored.stream().mapToInt(PathInterpretation::of).reduce(0, (a, b) -> a | b),
-                Set.of(),
-                false);
+        return new GuardedRoute(guards, opens, PathInterpretation.of(ignored), Set.of(), false);
     }
 
     /** For a route to which the gateway responds itself. */
@@ -93,7 +88,7 @@ public record GuardedRoute(
         public static Set<String> of(Collection<Policy> policies, boolean deniesWithoutRule) {
             Set<String> guards = new HashSet<>();
             policies.stream()
-                    .filter(policy -> PolicyKind.of(policy).has(PolicyKind.Rule.GUARDS))
+                    .filter(policy -> PolicyKind.of(policy).has(PolicyKind.Rule.GUARDS) && !policy.declaresOpen())
                     .map(Policy::name)
                     .forEach(guards::add);
             if (deniesWithoutRule && policies.stream().noneMatch(policy -> policy instanceof Policy.Authorize)) {

@@ -1,5 +1,7 @@
 package io.weir.node.routing.decide;
 
+import java.nio.charset.StandardCharsets;
+import java.util.function.IntPredicate;
 import io.weir.config.model.Route.Match;
 import io.weir.node.routing.decide.RouteTable.RouteSpec;
 import io.weir.protocol.http.Captures;
@@ -38,13 +40,18 @@ public final class PathGuards {
     /** The lookup budget per request, in bytes. A path that exceeds it is treated as ambiguous. */
     private static final int MAX_WORK = 32 * 1024;
 
-    private final GuardedRoute[] routes;
+    private final RouteTable table;
+ private final GuardedRoute[] routes;
     /** Routes for which another path interpretation can matter. */
     private final BitSet guarded = new BitSet();
     /** The subset for which it can matter even if the path has no cues. */
     private final BitSet always = new BitSet();
     /** {@link PathInterpretation#cues} of all patterns. */
     private final int patternCues;
+    /** By route, of those that have any. */
+    private final Map<Integer, PathExclusions> exclusions = new HashMap<>();
+
+    private final BitSet excluding = new BitSet();
     /** Keyed by the interpretation bits that change patterns. */
     private final Map<Integer, Forms> forms = new HashMap<>();
 
@@ -53,8 +60,9 @@ public final class PathGuards {
      *
      * @param ties sets of routes whose patterns became equal; the table returns set {@code i} as the route count plus
      *     {@code i}
+     * @param contenders by host, so that thousands of hosts do not slow each other; the key is empty for those with a pattern or no host
      */
-    private record Forms(RouteTable table, List<BitSet> ties, List<Contender> contenders) {}
+    private record Forms(RouteTable table, List<BitSet> ties, Map<String, List<Contender>> contenders) {}
 
     /**
      * A route that is looked up by itself. An expression has no normal form, so in a common table it could hide a stricter
@@ -66,10 +74,12 @@ public final class PathGuards {
     private record Contender(int[] routes, RouteTable written, RouteTable lenient) {}
 
     private PathGuards(RouteTable table, List<RouteSpec> specs, List<GuardedRoute> routes) {
-        this.routes = routes.toArray(GuardedRoute[]::new);
+        this.table = table;
+ this.routes = routes.toArray(GuardedRoute[]::new);
         patternCues = specs.stream()
                 .mapToInt(spec -> PathInterpretation.cues(spec.match()))
                 .reduce(0, (a, b) -> a | b);
+        findExclusions(specs);
         markGuarded(specs);
         if (guarded.isEmpty()) {
             return;
@@ -79,7 +89,7 @@ public final class PathGuards {
         }
         int bits = patternCues & (PathInterpretation.COUNT - 1);
         for (int reading = bits; ; reading = (reading - 1) & bits) {
-            forms.put(reading, patternCues == 0 ? new Forms(table, List.of(), List.of()) : forms(specs, reading));
+            forms.put(reading, patternCues == 0 ? new Forms(table, List.of(), Map.of()) : forms(specs, reading));
             if (reading == 0) {
                 return;
             }
@@ -92,6 +102,23 @@ public final class PathGuards {
      */
     public static PathGuards of(RouteTable table, List<RouteSpec> specs, List<GuardedRoute> routes) {
         return new PathGuards(table, specs, routes);
+    }
+
+    private void findExclusions(List<RouteSpec> specs) {
+        Map<List<?>, PathExclusions> shared = new HashMap<>();
+        for (RouteSpec spec : specs) {
+            if (PathExclusions.applyTo(spec.match()) && routes[spec.route()].hasBackend()) {
+                // A route for /a/** without /a asks for the slash on purpose.
+                List<Match> not = spec.match().extras().not().stream()
+                        .filter(one -> !spec.match().path().equals(one.path() + "/**"))
+                        .toList();
+                int reading = routes[spec.route()].reading();
+                exclusions.put(
+                        spec.route(),
+                        shared.computeIfAbsent(List.of(not, reading), any -> new PathExclusions(not, reading)));
+                excluding.set(spec.route());
+            }
+        }
     }
 
     private void markGuarded(List<RouteSpec> specs) {
@@ -213,14 +240,14 @@ public final class PathGuards {
     }
 
     /** The routes with an expression, and those with an unusual spelling that an expression outranks. */
-    private static List<Contender> contenders(List<RouteSpec> specs, int reading) {
+    private static Map<String, List<Contender>> contenders(List<RouteSpec> specs, int reading) {
         int highest = specs.stream()
                 .map(RouteSpec::match)
                 .filter(match -> match.pathRegex().isPresent())
                 .mapToInt(Match::priority)
                 .max()
                 .orElse(Integer.MIN_VALUE);
-        List<Contender> contenders = new ArrayList<>();
+        Map<String, List<Contender>> contenders = new HashMap<>();
         for (RouteSpec spec : specs) {
             Match match = spec.match();
             if (isAboutSpelling(match)) {
@@ -228,17 +255,24 @@ public final class PathGuards {
             }
             if (match.pathRegex().isPresent() || match.priority() < highest && PathInterpretation.cues(match) != 0) {
                 Match form = match.at(match.hosts(), PathInterpretation.normalize(match.path(), reading));
-                contenders.add(new Contender(
+                Contender contender = new Contender(
                         routesOf(spec).toArray(),
                         RouteTable.of(List.of(spec)),
-                        RouteTable.of(List.of(new RouteSpec(form, spec.route(), spec.versions())), reading)));
+                        RouteTable.of(List.of(new RouteSpec(form, spec.route(), spec.versions())), reading));
+                boolean exact = !match.possibleHosts().isEmpty()
+                        && match.hosts().stream().noneMatch(host -> host.startsWith("*"));
+                for (String host : exact ? match.hosts() : List.of("")) {
+                    contenders
+                            .computeIfAbsent(host.toLowerCase(Locale.ROOT), any -> new ArrayList<>())
+                            .add(contender);
+                }
             }
         }
         return contenders;
     }
 
     /** Whether an expression selects upper case or trailing slashes as such. Its other spellings would be all paths. */
-    private static boolean isAboutSpelling(Match match) {
+    static boolean isAboutSpelling(Match match) {
         return match.pathRegex()
                 .filter(regex -> !regex.matcher("/qx/zj").find()
                         && (regex.matcher("/qx/zj/").find()
@@ -248,8 +282,19 @@ public final class PathGuards {
 
     /** The table of a stricter contender that matches the normal form but not the request as written, or null. */
     private @Nullable RouteTable contender(Forms read, int route, byte[] path, int end, RequestHead head) {
-        for (int i = 0; i < read.contenders().size(); i++) {
-            Contender one = read.contenders().get(i);
+        if (read.contenders().isEmpty()) {
+            return null;
+        }
+        String host = head.text(head.hostStart(), head.hostEnd()).toLowerCase(Locale.ROOT);
+        RouteTable ofHost = contender(read.contenders().getOrDefault(host, List.of()), route, path, end, head);
+        return ofHost != null
+                ? ofHost
+                : contender(read.contenders().getOrDefault("", List.of()), route, path, end, head);
+    }
+
+    private @Nullable RouteTable contender(List<Contender> all, int route, byte[] path, int end, RequestHead head) {
+        for (int i = 0; i < all.size(); i++) {
+            Contender one = all.get(i);
             if (one.routes.length == 1 && !isStricter(one.routes[0], route)) {
                 continue;
             }
@@ -280,6 +325,41 @@ public final class PathGuards {
      * @param captures from that match; updated if another route is returned
      */
     public int check(int written, RequestHead head, Captures captures) {
+        int route = strictest(written, head, captures);
+        return route >= 0
+                        && excluding.get(route)
+                        && Objects.requireNonNull(exclusions.get(route)).mayInclude(head)
+                ? AMBIGUOUS
+                : route;
+    }
+
+    /**
+     * Tests the routes that the request would have with another path: as it is written, and as the backend of {@code route} may read it.
+     *
+     * @param path percent-encoded, and without dot segments
+     */
+    public boolean anyRouteOf(String path, int route, RequestHead head, IntPredicate wanted) {
+        int start = head.pathStart();
+        byte[] written = (" ".repeat(start) + path).getBytes(StandardCharsets.ISO_8859_1);
+        int found = table.match(written, start, written.length, head, NoCaptures.NOTED);
+        if (found >= 0 && wanted.test(found)) {
+            return true;
+        }
+        int reading = routes[route].reading();
+        Forms read = forms.get(reading & patternCues);
+        if (read == null) {
+            return false;
+        }
+        byte[] form = PathInterpretation.normalize(written, start, written.length, reading & ~PathInterpretation.TRAILING_SLASH);
+        int other = read.table().match(form, start, form.length, head, NoCaptures.NOTED);
+        return other >= routes.length ? read.ties().get(other - routes.length).stream().anyMatch(wanted) : other >= 0 && wanted.test(other);
+    }
+
+    static boolean isTooMuchWork(RequestHead head, int bits) {
+        return (long) (head.pathEnd() - head.pathStart()) << Integer.bitCount(bits) > MAX_WORK;
+    }
+
+    private int strictest(int written, RequestHead head, Captures captures) {
         if (!guarded.get(written)) {
             return written;
         }
@@ -302,7 +382,7 @@ public final class PathGuards {
         int start = head.pathStart();
         int end = head.pathEnd();
         int bits = (cues | patternCues) & routes[route].reading();
-        if ((long) (end - start) << Integer.bitCount(bits) > MAX_WORK) {
+        if (isTooMuchWork(head, bits)) {
             return AMBIGUOUS;
         }
         boolean escapes = ((cues | patternCues) & PathInterpretation.ESCAPE) != 0;

@@ -10,6 +10,7 @@ import java.text.Normalizer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -55,6 +56,10 @@ final class PathInterpretation {
     }
 
     private PathInterpretation() {}
+
+    static int of(Set<Aspect> ignored) {
+        return ignored.stream().mapToInt(PathInterpretation::of).reduce(0, (one, other) -> one | other);
+    }
 
     static int of(Aspect aspect) {
         return switch (aspect) {

@@ -1,7 +1,5 @@
 package io.weir.node.routing.decide;
 
-import io.weir.config.expression.Variables;
-import io.weir.config.model.AccessRule;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Match;
@@ -95,10 +93,7 @@ public final class SentPathGuards {
     public static boolean decidesByPath(Collection<Policy> policies) {
         return policies.stream().anyMatch(policy -> {
             if (policy instanceof Policy.Authorize authorize) {
-                return authorize
-                        .rule()
-                        .has(rule -> rule instanceof AccessRule.Cel cel
-                                && cel.variables().contains(Variables.PATH));
+                return authorize.rule().pathTexts().isPresent();
             }
             if (policy instanceof Policy.Authenticate authenticate) {
                 return authenticate.requirement().credentials().stream()
@@ -129,7 +124,8 @@ public final class SentPathGuards {
             return true;
         }
         return !Objects.requireNonNull(asSent.get(route))
-                && Objects.requireNonNull(matches.get(route)).stream().allMatch(own -> isSafe(route, own, path, head));
+                && Objects.requireNonNull(matches.get(route)).stream()
+                        .allMatch(own -> !PathExclusions.applyTo(own) && isSafe(route, own, path, head));
     }
 
     private boolean isSafe(int route, Match own, SentPath path, RequestHead head) {

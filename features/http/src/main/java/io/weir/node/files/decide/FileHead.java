@@ -1,5 +1,6 @@
 package io.weir.node.files.decide;
 
+import java.util.List;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
@@ -28,7 +29,8 @@ public final class FileHead {
             Instant.parse("1981-01-01T00:00:00Z").toEpochMilli();
 
     private final ConditionalRequests.Validators validators;
-    private final String lines;
+    private final List<String> otherPaths;
+ private final String lines;
     private final Response whole;
     private final Response notModified;
 
@@ -39,12 +41,14 @@ public final class FileHead {
      * @param coding empty for none
      * @param varies whether other requests may get another coding
      * @param cacheControl empty for none
+     * @param otherPaths below the root, under which clients can ask for the same content
      */
-    public record Description(String type, String coding, boolean varies, String cacheControl) {}
+    public record Description(String type, String coding, boolean varies, String cacheControl, List<String> otherPaths) {}
 
     /** @param digest of the content; empty while it is not known, and then there is no entity tag */
     public FileHead(Description file, long length, String digest, long modifiedMillis, long nowSeconds) {
-        String etag = digest.isEmpty() ? "" : '"' + digest + (file.coding.isEmpty() ? "" : "-" + file.coding) + '"';
+        otherPaths = file.otherPaths;
+ String etag = digest.isEmpty() ? "" : '"' + digest + (file.coding.isEmpty() ? "" : "-" + file.coding) + '"';
         // RFC 9110 §8.8.2.1: never in the future.
         long modified = modifiedMillis < FIRST_REAL_MILLIS
                 ? HttpDate.NONE
@@ -62,7 +66,12 @@ public final class FileHead {
         notModified = new Response(Octets.ascii("HTTP/1.1 304 Not Modified\r\n" + cached + "\r\n"), 0, 0);
     }
 
-    private static String line(String name, String value) {
+    /** See {@link Description}. */
+ public List<String> otherPaths() {
+ return otherPaths;
+ }
+
+ private static String line(String name, String value) {
         return value.isEmpty() ? "" : name + ": " + value + "\r\n";
     }
 

@@ -38,4 +38,19 @@ public final class FilePaths {
     public static boolean isLinkTarget(String name) {
         return !isHidden(name) || name.startsWith("..") && name.length() > 2;
     }
+
+    /** What a client would send for a path below the root, if its route has turned {@code sent} into {@code rewritten}. */
+    public static Optional<String> asSent(String path, String sent, String rewritten) {
+        String from = rewritten.endsWith("/") ? rewritten : rewritten + "/";
+        String to = sent.endsWith("/") ? sent : sent + "/";
+        while (from.length() > 1 && to.length() > 1) {
+            int last = from.lastIndexOf('/', from.length() - 2);
+            if (!to.endsWith(from.substring(last))) {
+                break;
+            }
+            to = to.substring(0, to.length() - (from.length() - last - 1));
+            from = from.substring(0, last + 1);
+        }
+        return path.startsWith(from) ? Optional.of(to + path.substring(from.length())) : Optional.empty();
+    }
 }
