@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -26,14 +27,27 @@ final class LoginGrants {
     }
 
     static List<Entry> of(Policy.Authenticate policy) {
+        boolean onlyOfFile = Policy.Authenticate.isOfNamespace(policy.name())
+                && policy.requirement().credentials().stream()
+                        .anyMatch(one -> one instanceof Credential.Basic basic
+                                && basic.users().isPresent());
         return of(policy.requirement()).stream()
-                .flatMap(entry -> confine(entry.grant.by(policy.name()), policy.consumerGroups())
+                .filter(entry -> !onlyOfFile
+                        || entry.grant.logins().stream().noneMatch(login -> login.type() == CredentialType.PASSWORD))
+                .flatMap(entry -> confine(entry.grant.by(policy.name()), policy)
                         .map(grant -> new Entry(grant, entry.assumed, entry.hasToken)))
                 .toList();
     }
 
     /** {@code consumer-groups} does not keep out callers that are no consumers. */
-    private static Stream<Grant> confine(Grant grant, List<String> groups) {
+    private static Stream<Grant> confine(Grant grant, Policy.Authenticate policy) {
+        List<String> groups = policy.consumerGroups();
+        if (policy.namesNoConsumers()
+                && !grant.logins().isEmpty()
+                && !Set.of(CredentialType.API_KEY, CredentialType.SIGNATURE, CredentialType.PASSWORD)
+                        .contains(grant.logins().get(0).type())) {
+            return grant.and(Condition.DECLARED.not()).stream();
+        }
         if (groups.isEmpty() || grant.logins().isEmpty()) {
             return Stream.of(grant);
         }

@@ -55,6 +55,14 @@ public record Scope(
         return paths.isEmpty() || paths.stream().anyMatch(own -> path.equals(own) || path.startsWith(own + "/"));
     }
 
+    /** Whether a route lies within it. A scope for all hosts and paths reserves none. */
+    public boolean reserves(List<String> routeHosts, String path) {
+        return hasPath(path)
+                && (hosts.isEmpty()
+                        ? !paths.isEmpty() && !paths.contains("")
+                        : routeHosts.stream().anyMatch(this::hasHost));
+    }
+
     /** The prefix without a trailing slash, if it is a plain path other than the root. */
     public static Optional<String> prefix(String text) {
         return Optional.of(text.replaceFirst("/$", ""))

@@ -43,8 +43,14 @@ class PartScopeTest {
               - { name: free, routes: "free-*", price: { unit: 1 } }
               - { name: gold, routes: "gold-*", budget: { amount: 1, per: month } }
             """;
-    private static final String OTHER =
-            "weir: 1\npolicies: [{ name: theirs, rate-limit: { rate: 1/s, key: address } }]\n";
+    private static final String OTHER = """
+            weir: 1
+            policies: [{ name: theirs, rate-limit: { rate: 1/s, key: address } }]
+            routes:
+              - { name: bank, match: { path: /bank/**, methods: [GET] }, to: orders }
+              - { name: site, match: { hosts: [site.test], path: /site/** }, to: orders }
+              - { name: nothing, priority: -1, respond: { status: 404 } }
+            """;
 
     /** In the texts of the part, a semicolon ends a line. */
     private static void assertChange(@Nullable String scope, String from, String to, @Nullable String denial) {
@@ -263,5 +269,22 @@ class PartScopeTest {
         String text = "weir: 1 # the password is hunter2\n";
         assertThat(PartAccess.shown(TEAM, "shop", text, ConfigFormat.YAML)).isEqualTo(text);
         assertThat(PartAccess.shown(TEAM, "other", text, ConfigFormat.YAML)).doesNotContain("hunter2");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                    match: { path: /bank/login }                   | route "bank" of another part
+                    match: { path: /bank/login, methods: [POST] }  | route "bank" of another part
+                    match: { path: /bank/**, headers: [Cookie] }   | route "bank" of another part
+                    match: { path: { regex: login } }, priority: 1 | of another part
+                    match: { hosts: [site.test], path: /site/a }   | route "site" of another part
+                    match: { path: /site/a }                       |
+                    match: { path: /banking/** }                   |
+                    match: { path: /** }                           |
+                    """)
+    void withoutAScopeARouteTakesNoRequestsOfOthers(String fields, @Nullable String denial) {
+        String route = "routes: [{ name: r, " + fields + ", respond: { status: %d } }]";
+        assertChange(null, "", route.formatted(200), denial);
+        assertChange(null, route.formatted(200), route.formatted(204), null);
     }
 }

@@ -1,6 +1,7 @@
 package io.weir.node.configuration;
 
 import io.weir.config.access.SharedCounts;
+import io.weir.config.access.Takeovers;
 import io.weir.config.model.AccessRule;
 import io.weir.config.model.Api;
 import io.weir.config.model.Consumer;
@@ -97,6 +98,7 @@ final class PartScope {
                                     + " (expected it in upstreams of the part's scope)");
                 }
             }
+            checkTakeovers(caller, live.document(), document, routesOf(after));
             return;
         }
         PartScope check = new PartScope(caller, scope, before, after);
@@ -111,6 +113,38 @@ final class PartScope {
         check.checkReferences(
                 References.of(after, document, touched::contains),
                 names(index.of(next.parts(), Parts.MAIN), "policies"));
+    }
+
+    /** Without a scope, a part gets only the requests that no other part serves, or has in its scope. */
+    private static void checkTakeovers(
+            AdminCaller caller, GatewayConfig live, GatewayConfig document, Predicate<RouteDescription> isOwn) {
+        Set<Route.Match> known = RouteDescription.of(live).stream()
+                .filter(isOwn)
+                .map(RouteDescription::match)
+                .collect(Collectors.toSet());
+        Map<Boolean, List<RouteDescription>> byOwner =
+                RouteDescription.of(document).stream().collect(Collectors.partitioningBy(isOwn));
+        List<RouteDescription> added = byOwner.getOrDefault(true, List.of()).stream()
+                .filter(route -> !known.contains(route.match()))
+                .toList();
+        Takeovers takeovers = new Takeovers(added.isEmpty() ? List.of() : byOwner.getOrDefault(false, List.of()));
+        for (RouteDescription route : added) {
+            List<String> hosts = route.match().hosts();
+            Optional<String> loser = takeovers
+                    .by(route)
+                    .map(other -> other.label() + " of another part")
+                    .or(() -> document.defaults().parts().entrySet().stream()
+                            .filter(part -> part.getValue()
+                                    .reserves(hosts, route.match().path()))
+                            .map(part -> "the scope of the part " + part.getKey())
+                            .findFirst());
+            if (loser.isPresent()) {
+                throw PartAccess.denied(
+                        caller,
+                        "let the " + route.label() + " take requests from " + loser.get()
+                                + " (expected its hosts or paths in the part's scope, in defaults.parts)");
+            }
+        }
     }
 
     /** The objects of other parts that a part uses. */

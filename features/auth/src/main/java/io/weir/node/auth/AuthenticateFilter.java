@@ -159,7 +159,7 @@ public final class AuthenticateFilter implements Filter {
                 ports.revocations(),
                 guesses,
                 consumers,
-                policy.consumerGroups().isEmpty() ? null : new ConsumerScope(policy.consumerGroups(), consumers),
+                ConsumerScope.of(policy, consumers),
                 IdentityHeaders.writtenBy(policy).stream()
                         .map(HeaderName::loose)
                         .toArray(HeaderName[]::new));

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
 import io.weir.config.model.PasswordHash;
+import io.weir.config.model.Policy;
 import io.weir.config.parse.ValueParsers;
 import io.weir.node.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.auth.Authenticator.CredentialStripper;
@@ -62,6 +63,8 @@ final class BasicAuthenticator implements Authenticator {
     private final List<Login> hashes = new ArrayList<>();
 
     private final ConsumerIndex consumers;
+    /** The passwords of consumers are not accepted. */
+    private final boolean onlyOfFile;
 
     /** The last login of a stored consumer. Unknown users are checked against it if there is no other. */
     private volatile @Nullable Login decoy;
@@ -75,7 +78,9 @@ final class BasicAuthenticator implements Authenticator {
         checks = parts.state().passwords();
         guesses = parts.guesses();
         consumers = parts.consumers();
-        for (Consumer consumer : parts.consumers().all()) {
+        onlyOfFile = basic.users().isPresent() && Policy.Authenticate.isOfNamespace(parts.policy());
+        for (Consumer consumer :
+                onlyOfFile ? List.<Consumer>of() : parts.consumers().all()) {
             consumer.basic().ifPresent(own -> add(own.username(), login(own, owner(consumer))));
         }
         basic.users().ifPresent(file -> addAll(file, parts));
@@ -95,7 +100,7 @@ final class BasicAuthenticator implements Authenticator {
 
     private @Nullable Login find(String username) {
         UniqueValue user = new UniqueValue(UniqueValue.Kind.USER, username);
-        Consumer stored = consumers.stored().find(user).orElse(null);
+        Consumer stored = onlyOfFile ? null : consumers.stored().find(user).orElse(null);
         if (stored != null) {
             Login login = login(stored.basic().orElseThrow(), owner(stored));
             decoy = login;

@@ -1,21 +1,45 @@
 package io.weir.node.auth;
 
 import io.weir.config.model.CallerNames;
+import io.weir.config.model.Credential;
+import io.weir.config.model.Policy;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Identity;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Confines the callers that a policy identifies to {@code consumer-groups}. Its credentials may name any consumer and any group. */
+/** Confines the callers that a policy identifies to {@code consumer-groups}. Its credentials may name any consumer and any group. Without groups, it only keeps them from naming a consumer. */
 final class ConsumerScope {
     private final Set<String> groups;
     private final String place;
     private final ConsumerIndex consumers;
+    /** The kinds of credentials that the consumers have themselves. */
+    private final Set<String> ownMethods;
+
+    /** Null if the policy is not confined. */
+    static @Nullable ConsumerScope of(Policy.Authenticate policy, ConsumerIndex consumers) {
+        if (!policy.namesNoConsumers()) {
+            return policy.consumerGroups().isEmpty() ? null : new ConsumerScope(policy.consumerGroups(), consumers);
+        }
+        Set<String> own = new HashSet<>(Set.of("api-key", "signature", "hmac", "anonymous"));
+        if (policy.requirement().credentials().stream()
+                .noneMatch(one ->
+                        one instanceof Credential.Basic basic && basic.users().isPresent())) {
+            own.add("basic");
+        }
+        return new ConsumerScope(List.of(), own, consumers);
+    }
 
     ConsumerScope(List<String> groups, ConsumerIndex consumers) {
+        this(groups, Set.of(), consumers);
+    }
+
+    private ConsumerScope(List<String> groups, Set<String> ownMethods, ConsumerIndex consumers) {
+        this.ownMethods = ownMethods;
         this.groups = Set.copyOf(groups);
         this.consumers = consumers;
         place = CallerNames.placeOf(groups);
@@ -29,6 +53,9 @@ final class ConsumerScope {
         }
         ConsumerPlan claimed = identity.consumer();
         ConsumerPlan known = consumers.find(claimed.name());
+        if (groups.isEmpty()) {
+            return known == null || ownMethods.contains(identity.method()) ? identity : null;
+        }
         if (known != null && Collections.disjoint(known.groups(), groups)) {
             return null;
         }
