@@ -153,8 +153,9 @@ abstract class KindSink<T> implements Reflector.Sink<T> {
         public ObjectStore.Trimmed trim(ObjectNode object) {
             ObjectStore.Trimmed trimmed = reconciler.store().trim(kind, object);
             if (listing) {
+                trimmed = reconciler.store().admit(trimmed, listedBytes);
                 listedBytes += trimmed.bytes();
-                reconciler.store().checkRoom(kind, listedBytes);
+                reconciler.store().checkList(listedBytes);
             }
             return trimmed;
         }

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.controller.ControllerHost;
 import io.weir.config.controller.ControllerHost.Result;
 import io.weir.kubernetes.translate.Capacity;
+import io.weir.kubernetes.translate.Event;
 import io.weir.kubernetes.translate.Kind;
+import io.weir.kubernetes.translate.LiveRoutes;
 import io.weir.kubernetes.translate.ObjectKey;
 import io.weir.kubernetes.translate.Resource;
 import io.weir.kubernetes.translate.ServicePort;
@@ -39,6 +41,9 @@ final class Reconciler {
     private static final Duration RETRY_SMALLER = Duration.ofSeconds(10);
     private static final String APPLYING = "applying";
 
+    private static final String ROOM = "room";
+
+    private final Capacity capacity;
     private final ApiClient api;
     private final ControllerHost host;
     private final Translator translator;
@@ -62,9 +67,16 @@ final class Reconciler {
     private Optional<TooLarge> tooLarge = Optional.empty();
     private long retryNanos;
     private String failure = "";
+    private volatile Served served = new Served("", new LiveRoutes(""));
 
-    /** A part that the nodes had no room for. */
-    private record TooLarge(int length, long atNanos) {
+    private record Served(String part, LiveRoutes routes) {}
+
+    /**
+     * A part that the nodes had no room for.
+     *
+     * @param hadNoNewRoutes leaving routes out does not help
+     */
+    private record TooLarge(int length, long atNanos, boolean hadNoNewRoutes) {
         /** Not positive if a part of this length may be tried. */
         Duration left(int otherLength, long nowNanos) {
             return (otherLength < length ? RETRY_SMALLER : RETRY_TOO_LARGE).minusNanos(nowNanos - atNanos);
@@ -73,12 +85,24 @@ final class Reconciler {
 
     Reconciler(ApiClient api, ControllerHost host, Settings settings, Capacity capacity, Problems problems) {
         this.problems = problems;
-        store = new ObjectStore(capacity, this::translateAfter);
+        this.capacity = capacity;
+        store = new ObjectStore(capacity, this::liveRoutes, this::translateAfter);
         this.api = api;
         this.host = host;
-        translator = new Translator(settings, capacity);
+        translator = new Translator(settings, capacity, this::liveRoutes);
         pods = new PodTracker(host);
         writer = new StatusWriter(api, store, this::translateAfter, StatusWriter.REPEAT_EVENTS, host.clock());
+    }
+
+    /** Any thread. */
+    private LiveRoutes liveRoutes() {
+        String part = host.part();
+        Served last = served;
+        if (!last.part.equals(part)) {
+            last = new Served(part, new LiveRoutes(part));
+            served = last;
+        }
+        return last.routes;
     }
 
     ObjectStore store() {
@@ -116,6 +140,7 @@ final class Reconciler {
     /** Call when all kinds have been listed: a translation of some of them would remove routes. */
     void run() throws InterruptedException {
         host.onRevision(() -> wakeup.after(Duration.ZERO));
+        translator.keepNames(host.part());
         // Traffic needs these, even if nothing can be translated.
         pods.follow(ServicePort.allIn(host.part()));
         while (!Thread.interrupted()) {
@@ -162,6 +187,9 @@ final class Reconciler {
         // still followed.
         boolean held = !incomplete.isEmpty()
                 || !unknown.stream().allMatch(kind -> Translator.lacks(live, kind)) && live.contains("\"upstreams\"");
+        for (ObjectKey key : store.withRoom()) {
+            fetch(key);
+        }
         Map<ObjectKey, Optional<Resource>> changes = store.takeChanges();
         noteChanged(changes);
         rejections.expire(key -> changes.getOrDefault(key, translator.object(key)));
@@ -169,6 +197,7 @@ final class Reconciler {
                 changes,
                 rejections.reasons(),
                 held ? Set.of() : unknown,
+                true,
                 host.clock().instant());
         Set<ObjectKey> missing = store.need(translation.needed());
         for (ObjectKey key : missing) {
@@ -182,11 +211,18 @@ final class Reconciler {
             forgetChanged();
             return false;
         }
-        Duration pause = tooLarge.map(last -> last.left(translation.part().length(), System.nanoTime()))
-                .orElse(Duration.ZERO);
-        if (pause.compareTo(Duration.ZERO) > 0) {
+        int length = translation.part().length();
+        Duration pause =
+                tooLarge.map(last -> last.left(length, System.nanoTime())).orElse(Duration.ZERO);
+        boolean hasRoom = pause.compareTo(Duration.ZERO) <= 0;
+        if (!hasRoom) {
             translateAfter(pause);
-            return false;
+            translation = translator.translate(
+                    Map.of(), rejections.reasons(), unknown, false, host.clock().instant());
+            if (tooLarge.orElseThrow().hadNoNewRoutes && translation.part().length() > live.length()) {
+                return false;
+            }
+            pods.follow(translation.servicePorts());
         }
         Result result = host.apply(translation.part(), translation.secrets(), message());
         if (result instanceof Result.Invalid invalid) {
@@ -198,19 +234,21 @@ final class Reconciler {
                     || failed(rejected.node() + ": " + rejected.reason());
         }
         if (result instanceof Result.TooLarge refused) {
-            tooLarge = Optional.of(new TooLarge(translation.part().length(), System.nanoTime()));
-            forgetChanged();
-            report(Problems.refused(refused.reason()));
-            translateAfter(RETRY_TOO_LARGE);
-            return false;
+            tooLarge = Optional.of(new TooLarge(length, System.nanoTime(), !hasRoom));
+            if (!hasRoom) {
+                forgetChanged();
+                report(Problems.refused(refused.reason()));
+            }
+            return hasRoom;
         }
         if (result instanceof Result.Failed failed) {
             return failed(failed.reason());
         }
         applied = translation.part();
         changed.clear();
-        tooLarge = Optional.empty();
+        tooLarge = tooLarge.filter(any -> !hasRoom);
         problems.succeeded(APPLYING);
+        boolean isFull = reportRoom(translation);
         failure = "";
         backoff.reset();
         pods.retain(translation.servicePorts());
@@ -218,7 +256,22 @@ final class Reconciler {
             return true;
         }
         writer.submit(translation, translator::object);
-        return false;
+        // What this revision has deleted makes room.
+        return isFull && !applied.equals(live) || !store.withRoom().isEmpty();
+    }
+
+    /** Returns whether routes are left out. */
+    private boolean reportRoom(Translation translation) {
+        Optional<ObjectKey> first = translation.events().stream()
+                .filter(event -> event.reason().equals(Translator.NO_ROOM))
+                .map(Event::object)
+                .findFirst()
+                .or(store::firstLeftOut);
+        first.ifPresentOrElse(
+                key -> problems.failed(
+                        ROOM, "additional routes, such as those of " + key + ", are left out: " + capacity.noRoom()),
+                () -> problems.succeeded(ROOM));
+        return first.isPresent();
     }
 
     /** By a list, so that the role needs no other verb. */

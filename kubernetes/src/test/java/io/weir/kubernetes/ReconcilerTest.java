@@ -49,6 +49,9 @@ class ReconcilerTest implements ControllerHost {
     /** Another part of the configuration. */
     private volatile String main = "weir: 1";
 
+    /** A node has no room for a part with this text. */
+    private volatile String tooLarge = "nothing";
+
     private volatile Result result = new Result.Applied();
 
     ReconcilerTest(@TempDir Path folder) throws IOException {
@@ -99,18 +102,22 @@ class ReconcilerTest implements ControllerHost {
     }
 
     @Test
-    void routesThatDoNotFitAreRefusedUntilSomeAreDeleted() throws InterruptedException {
+    void onlyAdditionalRoutesAreRejectedUntilSomeAreDeleted() throws InterruptedException {
+        route("large", 150);
         start();
-        assertThat(applied.take()).contains("first");
+        assertThat(applied.take()).contains("first", "large");
 
-        route("huge", 400);
-        assertThat(problems.take())
-                .startsWith(REFUSED + "their routes do not fit into the heap of 1 MiB")
-                .contains("core.heap");
-        route("second", 1);
-        reconciler.store().remove(new ObjectKey(Kind.HTTP_ROUTE, "app", "huge"));
+        route("other", 150);
+        assertThat(problems.take()).contains("HTTPRoute app/other", "heap of 1 MiB", "core.heap");
+        put(
+                Kind.WEIR_POLICY,
+                "app",
+                "p",
+                "{targetRefs: [{kind: HTTPRoute, name: first}], address: {allow: [10.0.0.0/8]}}");
+        assertThat(applied.take()).contains("first", "large", "10.0.0.0/8").doesNotContain("_other_");
 
-        assertThat(applied.take()).contains("first", "second").doesNotContain("huge");
+        reconciler.store().remove(new ObjectKey(Kind.HTTP_ROUTE, "app", "large"));
+        assertThat(applied.take()).contains("first", "_other_").doesNotContain("large");
         while (!problems.take().equals("none")) {
             assertThat(applied).isEmpty();
         }
@@ -135,19 +142,37 @@ class ReconcilerTest implements ControllerHost {
     }
 
     @Test
-    void theStoreTakesNoMoreThanItsShareAndMakesRoomAgain() {
+    void theStoreTakesNoMoreThanItsShareAndAdditionalRoutesGiveWay() {
         String large = "{text: " + "x".repeat(100_000) + "}";
-        List.of("a", "b").forEach(name -> put(Kind.INGRESS, "app", name, large));
+        ObjectStore store = reconciler.store();
+        List.of("a", "b", "c").forEach(name -> put(Kind.HTTP_ROUTE, "app", name, large));
+        assertThat(store.firstLeftOut()).contains(new ObjectKey(Kind.HTTP_ROUTE, "app", "c"));
+        assertThat(store.withRoom()).isEmpty();
 
-        assertThatThrownBy(() -> put(Kind.HTTP_ROUTE, "app", "c", large))
+        List.of("p", "q").forEach(name -> put(Kind.WEIR_POLICY, "app", name, large));
+        assertThat(store.get(new ObjectKey(Kind.WEIR_POLICY, "app", "q"))).isPresent();
+        assertThat(store.get(new ObjectKey(Kind.HTTP_ROUTE, "app", "a"))).isEmpty();
+        assertThatThrownBy(() -> put(Kind.WEIR_POLICY, "app", "r", large))
                 .isInstanceOf(Capacity.ExceededException.class);
-        assertThat(reconciler.store().get(new ObjectKey(Kind.HTTP_ROUTE, "app", "c")))
-                .isEmpty();
 
-        reconciler.store().replaceAll(Kind.INGRESS, List.of());
-        put(Kind.HTTP_ROUTE, "app", "c", large);
-        assertThat(reconciler.store().takeChanges().get(new ObjectKey(Kind.INGRESS, "app", "a")))
-                .isEmpty();
+        store.replaceAll(Kind.WEIR_POLICY, List.of());
+        assertThat(store.withRoom()).contains(new ObjectKey(Kind.HTTP_ROUTE, "app", "c"));
+    }
+
+    @Test
+    void whileANodeHasNoRoomForARouteAPolicyTakesEffect() throws InterruptedException {
+        start();
+        assertThat(applied.take()).contains("first");
+        tooLarge = "_second_";
+        route("second", 1);
+        assertThat(problems.take()).contains("HTTPRoute app/second");
+
+        put(
+                Kind.WEIR_POLICY,
+                "app",
+                "p",
+                "{targetRefs: [{kind: HTTPRoute, name: first}], address: {allow: [10.0.0.0/8]}}");
+        assertThat(applied.take()).contains("10.0.0.0/8").doesNotContain("_second_");
     }
 
     @Test
@@ -176,7 +201,7 @@ class ReconcilerTest implements ControllerHost {
             put(Kind.SERVICE, "app", "shop", "{ports: [{name: " + port + ", port: 80}]}");
             assertThat(followed.take()).isEqualTo("app/shop:" + port);
         }
-        assertThat(applied).hasSize(1);
+        assertThat(applied).as("with and without its routes").hasSize(2);
     }
 
     @Override
@@ -190,6 +215,9 @@ class ReconcilerTest implements ControllerHost {
                 ConfigReader.read(Parts.of(main).with(Controller.PART, next).stored(), Parts.MAIN);
         if (read.document().isEmpty()) {
             return new Result.Invalid(read.mistakes());
+        }
+        if (next.contains(tooLarge)) {
+            return new Result.TooLarge("c2: it needs more heap");
         }
         if (!next.equals(part)) {
             applied.add(next);

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.weir.kubernetes.translate.Capacity;
 import io.weir.kubernetes.translate.Event;
 import io.weir.kubernetes.translate.Kind;
+import io.weir.kubernetes.translate.LiveRoutes;
 import io.weir.kubernetes.translate.ObjectKey;
 import io.weir.kubernetes.translate.Translation;
 import java.io.IOException;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class StatusWriterTest {
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    private final ObjectStore store = new ObjectStore(Capacity.ofProcess(), delay -> {});
+    private final ObjectStore store = new ObjectStore(Capacity.ofProcess(), () -> new LiveRoutes(""), delay -> {});
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
 
     StatusWriterTest() throws IOException {}

@@ -86,7 +86,7 @@ final class Backends {
         return Math.min(MAX_WEIGHT, one + other);
     }
 
-    /** The settings of every upstream that gets HTTP. Kubernetes matches paths exactly. */
+    /** Marks the settings of an upstream that gets HTTP. The mark is a part of the digest in names, and is not written. */
     static ObjectNode http() {
         return mapping("paths", mapping("case", "sensitive", "trailing-slash", "significant"));
     }
@@ -112,14 +112,14 @@ final class Backends {
                 ? service.itemName(port.number())
                 : service.itemName(port.number(), Json.digest(settings.toString()));
         ObjectNode fields = settings.has("endpoints")
-                ? settings
+                ? settings.deepCopy()
                 : mapping(
                                 "endpoints",
                                 List.of(target.addEndpoints(
                                         new ServicePort(service.namespace(), service.name(), port.name()))))
                         .setAll(settings);
-        // Only the settings from http() have paths.
-        ServicePolicy.of(inputs, port).ifPresent(policy -> policy.applyTo(fields, settings.has("paths"), target));
+        boolean isHttp = fields.remove("paths") != null;
+        ServicePolicy.of(inputs, port).ifPresent(policy -> policy.applyTo(fields, isHttp, target));
         return target.add(Item.UPSTREAMS, name, service, fields);
     }
 }

@@ -20,6 +20,20 @@ public record Capacity(long heapBytes) {
         return new Capacity(Runtime.getRuntime().maxMemory());
     }
 
+    public String noRoom() {
+        return "there is no room for further routes in the heap of " + (heapBytes >> 20) + " MiB" + REMEDY;
+    }
+
+    /** @param bytes the sum of {@link Resource#bytes}, with an object that adds routes. An eighth of the share is kept for all others */
+    public boolean admitsRoutes(long bytes) {
+        return bytes <= heapBytes / OBJECTS_DIVISOR / 8 * 7;
+    }
+
+    /** The other items of the part need room too. */
+    long routeCharacters() {
+        return Math.min(ConfigReader.MAX_CHARACTERS / 8 * 7, heapBytes / HEAP_PER_CHARACTER);
+    }
+
     /** @param bytes the sum of {@link Resource#bytes} */
     public void checkObjects(long bytes) {
         if (bytes > heapBytes / OBJECTS_DIVISOR) {
@@ -30,11 +44,7 @@ public record Capacity(long heapBytes) {
 
     /** @param characters of the routes that have been translated so far */
     void checkRoutes(long characters) {
-        if (characters > ConfigReader.MAX_CHARACTERS) {
-            throw new ExceededException("their routes take more than the " + (ConfigReader.MAX_CHARACTERS >> 20)
-                    + " MiB that a part may have; delete objects");
-        }
-        if (characters > heapBytes / HEAP_PER_CHARACTER) {
+        if (characters > routeCharacters()) {
             throw new ExceededException(
                     "their routes do not fit into the heap of " + (heapBytes >> 20) + " MiB" + REMEDY);
         }

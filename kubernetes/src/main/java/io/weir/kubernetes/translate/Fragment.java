@@ -3,8 +3,10 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.mapping;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.controller.Controller;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ParseResult;
+import io.weir.config.parse.Parts;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -66,9 +68,16 @@ final class Fragment {
             throw Problem.unsupported(reason);
         });
         // The databases of countries are in the part main, so only the cluster can miss them.
-        List<ParseResult.Mistake> mistakes = ConfigReader.read(text(), "part.json").mistakes().stream()
-                .filter(mistake -> !mistake.expected().contains("defaults.geo"))
-                .toList();
+        List<ParseResult.Mistake> mistakes =
+                ConfigReader.read(
+                                Parts.of("weir: 1")
+                                        .with(Controller.PART, text())
+                                        .stored(),
+                                Parts.MAIN)
+                        .mistakes()
+                        .stream()
+                        .filter(mistake -> !mistake.expected().contains("defaults.geo"))
+                        .toList();
         if (!mistakes.isEmpty()) {
             throw Problem.unsupported(mistakes.stream()
                     .limit(3)

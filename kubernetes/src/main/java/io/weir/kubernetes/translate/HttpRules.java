@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  */
 final class HttpRules {
     /** A route of the configuration, without its name and sites. */
-    private record Variant(int rule, int match, ObjectNode fields) {}
+    private record Variant(int rule, List<String> names, ObjectNode fields) {}
 
     private final Route.Draft draft;
     private final ObjectKey key;
@@ -79,24 +79,24 @@ final class HttpRules {
         }
         List<String> hosts = attachment.hosts().contains(Hosts.ANY) ? List.of() : attachment.hosts();
         ObjectNode head = mapping("match", mapping("hosts", hosts).setAll(match.conditions()), "rank", match.rank());
+        List<String> possible =
+                draft.inputs.routeNames.ofMatch(key, rule.path("name").asText(""), matchIndex, match);
         HttpAction action = new HttpAction(draft, attachment, match, findings.unresolved);
         try {
             ObjectNode fields = closed ? action.closed() : action.read(rule, index);
-            add(
-                    new Variant(index, matchIndex, head.deepCopy().setAll(fields)),
-                    action.fragment(),
-                    attachment.listener());
+            add(new Variant(index, possible, head.deepCopy().setAll(fields)), action.fragment(), attachment.listener());
         } catch (Problem.Failure e) {
             findings.invalidRules.putIfAbsent(index, e.problem());
-            add(new Variant(index, matchIndex, head.setAll(action.closed())), new Fragment(), attachment.listener());
+            add(new Variant(index, possible, head.setAll(action.closed())), new Fragment(), attachment.listener());
         }
     }
 
     private void add(Variant variant, Fragment needs, Listener listener) {
         if (!names.containsKey(variant)) {
-            String name = key.itemName(variant.rule, variant.match);
-            for (int i = 2; names.containsValue(name); i++) {
-                name = key.itemName(variant.rule, variant.match, i);
+            int last = variant.names.size() - 1;
+            String name = variant.names.get(0);
+            for (int i = 1; names.containsValue(name) || names.containsValue(name + "_closed"); i++) {
+                name = i <= last ? variant.names.get(i) : variant.names.get(last) + "_" + (i - last + 1);
             }
             Fragment trial = new Fragment();
             trial.addAll(needs);

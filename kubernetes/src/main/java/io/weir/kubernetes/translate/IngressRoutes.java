@@ -89,10 +89,14 @@ record IngressRoutes(
             }
             for (Map.Entry<String, ObjectNode> route : routes.entrySet()) {
                 Json.with(route.getValue().withObjectProperty("match"), "sites", sites);
-                fragment.add(Item.ROUTES, path.itemName(route.getKey()), path.ingress(), route.getValue());
+                fragment.add(Item.ROUTES, name(inputs, route.getKey()), path.ingress(), route.getValue());
             }
             return new Result(fragment, annotations.events(), routes.isEmpty() && isRestricted(inputs, annotations));
         });
+    }
+
+    private String name(Inputs inputs, String suffix) {
+        return inputs.routeNames.ofPath(path, pattern(), rank()) + (suffix.isEmpty() ? "" : "_" + suffix);
     }
 
     /** A regex that ignores case has no plain start and loses to every prefix, so its routes get copies that have one. */
@@ -123,7 +127,7 @@ record IngressRoutes(
         Fragment trial = new Fragment();
         clients.ifPresent(any -> trial.requestClientCertificates(path.ingress()));
         trial.addAll(needs);
-        routes.forEach((suffix, route) -> trial.add(Item.ROUTES, path.itemName(suffix), path.ingress(), route));
+        routes.forEach((suffix, route) -> trial.add(Item.ROUTES, name(inputs, suffix), path.ingress(), route));
         trial.check(inputs);
     }
 

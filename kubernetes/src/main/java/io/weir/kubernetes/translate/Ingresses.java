@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -60,7 +59,7 @@ final class Ingresses {
 
     /** @param listeners has those of the Gateways */
     void addTo(
-            Consumer<Part.Piece> part,
+            RouteAdmission part,
             List<Listener> listeners,
             List<Sockets.Relay> relays,
             Set<Event> events,
@@ -73,9 +72,15 @@ final class Ingresses {
         List<String> secured = new ArrayList<>();
         List<Host> plain = new ArrayList<>();
         for (String name : index.hosts()) {
+            if (part.isFull()
+                    && part.skips(index.byHost().getOrDefault(name, List.of()).stream()
+                            .flatMap(path -> inputs.peek(path.ingress()).stream())
+                            .toList())) {
+                continue;
+            }
             Host host = new Host(name, ports.socketFor(name, HTTP_PORT), ports.socketFor(name, HTTPS_PORT));
             Finished served = finished(inputs, host);
-            part.accept(served.piece);
+            part.add(served.piece);
             listeners.addAll(served.listeners);
             relays.addAll(served.relays);
             events.addAll(served.events);

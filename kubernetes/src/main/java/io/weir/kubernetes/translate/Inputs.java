@@ -23,6 +23,9 @@ final class Inputs {
     /** Identifies a value that is derived here. */
     private record Query(String what, Object about) {}
 
+    /** Not recorded: it is set before the first translation. */
+    RouteNames routeNames = RouteNames.NEW;
+
     private final Settings settings;
     private final Memo memo = new Memo();
 

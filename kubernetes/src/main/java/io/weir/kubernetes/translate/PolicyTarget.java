@@ -19,7 +19,17 @@ import java.util.stream.Stream;
  * @param section a listener, rule or port; empty for the whole object
  */
 record PolicyTarget(ObjectKey object, String section) {
+    /** No section has this name. It stands for those that the object lacks. */
+    private static final String WRONG_SECTION = "?";
+
     private record Query(PolicyTarget target, Kind policy) {}
+
+    private record Existence(PolicyTarget target) {}
+
+    /** Finds the WeirPolicies that name a section which the object lacks. */
+    static PolicyTarget wrongSectionOf(ObjectKey object) {
+        return new PolicyTarget(object, WRONG_SECTION);
+    }
 
     /** Targets are always in the policy's namespace. Empty for an unknown kind. */
     static Optional<PolicyTarget> of(ObjectKey policy, JsonNode reference) {
@@ -51,8 +61,11 @@ record PolicyTarget(ObjectKey object, String section) {
             Map<PolicyTarget, List<ObjectKey>> index = new HashMap<>();
             for (Resource policy : inputs.all(kind)) {
                 boolean ofServices = ServicePolicy.isOne(policy);
-                all(policy).stream()
+                boolean guards = kind == Kind.WEIR_POLICY && !ofServices;
+                Stream.concat(all(policy).stream(), guards ? FormerTargets.of(inputs, policy).stream() : Stream.empty())
                         .filter(target -> kind != Kind.WEIR_POLICY || target.isService() == ofServices)
+                        .map(target ->
+                                guards && target.hasWrongSection(inputs) ? wrongSectionOf(target.object) : target)
                         .forEach(target -> index.computeIfAbsent(target, any -> new ArrayList<>())
                                 .add(policy.key()));
             }
@@ -78,8 +91,20 @@ record PolicyTarget(ObjectKey object, String section) {
                 .toList();
     }
 
+    boolean hasWrongSection(Inputs inputs) {
+        return !section.isEmpty() && missing(inputs).isPresent() && hasObject(inputs);
+    }
+
+    boolean hasObject(Inputs inputs) {
+        return new PolicyTarget(object, "").missing(inputs).isEmpty();
+    }
+
     /** Why a policy cannot attach. */
     Optional<Problem> missing(Inputs inputs) {
+        return inputs.derived(new Existence(this), () -> findProblem(inputs));
+    }
+
+    private Optional<Problem> findProblem(Inputs inputs) {
         Optional<JsonNode> spec = inputs.find(object).map(Resource::spec);
         if (spec.isEmpty()) {
             return Optional.of(new Problem("TargetNotFound", object + " does not exist"));

@@ -82,7 +82,10 @@ final class Scopes {
     /** Confines the consumers that an {@code authenticate} policy of the namespace identifies. */
     static void confine(Inputs inputs, String namespace, ObjectNode authenticate) {
         List<String> groups = of(inputs, namespace).consumerGroups();
-        if (!groups.isEmpty() && !authenticate.has("consumer-groups")) {
+        if (groups.isEmpty() && authenticate.has("consumer-groups") && !hasOnlyOwnCredentials(authenticate)) {
+            throw Problem.unsupported(
+                    "consumer-groups lets the namespace act as those consumers; expected them in its annotation weir.io/consumer-groups");
+        } else if (!groups.isEmpty() && !authenticate.has("consumer-groups")) {
             Json.with(authenticate, "consumer-groups", groups);
         } else if (!groups.isEmpty()
                 && !(authenticate.path("consumer-groups").isArray()
@@ -90,5 +93,11 @@ final class Scopes {
             throw Problem.unsupported(
                     "consumer-groups has a group of others; expected a list of " + String.join(", ", groups));
         }
+    }
+
+    /** Whether it accepts only what the consumers have themselves. */
+    private static boolean hasOnlyOwnCredentials(JsonNode authenticate) {
+        return Stream.of("jwt", "introspection", "oidc", "mtls", "forward-auth", "users")
+                .allMatch(field -> authenticate.findValue(field) == null);
     }
 }

@@ -25,11 +25,12 @@ final class Statuses {
     static final String RESOLVED_REFS = "ResolvedRefs";
     static final String CONFLICTED = "Conflicted";
     static final String PARTIALLY_INVALID = "PartiallyInvalid";
+    static final String FORMER_TARGET = "FormerTarget";
     static final String INSECURE = "InsecureFrontendValidationMode";
 
     /** Conditions that are removed when they no longer apply. */
     private static final Set<String> OWN =
-            Set.of(ACCEPTED, PROGRAMMED, RESOLVED_REFS, CONFLICTED, PARTIALLY_INVALID, INSECURE);
+            Set.of(ACCEPTED, PROGRAMMED, RESOLVED_REFS, CONFLICTED, PARTIALLY_INVALID, INSECURE, FORMER_TARGET);
 
     private static final int MAX_MESSAGE = 2000;
     private static final int MAX_PARENTS = 32;
@@ -94,7 +95,7 @@ final class Statuses {
         return withEntries("ancestors", "ancestorRef", byAncestor, MAX_ANCESTORS);
     }
 
-    static JsonNode reference(ObjectKey key) {
+    static ObjectNode reference(ObjectKey key) {
         return mapping(
                 "group",
                 key.kind().group(),

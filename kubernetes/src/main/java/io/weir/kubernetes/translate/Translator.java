@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +20,12 @@ import java.util.stream.Stream;
  * and reuses the rest, but the result depends only on the present objects and the arguments. Not thread-safe.
  */
 public final class Translator {
+    /** The reason of the events for objects whose routes are left out. */
+    public static final String NO_ROOM = "NoRoom";
+
+    private static final int MAX_EVENTS = 100;
+
+    private final Supplier<LiveRoutes> live;
     private final Inputs inputs;
     private final Capacity capacity;
     private final Part part = new Part();
@@ -37,9 +44,16 @@ public final class Translator {
         }
     }
 
-    public Translator(Settings settings, Capacity capacity) {
+    /** @param live is asked only when the routes do not fit */
+    public Translator(Settings settings, Capacity capacity, Supplier<LiveRoutes> live) {
+        this.live = live;
         inputs = new Inputs(settings);
         this.capacity = capacity;
+    }
+
+    /** Call before the first translation, with the live part. See {@link RouteNames}. */
+    public void keepNames(String livePart) {
+        inputs.routeNames = new RouteNames(livePart);
     }
 
     /** Whether a part was translated without the objects of a kind. */
@@ -60,16 +74,30 @@ public final class Translator {
      * @param changes since the last call, even if that has failed; empty for a deleted object
      * @param rejected items of an earlier part that a node has rejected, with its message
      * @param unreadable kinds that are installed, but whose objects are not known. What they could restrict is closed
-     * @throws Capacity.ExceededException before the routes fill the heap
+     * @param hasRoom false if a node has no room for additional routes
+     * @throws Capacity.ExceededException before the routes that are left out fill the heap
      */
     public Translation translate(
-            Map<ObjectKey, Optional<Resource>> changes, Map<Item, String> rejected, Set<Kind> unreadable, Instant now) {
+            Map<ObjectKey, Optional<Resource>> changes,
+            Map<Item, String> rejected,
+            Set<Kind> unreadable,
+            boolean hasRoom,
+            Instant now) {
         inputs.begin(changes, rejected, unreadable, now);
         Map<ObjectKey, String> statuses = new LinkedHashMap<>();
         Set<Event> events = new LinkedHashSet<>();
         Set<ObjectKey> needed;
         try {
-            List<Part.Piece> pieces = pieces(unreadable, statuses, events);
+            List<Part.Piece> pieces = null;
+            try {
+                pieces = hasRoom ? pieces(RouteAdmission.ofAll(capacity), unreadable, statuses, events) : null;
+            } catch (Capacity.ExceededException e) {
+                statuses.clear();
+                events.clear();
+            }
+            if (pieces == null) {
+                pieces = pieces(RouteAdmission.beside(live.get(), capacity, hasRoom), unreadable, statuses, events);
+            }
             pieces.add(placeholders(rejected.keySet()));
             part.update(pieces);
         } finally {
@@ -78,8 +106,8 @@ public final class Translator {
         return part.translation(needed, statuses, List.copyOf(events));
     }
 
-    private List<Part.Piece> pieces(Set<Kind> unreadable, Map<ObjectKey, String> statuses, Set<Event> events) {
-        Pieces pieces = new Pieces(capacity);
+    private List<Part.Piece> pieces(
+            RouteAdmission pieces, Set<Kind> unreadable, Map<ObjectKey, String> statuses, Set<Event> events) {
         for (Kind kind : unreadable) {
             Fragment marker = new Fragment();
             marker.add(
@@ -93,6 +121,9 @@ public final class Translator {
         List<Sockets.Relay> relays = new ArrayList<>();
         Map<String, Integer> attached = new HashMap<>();
         for (Resource object : routeObjects()) {
+            if (pieces.isFull() && pieces.skips(List.of(object))) {
+                continue;
+            }
             Route route = Route.of(inputs, object.key());
             routes.add(route);
             pieces.add(route.piece());
@@ -106,7 +137,7 @@ public final class Translator {
         List<Listener> listeners = new ArrayList<>(Gateways.of(inputs).listeners());
 
         Ingresses ingresses = new Ingresses(inputs);
-        ingresses.addTo(pieces::add, listeners, relays, events, routes);
+        ingresses.addTo(pieces, listeners, relays, events, routes);
         others.putAll(ingresses.statuses());
         others.forEach((key, status) -> statuses.put(key, status.toString()));
         pieces.add(inputs.derived(new Served(listeners, relays), () -> {
@@ -114,7 +145,11 @@ public final class Translator {
             Sockets.write(inputs.settings(), listeners, relays, sockets);
             return sockets.piece();
         }));
-        return pieces.all;
+        statuses.keySet().removeAll(pieces.rejected);
+        pieces.rejected.stream()
+                .limit(MAX_EVENTS)
+                .forEach(key -> events.add(new Event(key, NO_ROOM, capacity.noRoom())));
+        return pieces.pieces;
     }
 
     /** With either, a route responds with 503. They come last, so an item that has returned wins. */
@@ -166,23 +201,6 @@ public final class Translator {
                             List.of(key, ofPolicy),
                             () -> inputs.find(key).flatMap(one -> WeirPolicy.status(inputs, one, ofPolicy)))
                     .ifPresent(status -> statuses.put(key, status));
-        }
-    }
-
-    /** Collects pieces for as long as they fit. */
-    private static final class Pieces {
-        final List<Part.Piece> all = new ArrayList<>();
-        private final Capacity capacity;
-        private long characters;
-
-        Pieces(Capacity capacity) {
-            this.capacity = capacity;
-        }
-
-        void add(Part.Piece piece) {
-            characters += piece.routeCharacters();
-            capacity.checkRoutes(characters);
-            all.add(piece);
         }
     }
 }

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * @param problem why routes with it are closed
  */
 record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Problem> problem) {
-    private static final Set<Kind> TARGETS =
+    static final Set<Kind> TARGETS =
             Set.of(Kind.GATEWAY, Kind.LISTENER_SET, Kind.HTTP_ROUTE, Kind.GRPC_ROUTE, Kind.INGRESS);
     private static final Pattern REFERENCE = Pattern.compile("(?is)\\s*(file|env|unix|service|secret):.*");
     private static final Pattern SECRET = Pattern.compile("secret:([a-z0-9.-]+)/([\\w.-]+)");
@@ -170,11 +170,22 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
             return List.of(
                     new WeirPolicy(object.sibling(Kind.WEIR_POLICY, "*"), "", new Fragment(), Optional.of(unknown)));
         }
-        return Stream.of("", section)
+        Stream<WeirPolicy> attached = Stream.of("", section)
                 .distinct()
                 .flatMap(name -> new PolicyTarget(object, name).policies(inputs, Kind.WEIR_POLICY).stream())
-                .map(key -> of(inputs, key))
-                .toList();
+                .map(key -> of(inputs, key));
+        Stream<WeirPolicy> misplaced = PolicyTarget.wrongSectionOf(object).policies(inputs, Kind.WEIR_POLICY).stream()
+                .filter(key -> of(inputs, key).closes(object))
+                .map(key -> new WeirPolicy(
+                        key, "", new Fragment(), Optional.of(new Problem("Invalid", "it names a wrong section"))));
+        return Stream.concat(attached, misplaced).toList();
+    }
+
+    /** With a wrong section. A Gateway serves many teams, so it is closed only if the policy may restrict access. */
+    private boolean closes(ObjectKey target) {
+        return target.kind() != Kind.GATEWAY && target.kind() != Kind.LISTENER_SET
+                || problem.isPresent()
+                || has(PolicyKind.Rule.GUARDS) && !has(PolicyKind.Rule.ONLY_LIMITS);
     }
 
     /** Returns its name. The message has no details, as the route may be in another namespace. */
@@ -213,35 +224,78 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
                 ofServices
                         ? "the target must be a Service, as " + fieldNames(policy) + " are settings of its upstream"
                         : "the target must be a Gateway, ListenerSet, HTTPRoute, GRPCRoute or Ingress"));
-        Map<JsonNode, Optional<Problem>> problems = new LinkedHashMap<>();
+        Map<JsonNode, List<Statuses.Condition>> ancestors = new LinkedHashMap<>();
         for (JsonNode reference : policy.spec().path("targetRefs")) {
-            Optional<PolicyTarget> target = PolicyTarget.of(policy.key(), reference);
-            ObjectNode ancestor = mapping(
-                    "group",
-                            target.map(one -> one.object().kind().group())
-                                    .orElse(reference.path("group").asText("")),
-                    "kind", reference.path("kind").asText(),
-                    "namespace", policy.key().namespace(),
-                    "name", reference.path("name").asText(),
-                    "sectionName", Json.text(reference.path("sectionName")));
-            problems.put(
-                    ancestor,
-                    invalid.or(() -> target.filter(one -> ofServices
+            ancestors.put(
+                    ancestor(policy.key(), reference),
+                    List.of(accepted(invalid.or(() -> PolicyTarget.of(policy.key(), reference)
+                            .filter(one -> ofServices
                                     ? one.isService()
                                     : TARGETS.contains(one.object().kind()))
-                            .map(one ->
-                                    ofServices ? ServicePolicy.problem(inputs, policy.key(), one) : one.missing(inputs))
-                            .orElse(misplaced)));
+                            .map(one -> ofServices
+                                    ? ServicePolicy.problem(inputs, policy.key(), one)
+                                    : of(inputs, policy.key()).missing(inputs, one))
+                            .orElse(misplaced)))));
         }
+        for (PolicyTarget former : ofServices ? List.<PolicyTarget>of() : FormerTargets.of(inputs, policy)) {
+            JsonNode wanted = FormerTargets.missing(inputs, policy).get(0);
+            Problem why = new Problem(
+                    "TargetNotFound",
+                    "the policy still applies to this former target, until its target "
+                            + wanted.path("kind").asText() + " " + policy.key().namespace() + "/"
+                            + wanted.path("name").asText()
+                            + Json.text(wanted.path("sectionName"))
+                                    .map(section -> " with the section " + section)
+                                    .orElse("")
+                            + " exists or is removed");
+            ancestors.put(
+                    Json.with(
+                            Statuses.reference(former.object()),
+                            "sectionName",
+                            Optional.of(former.section()).filter(name -> !name.isEmpty())),
+                    List.of(
+                            accepted(invalid.or(() -> of(inputs, policy.key()).missing(inputs, former))),
+                            Statuses.Condition.of(Statuses.FORMER_TARGET, true, why)));
+        }
+        Statuses.Condition ofFilters = accepted(ofServices ? misplaced : invalid);
         new TreeSet<>(users)
-                .forEach(route -> problems.putIfAbsent(Statuses.reference(route), ofServices ? misplaced : invalid));
-        if (problems.isEmpty()) {
+                .forEach(route -> ancestors.putIfAbsent(
+                        Statuses.reference(route),
+                        List.of(new Statuses.Condition(
+                                ofFilters.type(),
+                                ofFilters.holds(),
+                                ofFilters.reason(),
+                                FormerTargets.OF_FILTER + (ofFilters.holds() ? "" : "; " + ofFilters.message())))));
+        if (ancestors.isEmpty()) {
             // Its author learns of mistakes before a route uses it.
-            problems.put(Statuses.reference(policy.key()), ofServices ? invalid.or(() -> misplaced) : invalid);
+            ancestors.put(
+                    Statuses.reference(policy.key()),
+                    List.of(accepted(ofServices ? invalid.or(() -> misplaced) : invalid)));
         }
-        Map<JsonNode, List<Statuses.Condition>> ancestors = new LinkedHashMap<>();
-        problems.forEach((ancestor, problem) ->
-                ancestors.put(ancestor, List.of(Statuses.Condition.unless(Statuses.ACCEPTED, problem))));
         return new Statuses(policy, inputs.now()).withAncestors(ancestors);
+    }
+
+    private Optional<Problem> missing(Inputs inputs, PolicyTarget target) {
+        return target.missing(inputs)
+                .map(found -> target.hasWrongSection(inputs) && closes(target.object())
+                        ? new Problem(found.reason(), found.message() + ", and is closed")
+                        : found);
+    }
+
+    private static Statuses.Condition accepted(Optional<Problem> problem) {
+        return Statuses.Condition.unless(Statuses.ACCEPTED, problem);
+    }
+
+    /** One of {@code targetRefs}, as the status names it. */
+    static JsonNode ancestor(ObjectKey policy, JsonNode reference) {
+        return mapping(
+                "group",
+                        PolicyTarget.of(policy, reference)
+                                .map(one -> one.object().kind().group())
+                                .orElse(reference.path("group").asText("")),
+                "kind", reference.path("kind").asText(),
+                "namespace", policy.namespace(),
+                "name", reference.path("name").asText(),
+                "sectionName", Json.text(reference.path("sectionName")));
     }
 }

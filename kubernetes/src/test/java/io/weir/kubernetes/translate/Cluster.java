@@ -72,7 +72,7 @@ final class Cluster {
 
     Cluster(Settings settings) {
         this.settings = settings;
-        translator = new Translator(settings, UNLIMITED);
+        translator = new Translator(settings, UNLIMITED, () -> new LiveRoutes(""));
         put("GatewayClass weir", "{controllerName: weir.io/gateway-controller}");
     }
 
@@ -143,7 +143,7 @@ final class Cluster {
     /** One run, whose statuses are written. */
     Translation translate() {
         Translation translation =
-                translator.translate(changesSince(translated), rejected, Set.of(), START.plusSeconds(++clock));
+                translator.translate(changesSince(translated), rejected, Set.of(), true, START.plusSeconds(++clock));
         translated = Map.copyOf(objects);
         translation
                 .statuses()
@@ -158,8 +158,14 @@ final class Cluster {
 
     /** By a translator without a memo, at the time of the next run. */
     Translation translateAnew(Capacity capacity) {
-        return new Translator(settings, capacity)
-                .translate(changesSince(Map.of()), rejected, Set.of(), START.plusSeconds(clock + 1L));
+        return translateAnew(capacity, "");
+    }
+
+    /** As a controller that starts while that part is live. */
+    Translation translateAnew(Capacity capacity, String livePart) {
+        Translator fresh = new Translator(settings, capacity, () -> new LiveRoutes(livePart));
+        fresh.keepNames(livePart);
+        return fresh.translate(changesSince(Map.of()), rejected, Set.of(), true, START.plusSeconds(clock + 1L));
     }
 
     @SuppressWarnings("ReferenceEquality") // A changed object is a new instance.

@@ -3,8 +3,14 @@ package io.weir.kubernetes.translate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weir.config.parse.ConfigReader;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,7 +23,7 @@ final class TranslatorTest {
         cluster.put("Service " + name, "{ports: [{name: web, port: 80}]}");
         cluster.put(
                 "HTTPRoute " + name,
-                "{parentRefs: [{name: gw}], rules: [{backendRefs: [{name: " + name + ", port: 80}]}]}");
+                "{parentRefs: [{name: gw}], rules: [{name: all, backendRefs: [{name: " + name + ", port: 80}]}]}");
     }
 
     private static List<String> lines(Translation translation) {
@@ -38,7 +44,8 @@ final class TranslatorTest {
         assertThat(lines(after)).containsSubsequence(before).hasSize(before.size() + 2);
         assertThat(after.statuses()).containsOnlyKeys(Cluster.key("HTTPRoute m"), Cluster.key("Gateway gw"));
         assertThat(after.servicePorts()).hasSize(3).contains(new ServicePort("app", "m", "web"));
-        assertThat(after.origin(new Item("routes", "httproute_app_m_0_0"))).contains(Cluster.key("HTTPRoute m"));
+        assertThat(after.origin(new Item("routes", "httproute_app_m_rule-all_0")))
+                .contains(Cluster.key("HTTPRoute m"));
         assertThat(after.origin(new Item("listeners", "gateway_app_gw_80"))).contains(Cluster.key("Gateway gw"));
     }
 
@@ -135,5 +142,79 @@ final class TranslatorTest {
                         Optional.empty(),
                         false))
                 .hasMessageContaining(pool);
+    }
+
+    private void putRules(String... paths) {
+        cluster.put(
+                "Gateway gw",
+                "{gatewayClassName: weir, listeners: [{name: http, port: 80, protocol: HTTP, hostname: g.test}]}");
+        cluster.put("Service a", "{ports: [{name: web, port: 80}]}");
+        cluster.put(
+                "HTTPRoute r",
+                Stream.of(paths)
+                        .map("{matches: [{path: {value: /%s}}], backendRefs: [{name: a, port: 80}]}"::formatted)
+                        .collect(Collectors.joining(", ", "{parentRefs: [{name: gw}], rules: [", "]}")));
+        cluster.put(
+                "Ingress i",
+                Stream.of(paths)
+                        .map(
+                                "{pathType: Prefix, path: /%s, backend: {service: {name: a, port: {number: 80}}}}"
+                                        ::formatted)
+                        .collect(Collectors.joining(
+                                ", ", "{ingressClassName: weir, rules: [{host: i.test, http: {paths: [", "]}}]}")));
+    }
+
+    private static List<String> routes(String part) {
+        return ConfigReader.read(part, "part.json").orThrow().routes().stream()
+                .map(route -> route.name() + " " + route.match().path())
+                .toList();
+    }
+
+    @Test
+    void theNameOfARouteAndWithItItsCountsFollowItsMatch() {
+        putRules("x", "y");
+        List<String> before = routes(cluster.translate().part());
+        putRules("new", "y", "x");
+
+        assertThat(routes(cluster.translate().part())).hasSize(6).containsAll(before);
+    }
+
+    @Test
+    void namesByPositionStayWithTheirMatches() {
+        putRules("x", "y");
+        AtomicInteger position = new AtomicInteger();
+        String old = Pattern.compile("_(match|path)-\\w+")
+                .matcher(cluster.translate().part())
+                .replaceAll(name ->
+                        "_" + position.getAndIncrement() % 2 + (name.group(1).equals("match") ? "_0" : ""));
+        putRules("new", "y", "x");
+        String updated = cluster.translateAnew(Cluster.UNLIMITED, old).part();
+
+        assertThat(routes(updated))
+                .hasSize(6)
+                .contains(
+                        "httproute_app_r_0_0 /x/**",
+                        "httproute_app_r_1_0 /y/**",
+                        "ingress_app_i_i.test_0 /x/**",
+                        "ingress_app_i_i.test_1 /y/**");
+        assertThat(cluster.translateAnew(Cluster.UNLIMITED, updated).part()).isEqualTo(updated);
+    }
+
+    @Test
+    void withoutRoomRoutesCanStillBeChangedButNotAdded() {
+        putRules("x", "y");
+        String live = cluster.translate().part();
+        Capacity full = new Capacity(36 * new LiveRoutes(live).characters());
+        putRules("x", "z", "more");
+        IntStream.range(0, 40).forEach(i -> addRoute("new" + i));
+        Translation translation = cluster.translateAnew(full, live);
+
+        assertThat(routes(translation.part()))
+                .map(route -> route.split(" ", -1)[1])
+                .containsExactly("/x/**", "/z/**", "/x/**", "/z/**");
+        assertThat(translation.events())
+                .filteredOn(event -> event.reason().equals(Translator.NO_ROOM))
+                .hasSize(42);
+        assertThat(translation.statuses()).doesNotContainKey(Cluster.key("HTTPRoute new0"));
     }
 }
