@@ -46,7 +46,7 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class StoredData implements AutoCloseable {
     /** The time at which the data is written. */
-    static final Instant WRITTEN = Instant.parse("2026-06-10T10:00:00Z");
+    public static final Instant WRITTEN = Instant.parse("2026-06-10T10:00:00Z");
 
     /** The file in each archive that has the tokens and keys which the release has made, and the other random values. */
     static final String GENERATED = "generated.properties";
@@ -63,6 +63,19 @@ public final class StoredData implements AutoCloseable {
     /** A stored consumer that was deleted after one request. */
     static final String GINA =
             "{\"external-id\":\"cus_3\",\"api-keys\":[{\"sha256\":\"" + Sha256.hex("gina-key") + "\"}]}";
+
+    /** Clients with their requests in one round. The first two are in one /64. */
+    static final Map<String, Integer> ADDRESSES =
+            Map.of("2001:db8:1:1::a", 1, "2001:db8:1:1::b", 2, "2001:db8:1:2::a", 4, "198.51.100.7", 3);
+
+    /** The issuer of the portal's logins, and of most other tokens. */
+    static final String ISSUER = "https://id.example.com";
+
+    /** The policy {@code callers} accepts it beside {@link #ISSUER}. */
+    static final String OTHER_ISSUER = "https://other.example.com";
+
+    /** The value of a named secret, which verifies tokens. */
+    public static final String NAMED_SECRET = "a-named-secret-0123456789abcdef-0123";
 
     private static final Path FILES = Repository.path("node/src/test/resources/stored-data");
     private static final String LOGIN_SECRET = "a-secret-for-tests-0123456789abcdef";
@@ -89,7 +102,7 @@ public final class StoredData implements AutoCloseable {
 
     /** Today's nodes on the data directories of a release, ten minutes after those were written. They are not started yet. */
     public static StoredData open(Path folder, PreviousRelease release) throws IOException {
-        unpack(release, folder, name -> true);
+        unpack(archive(release), folder, name -> true);
         Path first = folder.resolve("node-0");
         Map<Path, byte[]> before = DamageTrials.contents(first);
         assertThat(DataFiles.verifyStopped(first))
@@ -101,12 +114,26 @@ public final class StoredData implements AutoCloseable {
 
     /** The same with empty data directories, for a {@link #backup} of the release. */
     static StoredData empty(Path folder, PreviousRelease release) throws IOException {
-        unpack(release, folder, GENERATED::equals);
+        unpack(archive(release), folder, GENERATED::equals);
         return prepare(folder, release);
     }
 
-    private static void unpack(PreviousRelease release, Path folder, Predicate<String> wanted) throws IOException {
-        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive(release)))) {
+    /** Unpacks the data directory {@code node-0} of a node that has invited others. Returns the values of {@link #GENERATED}. */
+    public static Properties unpackInviter(Path folder, PreviousRelease release) throws IOException {
+        unpack(inviterArchive(release), folder, name -> true);
+        return readGenerated(folder);
+    }
+
+    private static Properties readGenerated(Path folder) throws IOException {
+        Properties generated = new Properties();
+        try (Reader values = Files.newBufferedReader(folder.resolve(GENERATED))) {
+            generated.load(values);
+        }
+        return generated;
+    }
+
+    private static void unpack(Path archive, Path folder, Predicate<String> wanted) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 if (wanted.test(entry.getName())) {
                     Path file = folder.resolve(entry.getName());
@@ -124,9 +151,7 @@ public final class StoredData implements AutoCloseable {
             cluster.clock.setTo(WRITTEN.plus(Duration.ofMinutes(10)));
             return cluster;
         });
-        try (Reader values = Files.newBufferedReader(folder.resolve(GENERATED))) {
-            data.generated.load(values);
-        }
+        data.generated.putAll(readGenerated(folder));
         return data;
     }
 
@@ -149,7 +174,17 @@ public final class StoredData implements AutoCloseable {
         return FILES.resolve("backup-" + release.version() + ".weir");
     }
 
-    static String passphrase(PreviousRelease release) {
+    /** From release 0.7.0 on. Invitations need a node without settings for a cluster, so they are not in the {@link #archive}. */
+    static Path inviterArchive(PreviousRelease release) {
+        return FILES.resolve("inviter-" + release.version() + ".zip");
+    }
+
+    /** It has the cluster secret that the node has generated. */
+    public static Path inviterBackup(PreviousRelease release) {
+        return FILES.resolve("backup-inviter-" + release.version() + ".weir");
+    }
+
+    public static String passphrase(PreviousRelease release) {
         return "a backup of " + release.version();
     }
 
@@ -186,12 +221,17 @@ public final class StoredData implements AutoCloseable {
         return send(node, "GET " + path, "X-Key: " + key, "");
     }
 
+    WireMessage requestWith(String path, String header) {
+        return send(0, "GET " + path, header, "");
+    }
+
     WireMessage complete(String path, String key) {
+        return completeWith(path, "X-Key: " + key);
+    }
+
+    WireMessage completeWith(String path, String header) {
         return send(
-                0,
-                "POST " + path + "/chat/completions",
-                "X-Key: " + key,
-                "{\"model\":\"m\",\"max_tokens\":100,\"messages\":[]}");
+                0, "POST " + path + "/chat/completions", header, "{\"model\":\"m\",\"max_tokens\":100,\"messages\":[]}");
     }
 
     WireMessage pay(String key, String idempotencyKey, String body) {
@@ -204,15 +244,33 @@ public final class StoredData implements AutoCloseable {
     }
 
     WireMessage portalAs(String subject, String method, String path, String body) throws GeneralSecurityException {
+        return send(0, method + " /portal/api/" + path, bearer(ISSUER, subject), body);
+    }
+
+    /** The header with a token whose {@code jti} is {@code of-SUBJECT}. */
+    static String bearer(String issuer, String subject) throws GeneralSecurityException {
+        return bearer(issuer, subject, "of-" + subject, LOGIN_SECRET);
+    }
+
+    static String bearerWithId(String subject, String id) throws GeneralSecurityException {
+        return bearer(ISSUER, subject, id, LOGIN_SECRET);
+    }
+
+    /** The header with a token that the {@link #NAMED_SECRET} verifies. */
+    public static String bearerOfNamedSecret() throws GeneralSecurityException {
+        return bearer(ISSUER, "partner", "of-partner", NAMED_SECRET);
+    }
+
+    private static String bearer(String issuer, String subject, String id, String secret)
+            throws GeneralSecurityException {
         Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
-        String claims = "{\"iss\":\"https://id.example.com\",\"sub\":\"%s\",\"email\":\"%s@example.com\",\"exp\":%d}"
-                .formatted(subject, subject, WRITTEN.plus(Duration.ofDays(1)).getEpochSecond());
+        String claims = "{\"iss\":\"%s\",\"sub\":\"%s\",\"email\":\"%<s@example.com\",\"jti\":\"%s\",\"exp\":%d}"
+                .formatted(issuer, subject, id, WRITTEN.plus(Duration.ofDays(365)).getEpochSecond());
         String signed =
                 base64.encodeToString(bytes("{\"alg\":\"HS256\"}")) + "." + base64.encodeToString(bytes(claims));
         Mac mac = Mac.getInstance("HmacSHA256");
-        mac.init(new SecretKeySpec(bytes(LOGIN_SECRET), "HmacSHA256"));
-        String token = signed + "." + base64.encodeToString(mac.doFinal(bytes(signed)));
-        return send(0, method + " /portal/api/" + path, "Authorization: Bearer " + token, body);
+        mac.init(new SecretKeySpec(bytes(secret), "HmacSHA256"));
+        return "Authorization: Bearer " + signed + "." + base64.encodeToString(mac.doFinal(bytes(signed)));
     }
 
     static byte[] bytes(String text) {

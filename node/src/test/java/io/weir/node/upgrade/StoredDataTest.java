@@ -6,6 +6,10 @@ import static io.weir.node.testkit.PreviousRelease.V0_3_0;
 import static io.weir.node.testkit.PreviousRelease.V0_4_0;
 import static io.weir.node.testkit.PreviousRelease.V0_5_0;
 import static io.weir.node.testkit.PreviousRelease.V0_6_0;
+import static io.weir.node.testkit.PreviousRelease.V0_7_0;
+import static io.weir.node.upgrade.StoredData.ISSUER;
+import static io.weir.node.upgrade.StoredData.OTHER_ISSUER;
+import static io.weir.node.upgrade.StoredData.bearer;
 import static io.weir.node.upgrade.StoredData.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,12 +22,14 @@ import io.weir.node.testkit.PreviousRelease;
 import io.weir.node.testkit.TestCli;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.hash.Sha256;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -45,45 +51,61 @@ import org.junit.jupiter.params.provider.EnumSource;
 class StoredDataTest {
     private static final String USAGE = "/v1/usage?from=2026-06-10&to=2026-06-11&by=consumer&route=";
 
-    /** The entries of the audit log, with the releases whose data has them. A star stands for an id or a port. The line of bans stands for those of the admin, and one of a policy. */
+    /** The entries of the audit log, with the release whose data has them; a plus adds the later ones. A star stands for an id or a port. A number after a second bar repeats the entry. */
     private static final String AUDIT = """
-            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 PUT /v1/config 200
-            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 PUT /v1/config 200
-            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 POST /v1/revocations 200
-            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 POST /v1/tokens 201
-            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 POST /v1/upstreams/retired/endpoints/127.0.0.1:2/drain 200
-            0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 PUT /v1/certificates/partner 200
-                        0.3.0                   | node-0 POST /v1/revocations 200
-                  0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 POST /v1/maintenance/works/on 200
-                  0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 POST /v1/errors/*/mute 200
-                  0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 | node-0 POST /v1/errors/*/comments 200
-                        0.3.0                   | node-1 PUT /v1/config 200
-                        0.3.0                   | node-1 DELETE /v1/revocations/* 200
-                        0.3.0                   | node-0 POST /v1/revocations 200
-                        0.3.0                   | node-0 POST /v1/tokens 201
-                        0.3.0                   | node-1 POST /v1/revocations 200
-                        0.3.0                   | node-1 POST /v1/tokens 201
-                        0.3.0                   | node-2 POST /v1/revocations 200
-                        0.3.0                   | node-2 POST /v1/tokens 201
-                                    0.5.0 0.6.0 | node-0 POST /v1/bans 200
-                              0.4.0 0.5.0 0.6.0 | node-0 PUT /v1/consumers/bob 201
-                              0.4.0 0.5.0 0.6.0 | node-0 POST /v1/consumers/bob/keys 201
-                              0.4.0 0.5.0 0.6.0 | node-0 PUT /v1/upstreams/app/registrations/* 200
-                              0.4.0 0.5.0 0.6.0 | node-0 POST /v1/budgets/prepaid/top-ups 200
-                                    0.5.0 0.6.0 | node-0 PUT /portal/api/plan 200
-                                    0.5.0 0.6.0 | node-0 POST /portal/api/keys 201
-                                    0.5.0 0.6.0 | node-0 PUT /portal/api/plan 202
-                              0.4.0 0.5.0 0.6.0 | node-0 POST /v1/budgets/prepaid/top-ups 200
-                              0.4.0 0.5.0 0.6.0 | node-0 DELETE /v1/upstreams/app/registrations/* 200
-                                    0.5.0 0.6.0 | node-0 POST /portal/api/team/invitations 201
-                                    0.5.0 0.6.0 | node-0 POST /portal/api/invitation/accept 200
-                                    0.5.0 0.6.0 | node-0 POST /portal/api/team/invitations 201
-                                    0.5.0 0.6.0 | node-0 POST /portal/api/invitation/accept 200
-                                    0.5.0 0.6.0 | node-0 DELETE /portal/api/team/members/* 200
-                                    0.5.0 0.6.0 | node-0 POST /portal/api/team/invitations 201
-                                    0.5.0 0.6.0 | node-0 PUT /v1/upstreams/regional/registrations/* 200
-                                    0.5.0 0.6.0 | node-0 PUT /v1/consumers/gina 201
-                                    0.5.0 0.6.0 | node-0 DELETE /v1/consumers/gina 200
+            0.1.0+ | node-0 PUT /v1/config 200
+            0.1.0+ | node-0 PUT /v1/config 200
+            0.1.0+ | node-0 POST /v1/revocations 200
+            0.1.0+ | node-0 POST /v1/tokens 201
+            0.1.0+ | node-0 POST /v1/upstreams/retired/endpoints/127.0.0.1:2/drain 200
+            0.1.0+ | node-0 PUT /v1/certificates/partner 200
+            0.3.0  | node-0 POST /v1/revocations 200
+            0.2.0+ | node-0 POST /v1/maintenance/works/on 200
+            0.2.0+ | node-0 POST /v1/errors/*/mute 200
+            0.2.0+ | node-0 POST /v1/errors/*/comments 200
+            0.3.0  | node-1 PUT /v1/config 200
+            0.3.0  | node-1 DELETE /v1/revocations/* 200
+            0.3.0  | node-0 POST /v1/revocations 200
+            0.3.0  | node-0 POST /v1/tokens 201
+            0.3.0  | node-1 POST /v1/revocations 200
+            0.3.0  | node-1 POST /v1/tokens 201
+            0.3.0  | node-2 POST /v1/revocations 200
+            0.3.0  | node-2 POST /v1/tokens 201
+            0.5.0+ | node-0 POST /v1/bans 200 | 65
+            0.7.0+ | node-0 PUT /v1/consumers/paul 201
+            0.7.0+ | node-0 PUT /v1/consumers/quinn 201
+            0.7.0+ | node-0 PUT /portal/api/plan 200
+            0.7.0+ | node-0 POST /portal/api/keys 201
+            0.7.0+ | node-0 PATCH /v1/consumers/portal-* 200
+            0.7.0+ | node-0 PUT /v1/upstreams/app/registrations/* 200
+            0.7.0+ | node-0 POST /v1/budgets/credit/top-ups 200 | 2
+            0.7.0+ | node-0 POST /v1/budgets/wallet/top-ups 200 | 4
+            0.7.0+ | node-0 DELETE /v1/upstreams/app/registrations/* 200
+            0.7.0+ | node-0 POST /v1/bans 200 | 7
+            0.4.0+ | node-0 PUT /v1/consumers/bob 201
+            0.4.0+ | node-0 POST /v1/consumers/bob/keys 201
+            0.4.0+ | node-0 PUT /v1/upstreams/app/registrations/* 200
+            0.4.0+ | node-0 POST /v1/budgets/prepaid/top-ups 200
+            0.5.0+ | node-0 PUT /portal/api/plan 200
+            0.5.0+ | node-0 POST /portal/api/keys 201
+            0.5.0+ | node-0 PUT /portal/api/plan 202
+            0.4.0+ | node-0 POST /v1/budgets/prepaid/top-ups 200
+            0.4.0+ | node-0 DELETE /v1/upstreams/app/registrations/* 200
+            0.5.0+ | node-0 POST /portal/api/team/invitations 201
+            0.5.0+ | node-0 POST /portal/api/invitation/accept 200
+            0.5.0+ | node-0 POST /portal/api/team/invitations 201
+            0.5.0+ | node-0 POST /portal/api/invitation/accept 200
+            0.5.0+ | node-0 DELETE /portal/api/team/members/* 200
+            0.5.0+ | node-0 POST /portal/api/team/invitations 201
+            0.5.0+ | node-0 PUT /v1/upstreams/regional/registrations/* 200
+            0.5.0+ | node-0 PUT /v1/consumers/gina 201
+            0.5.0+ | node-0 DELETE /v1/consumers/gina 200
+            0.7.0+ | node-0 POST /v1/revocations 200 | 4
+            0.7.0+ | node-0 DELETE /v1/consumers/paul/keys/deleted 200
+            0.7.0+ | node-0 POST /v1/tokens 201
+            0.7.0+ | node-0 DELETE /v1/tokens/* 200
+            0.7.0+ | node-0 PUT /v1/secrets/partners 200
+            0.7.0+ | node-0 PUT /v1/config/sources/git 200 | 2
             """;
 
     @TempDir
@@ -99,23 +121,23 @@ class StoredDataTest {
                 restartWithOnlyTheLog(data.cluster);
             }
 
-            assertRevisions(data, 0, "two", 2, 1);
+            assertRevisions(data, 0, "two", release.isAtLeast(V0_7_0) ? new int[] {4, 3, 2, 1} : new int[] {2, 1});
             assertAudit(data, release);
-            assertThat(revoked(data, 0)).containsExactly("mallory");
+            assertRevoked(data, release);
             assertAccess(data, 0, List.of("ci"));
             if (release.isAtLeast(V0_2_0)) {
                 assertReports(data, 0, 3);
                 assertQuota(data, 0, 3);
             }
             if (release.isAtLeast(V0_4_0)) {
-                assertCustomers(data);
+                assertCustomers(data, release);
                 assertRepeatedTopUp(data);
                 assertMoney(data);
                 assertIdempotency(data);
                 assertChecksums(data);
             }
             if (release.isAtLeast(V0_5_0)) {
-                assertBills(data);
+                assertBills(data, release);
                 assertTeam(data);
                 assertRegion(data);
                 assertFormerConsumer(data);
@@ -125,6 +147,11 @@ class StoredDataTest {
                 assertThat(rows(data.get(0, USAGE + "late-0").path("rows"), "key/consumer", "figures/requests"))
                         .as("the second is only in a file of changed rows")
                         .containsExactlyInAnyOrder("alice 1", "dave 1");
+            }
+            if (release.isAtLeast(V0_7_0)) {
+                assertCallers(data);
+                assertFolder(data);
+                assertEarlierBundle(data);
             }
             assertRestore(data, 0);
             if (release.isAtLeast(V0_5_0)) {
@@ -140,6 +167,15 @@ class StoredDataTest {
             assertThat(zip.stream().map(ZipEntry::getName).filter(name -> name.endsWith(".sst")))
                     .map(name -> name.replaceAll("node-0/log/tables/~?([a-z-]+).*", "$1"))
                     .contains("consumers", "quota", "policy-sums", "policy-records", "archive-audit", "bills");
+        }
+    }
+
+    /** Otherwise the test above would read only whole texts. */
+    @Test
+    void theLaterRevisionsOf070AreDifferences() throws IOException {
+        try (ZipFile zip = new ZipFile(StoredData.archive(V0_7_0).toFile())) {
+            assertThat(zip.stream().map(ZipEntry::getName))
+                    .contains("node-0/config/change-3", "node-0/config/change-4");
         }
     }
 
@@ -161,18 +197,22 @@ class StoredDataTest {
                     "restore backup --yes --passphrase-file passphrase");
 
             assertThat(data.request(0, "/text", "alice-key").body()).isEqualTo("two");
-            assertThat(revoked(data, 0)).containsExactly("mallory");
+            assertRevoked(data, release);
             assertAccess(data, 0, List.of("ci"));
             assertQuota(data, 0, 3);
-            assertCustomers(data);
+            assertCustomers(data, release);
             if (release != V0_5_0) { // its backups lack the ids of top-ups
                 assertRepeatedTopUp(data);
             }
             assertMoney(data);
-            assertBills(data);
+            assertBills(data, release);
             assertTeam(data);
             assertFormerConsumer(data);
             assertBans(data);
+            if (release.isAtLeast(V0_7_0)) {
+                assertCallers(data);
+                assertFolder(data);
+            }
         }
     }
 
@@ -279,17 +319,42 @@ class StoredDataTest {
     }
 
     private static void assertRestore(StoredData data, int node) {
+        restore(data, node, 1);
+        assertThat(data.request(node, "/text", "alice-key").body()).isEqualTo("one");
+    }
+
+    private static void restore(StoredData data, int node, int revision) {
         Await.until(
                 () -> "a change",
                 () -> data.cluster
-                                .post(node, "/v1/config/revisions/1/restore", "", data.cluster.token())
+                                .post(node, "/v1/config/revisions/" + revision + "/restore", "", data.cluster.token())
                                 .statusCode()
                         == 200);
-        assertThat(data.request(node, "/text", "alice-key").body()).isEqualTo("one");
     }
 
     private static List<String> revoked(StoredData data, int node) {
         return rows(data.get(node, "/v1/revocations").path("revocations"), "value");
+    }
+
+    private static void assertRevoked(StoredData data, PreviousRelease release) throws GeneralSecurityException {
+        if (!release.isAtLeast(V0_7_0)) {
+            assertThat(revoked(data, 0)).containsExactly("mallory");
+            return;
+        }
+        assertThat(revoked(data, 0))
+                .containsExactlyInAnyOrder(
+                        "mallory", "rex", "leaked", Sha256.hex("ines-leaked"), Sha256.hex("paul-leaked"));
+        assertThat(List.of(
+                        "X-Key: ines-leaked",
+                        "X-Key: paul-leaked",
+                        "X-Key: paul-deleted",
+                        StoredData.bearerWithId("sam", "leaked"),
+                        bearer(ISSUER, "rex"),
+                        bearer(OTHER_ISSUER, "rex")))
+                .allSatisfy(header ->
+                        assertThat(data.requestWith("/calls", header).status()).isEqualTo(401));
+        assertThat(data.cluster.status(0, "/v1/routes", data.generated("token.former")))
+                .isEqualTo(401);
     }
 
     private static void assertAccess(StoredData data, int node, List<String> tokens) {
@@ -316,11 +381,12 @@ class StoredDataTest {
 
     private static void assertAudit(StoredData data, PreviousRelease release) {
         List<String> expected = AUDIT.lines()
-                .filter(line -> line.substring(0, line.indexOf('|')).contains(release.version()))
-                .map(line -> line.substring(line.indexOf('|') + 1).strip())
-                .flatMap(entry ->
-                        Collections.nCopies(entry.contains("POST /v1/bans") ? StoredData.MANY_BANS + 1 : 1, entry)
-                                .stream())
+                .map(line -> line.split(" +\\| "))
+                .filter(cells -> cells[0].equals(release.version())
+                        || Stream.of(PreviousRelease.values())
+                                .anyMatch(since -> release.isAtLeast(since) && cells[0].equals(since.version() + "+")))
+                .flatMap(cells ->
+                        Collections.nCopies(cells.length > 2 ? Integer.parseInt(cells[2]) : 1, cells[1]).stream())
                 .toList();
         assertThat(rows(data.get(0, "/v1/audit?limit=1000").path("entries"), "node", "method", "resource", "outcome"))
                 .map(entry -> entry.replaceAll("\\p{XDigit}{16,}|(?<=registrations/)\\S+", "*"))
@@ -364,10 +430,16 @@ class StoredDataTest {
         assertThat(data.request(node, "/quota", "alice-key").problem()).isEqualTo("quota-exceeded");
     }
 
-    private static void assertCustomers(StoredData data) throws GeneralSecurityException {
+    private static void assertCustomers(StoredData data, PreviousRelease release) throws GeneralSecurityException {
         String carol = data.generated("consumer.carol");
-        assertThat(rows(data.get(0, "/v1/consumers").path("consumers"), "name", "plan", "api-keys/0/name"))
-                .containsExactly("bob gold main", carol + " free laptop");
+        List<String> names = new ArrayList<>(List.of("bob", carol));
+        if (release.isAtLeast(V0_7_0)) {
+            names.addAll(List.of("paul", "quinn", data.generated("consumer.rita")));
+        }
+        JsonNode consumers = data.get(0, "/v1/consumers").path("consumers");
+        assertThat(rows(consumers, "name")).containsExactlyInAnyOrderElementsOf(names);
+        assertThat(rows(consumers, "name", "plan", "api-keys/0/name"))
+                .contains("bob gold main", carol + " free laptop");
         assertThat(row(data.get(0, "/v1/consumers/bob"), "external-id", "metadata/seats"))
                 .isEqualTo("cus_1 5");
         assertThat(IntStream.range(0, StoredData.MANY_KEYS).filter(key -> key % 99 == 0))
@@ -446,13 +518,17 @@ class StoredDataTest {
     }
 
     /** The fee is 31 a month, and a unit costs 0.50. */
-    private static void assertBills(StoredData data) {
+    private static void assertBills(StoredData data, PreviousRelease release) {
+        List<String> lines = new ArrayList<>(List.of("dave cus_2 metered 1 3 2.50"));
+        if (release.isAtLeast(V0_7_0)) {
+            lines.addAll(List.of("ines  units 1 0 0.00", "olga  units 1 0 0.00"));
+        }
         assertThat(rows(data.get(0, "/v1/bills").path("closed"), "month", "lineCount", "total"))
-                .containsExactly("2026-05 1 2.50");
+                .containsExactly("2026-05 " + lines.size() + " 2.50");
         JsonNode may = data.get(0, "/v1/bills/2026-05");
         assertThat(row(may, "closedAt")).startsWith("2026-06-10T10:0");
         String[] columns = {"consumer", "externalId", "plan", "days", "units", "amount"};
-        assertThat(rows(may.path("lines"), columns)).containsExactly("dave cus_2 metered 1 3 2.50");
+        assertThat(rows(may.path("lines"), columns)).isEqualTo(lines);
         assertThat(rows(data.get(0, "/v1/bills/2026-06").path("lines"), columns))
                 .contains("dave cus_2 metered 30 2 32.00")
                 .anyMatch(line -> line.startsWith("bob cus_1 gold 21 "));
@@ -520,5 +596,123 @@ class StoredDataTest {
                 .containsExactly("consumer scanner 1");
         assertThat(data.request(0, "/guarded", "scanner-key").problem()).isEqualTo("banned");
         assertThat(data.request(0, "/guarded", "alice-key").status()).isEqualTo(404);
+    }
+
+    /** See {@link StoredCaller}. Requests follow the reports, to show that a credential still leads to its owner's numbers. */
+    private static void assertCallers(StoredData data) throws GeneralSecurityException {
+        assertThat(accounts(data))
+                .containsExactly(
+                        "SAM: credit 0.25 9.75, wallet 0.25 4.75, bill []",
+                        "KIM: credit 0.50 19.50, wallet 0.50 4.50, bill []",
+                        "INES: wallet 0.75 34.25, bill [6 1.50]",
+                        "OLGA: wallet 1.00 44.00, bill [8 2.00]",
+                        "PAUL: wallet 1.25 53.75, bill [10 2.50]",
+                        "QUINN: wallet 1.50 63.50, bill [12 3.00]");
+        assertThat(spent(data, 0, "subjects", "sam")).isEqualTo(2);
+        assertThat(bill(data, accountOf(data, "rita"))).as("a login of the portal").containsExactly("7 1.75");
+
+        List<String> calls = new ArrayList<>();
+        for (StoredCaller caller : StoredCaller.values()) {
+            data.admin(0, "POST", caller.topUps(), caller.topUp()); // a repetition
+            for (String header : caller.credentials()) {
+                String limit = data.requestWith("/calls", header).field("RateLimit").orElseThrow();
+                calls.add(caller + " " + limit.replaceFirst(".*;r=(\\d+).*", "$1"));
+                for (String budget : caller.budgets()) {
+                    assertThat(data.completeWith("/" + budget, header).status()).isEqualTo(200);
+                }
+                assertThat(data.requestWith("/units", header).status()).isEqualTo(caller.isConsumer() ? 200 : 403);
+            }
+        }
+        assertThat(calls)
+                .as("what is left of 20 after two rounds, and a request with each credential")
+                .containsExactly(
+                        "SAM 17", "KIM 15", "KIM 14", "INES 13", "INES 12", "OLGA 11", "PAUL 9", "PAUL 8", "QUINN 7");
+        List<String> expected = List.of(
+                "SAM: credit 0.50 9.50, wallet 0.50 4.50, bill []",
+                "KIM: credit 1.00 19.00, wallet 1.00 4.00, bill []",
+                "INES: wallet 1.25 33.75, bill [8 2.00]",
+                "OLGA: wallet 1.25 43.75, bill [9 2.25]",
+                "PAUL: wallet 1.75 53.25, bill [12 3.00]",
+                "QUINN: wallet 1.75 63.25, bill [13 3.25]");
+        Await.result(found -> expected + ", not " + found, () -> accounts(data), expected::equals);
+        assertThat(data.requestWith("/subjects", bearer(ISSUER, "sam")).status())
+                .isEqualTo(200);
+        assertThat(spent(data, 0, "subjects", "sam")).isEqualTo(3);
+
+        assertBansOfCallers(data);
+        assertAddresses(data);
+    }
+
+    /** For each caller, what is spent and left of its budgets, and the units and the amount on its bill of June. */
+    private static List<String> accounts(StoredData data) {
+        List<String> accounts = new ArrayList<>();
+        for (StoredCaller caller : StoredCaller.values()) {
+            String name = caller.word();
+            String budgets = caller.isConsumer()
+                    ? "wallet " + budget(data, "wallet", name)
+                    : "credit " + budget(data, "credit", name) + ", wallet " + walletOfSubject(data, name);
+            accounts.add(caller + ": " + budgets + ", bill " + bill(data, name));
+        }
+        return accounts;
+    }
+
+    /** Only the whole list has the subjects that are no consumers. */
+    private static String walletOfSubject(StoredData data, String subject) {
+        return data.get(0, "/v1/budgets?policy=wallet")
+                .path("budgets")
+                .valueStream()
+                .filter(one -> row(one, "key").equals(subject))
+                .map(one -> row(one, "spent", "left"))
+                .collect(Collectors.joining(" and "));
+    }
+
+    private static List<String> bill(StoredData data, String consumer) {
+        return rows(
+                data.get(0, "/v1/bills/2026-06?plan=units&search=" + consumer).path("lines"), "units", "amount");
+    }
+
+    /** The policy has banned each caller with its first credential, and an admin the name {@code tess}. */
+    private static void assertBansOfCallers(StoredData data) throws GeneralSecurityException {
+        assertThat(rows(data.get(0, "/v1/bans?policy=misuse").path("bans"), "client"))
+                .containsExactlyInAnyOrder(
+                        "sam", "kim", "ines", "olga", "paul", "quinn", "tess");
+        List<String> banned = new ArrayList<>(List.of(bearer(ISSUER, "tess"), bearer(OTHER_ISSUER, "tess")));
+        for (StoredCaller caller : StoredCaller.values()) {
+            banned.addAll(caller.credentials());
+        }
+        String spared = bearer(OTHER_ISSUER, "kim");
+        banned.remove(spared);
+        assertThat(banned)
+                .allSatisfy(header ->
+                        assertThat(data.requestWith("/misuse", header).problem()).isEqualTo("banned"));
+        assertThat(data.requestWith("/misuse", spared).status())
+                .as("the same subject of another issuer")
+                .isEqualTo(404);
+    }
+
+    /** Each address has sent two rounds. Buckets are only in memory, so the rate of 8 a day has begun anew. */
+    private static void assertAddresses(StoredData data) {
+        StoredData.ADDRESSES.forEach((address, requests) ->
+                assertThat(spent(data, 0, "addresses", address)).as(address).isEqualTo(2L * requests));
+
+        String client = "2001:db8:1:2::a";
+        assertThat(IntStream.range(0, 9)
+                        .mapToObj(i -> data.requestWith("/addresses", "X-Forwarded-For: " + client)
+                                .status()))
+                .containsExactly(200, 200, 200, 200, 200, 200, 200, 200, 429);
+        assertThat(spent(data, 0, "addresses", client)).isEqualTo(16);
+    }
+
+    private static void assertFolder(StoredData data) throws GeneralSecurityException {
+        assertThat(rows(data.get(0, "/v1/config/parts").path("parts"), "name", "source"))
+                .contains("shop git");
+        assertThat(data.request(0, "/shop", "").body()).isEqualTo("{\"page\":\"second\"}");
+        assertThat(data.requestWith("/shop", StoredData.bearerOfNamedSecret()).status())
+                .isEqualTo(200);
+    }
+
+    private static void assertEarlierBundle(StoredData data) {
+        restore(data, 0, 3);
+        assertThat(data.request(0, "/shop", "").body()).isEqualTo("{\"page\":\"first\"}");
     }
 }

@@ -5,14 +5,20 @@ import static io.weir.node.testkit.PreviousRelease.V0_3_0;
 import static io.weir.node.testkit.PreviousRelease.V0_4_0;
 import static io.weir.node.testkit.PreviousRelease.V0_5_0;
 import static io.weir.node.testkit.PreviousRelease.V0_6_0;
+import static io.weir.node.testkit.PreviousRelease.V0_7_0;
+import static io.weir.node.upgrade.StoredData.ISSUER;
 import static io.weir.node.upgrade.StoredData.WRITTEN;
+import static io.weir.node.upgrade.StoredData.bearer;
 import static io.weir.node.upgrade.StoredData.bytes;
 import static io.weir.node.upgrade.StoredData.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.weir.node.testkit.FakeTime;
 import io.weir.node.testkit.NodeCluster;
+import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.PreviousRelease;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.TestCa;
@@ -58,7 +64,10 @@ class StoredDataWriter {
     /** A line that names a release is left out for the earlier ones. */
     private static final String CONFIGURATION = """
             weir: 1
-            listeners: [{ name: public, address: "127.0.0.1:0" }]
+            listeners:
+              - name: public
+                address: "127.0.0.1:0"
+                trusted: [127.0.0.1/32] # 0.7.0
             upstreams:
               - { name: app, endpoints: [{ address: "127.0.0.1:1", backup: true }] } # 0.4.0
               - { name: retired, endpoints: ["127.0.0.1:2"] }
@@ -68,6 +77,11 @@ class StoredDataWriter {
               - { name: mallory, api-keys: [{ sha256: "@MALLORY@" }] }
               - { name: dave, plan: metered, external-id: cus_2, api-keys: [{ sha256: "@DAVE@" }] } # 0.5.0
               - { name: scanner, api-keys: [{ sha256: "@SCANNER@" }] } # 0.5.0
+              - name: ines # 0.7.0
+                plan: units # 0.7.0
+                api-keys: [{ sha256: "@INES@" }, { sha256: "@INES-LEAKED@" }] # 0.7.0
+                jwt: [{ issuer: "https://id.example.com", subject: ines-client }] # 0.7.0
+              - { name: olga, plan: units } # 0.7.0
             policies:
               - { name: keys, authenticate: { any-of: [{ api-key: { header: X-Key } }] } }
               - { name: month, rate-limit: { key: consumer, quota: { requests: 10, per: month } } } # 0.2.0
@@ -79,6 +93,17 @@ class StoredDataWriter {
               - { name: login, authenticate: { any-of: [{ jwt: { issuer: "https://id.example.com", secret: "env:LOGIN_SECRET" } }] } } # 0.4.0
               - { name: abusers, ban: { key: consumer, on: [404], after: 2 } } # 0.5.0
               - { name: networks, ban: { on: [] } } # 0.5.0
+              - name: callers # 0.7.0
+                authenticate: # 0.7.0
+                  any-of: # 0.7.0
+                    - api-key: { header: X-Key } # 0.7.0
+                    - jwt: { issuer: ["https://id.example.com", "https://other.example.com"], secret: "env:LOGIN_SECRET" } # 0.7.0
+              - { name: calls, rate-limit: { key: consumer, quota: { requests: 20, per: month } } } # 0.7.0
+              - { name: subjects, rate-limit: { key: "claim:sub", quota: { requests: 20, per: month } } } # 0.7.0
+              - { name: wallet, budget: { key: consumer, balance: 5, prices: { m: { input: 1000, output: 2000 } } } } # 0.7.0
+              - { name: credit, budget: { key: "claim:sub", balance: 0, prices: { m: { input: 1000, output: 2000 } } } } # 0.7.0
+              - { name: misuse, ban: { key: consumer, on: [404], after: 2, for: 1d } } # 0.7.0
+              - { name: addresses, rate-limit: { key: address, rate: 8/d, quota: { requests: 20, per: month } } } # 0.7.0
             routes:
               - { name: text, match: { path: /text }, policies: [keys], respond: { status: 200, body: "@TEXT@" } }
               - { name: quota, match: { path: /quota }, policies: [keys, month], respond: { status: 200 } } # 0.2.0
@@ -93,13 +118,32 @@ class StoredDataWriter {
               - { name: metered, match: { path: /metered }, policies: [keys], respond: { status: 200 } } # 0.5.0
               - { name: guarded, match: { path: /guarded }, policies: [networks, keys, abusers], respond: { status: 404 } } # 0.5.0
               - { name: regional, match: { path: /regional }, to: regional } # 0.5.0
+              - { name: calls, match: { path: /calls }, policies: [callers, calls], respond: { status: 200 } } # 0.7.0
+              - { name: subjects, match: { path: /subjects }, policies: [callers, subjects], respond: { status: 200 } } # 0.7.0
+              - { name: wallet, match: { path: /wallet/** }, policies: [callers, wallet], to: app } # 0.7.0
+              - { name: credit, match: { path: /credit/** }, policies: [callers, credit], to: app } # 0.7.0
+              - { name: units, match: { path: /units }, policies: [callers], respond: { status: 200 } } # 0.7.0
+              - { name: misuse, match: { path: /misuse }, policies: [callers, misuse], respond: { status: 404 } } # 0.7.0
+              - { name: addresses, match: { path: /addresses }, policies: [addresses], respond: { status: 200 } } # 0.7.0
             @LATE@ # 0.6.0
             plans: # 0.4.0
               - { name: free, routes: [sold], quota: { requests: 3, per: month } } # 0.4.0
               - { name: gold, routes: [sold], quota: { requests: 100, per: month }, approval: true } # 0.4.0
               - { name: metered, routes: [metered], price: { fixed: 31, unit: 0.5 } } # 0.5.0
+              - { name: units, routes: [units], price: { unit: 0.25 } } # 0.7.0
             alerts: # 0.2.0
               - { name: broken, when: "errors(broken) >= 1 over 30m", to: { webhook: "env:WEBHOOK" } } # 0.2.0
+            @COMMENTS@ # 0.7.0
+            """;
+
+    /** A part with a bundled file and a named secret. */
+    private static final String SHOP = """
+            weir: 1
+            policies:
+              - { name: partners, authenticate: { any-of: [{ jwt: { issuer: "https://id.example.com", secret: "secret:partners" } }] } }
+              - { name: pages, errors: { pages: [{ status: 401, type: application/json, body: { from: "bundle:shop/401.json" } }] } }
+            routes:
+              - { name: shop, match: { path: /shop }, policies: [pages, partners], respond: { status: 200 } }
             """;
 
     private final PreviousRelease release = Stream.of(PreviousRelease.values())
@@ -137,6 +181,9 @@ class StoredDataWriter {
             if (release.isAtLeast(V0_5_0)) {
                 writeBans(data); // before the snapshot, which moves their audit entries into a file
             }
+            if (release.isAtLeast(V0_7_0)) {
+                writeCallers(data); // before the snapshot too
+            }
             if (release.isAtLeast(V0_4_0)) {
                 writeCustomers(data);
             }
@@ -145,6 +192,11 @@ class StoredDataWriter {
                 writeRegion(data);
                 writeFormerConsumer(data);
             }
+            if (release.isAtLeast(V0_7_0)) {
+                countCallers(data);
+                writeWithdrawals(data);
+                writeFolder(data, "first", "second");
+            }
             stop(cluster, 0);
             if (release == V0_3_0) {
                 diverge(data);
@@ -152,11 +204,59 @@ class StoredDataWriter {
             if (release.isAtLeast(V0_6_0)) {
                 crashWithChangedUsage(data, folder.resolve("node-0/usage"));
             }
-            pack(folder);
+            pack(folder, "node-\\d/.*", StoredData.archive(release));
             if (release.isAtLeast(V0_5_0)) {
                 cluster.startAgain(0);
-                writeBackup(cluster, folder, classPath);
+                writeBackup(cluster, folder, StoredData.backup(release));
             }
+        }
+    }
+
+    /** One invited node was deleted, and so was a reusable invitation. The invitation of that node admits one more. */
+    @Test
+    void writeInviter(@TempDir Path folder) throws Exception {
+        assumeTrue(release.isAtLeast(V0_7_0), "the release has no invitations");
+        try (StoredData data = new StoredData(release, settings -> ProcessCluster.prepare(folder, 2))) {
+            ProcessCluster cluster = (ProcessCluster) data.cluster;
+            FakeTime.startingAt(WRITTEN).forEach(cluster::set);
+            // The node keeps its options, so paths are given as variables.
+            Stream.of("access-log.output", "admin.token-file", "cluster.secret-file", "cluster.seeds", "cluster.port")
+                    .forEach(key -> cluster.unset("weir." + key));
+            cluster.set("WEIR_ADMIN_TOKEN_FILE=" + folder.resolve("admin-token"));
+            for (int node = 0; node < 2; node++) {
+                // As in InvitedMachines, the listener has the port 1. The offset also applies to the peer port.
+                List<Integer> ports = Ports.lasting(2).stream().sorted().toList();
+                cluster.set(node + ":weir.node.port-offset=" + (ports.get(0) - 1));
+                cluster.set(node + ":WEIR_CLUSTER_PEER_PORT=" + (ports.get(1) - ports.get(0) + 1));
+                cluster.install(node, release.classPath());
+            }
+            cluster.set("1:WEIR_CLUSTER_PORT=" + cluster.clusterPort(1));
+            cluster.set("1:WEIR_CLUSTER_JOIN_TOKEN_FILE=" + folder.resolve("token"));
+            cluster.startUnready(0);
+            Await.until(cluster.node(0)::output, () -> cluster.readiness(0).contains("PUT /v1/config"));
+            cluster.configure("weir: 1\nlisteners: [{ name: public, address: '127.0.0.1:1' }]\n");
+            writeFolder(data, "first");
+
+            String invitation = "{\"nodes\":2,\"expires\":\"2026-06-11T00:00:00Z\",\"address\":\"127.0.0.1\",\"port\":%d}"
+                    .formatted(cluster.clusterPort(0));
+            String token = data.admin(0, "POST", "/v1/invitations", invitation)
+                    .path("token")
+                    .asText();
+            generated.put("token.open", token);
+            JsonNode reusable = data.admin(0, "POST", "/v1/invitations", "{\"reusable\":true}");
+            generated.put("token.deleted", reusable.path("token").asText());
+            generated.put("invitation.deleted", reusable.at("/invitation/id").asText());
+            data.admin(0, "DELETE", "/v1/invitations/" + generated.get("invitation.deleted"), "");
+
+            Files.writeString(folder.resolve("token"), token);
+            cluster.startAgain(1);
+            stop(cluster, 1);
+            Await.until(
+                    () -> "node 1 is deleted",
+                    () -> cluster.delete(0, "/v1/cluster/cut-off/node-1").statusCode() == 200);
+            writeBackup(cluster, folder, StoredData.inviterBackup(release));
+            stop(cluster, 0);
+            pack(folder, "node-0/.*", StoredData.inviterArchive(release));
         }
     }
 
@@ -171,6 +271,9 @@ class StoredDataWriter {
                 .replace("@MALLORY@", Sha256.hex(bytes("mallory-key")))
                 .replace("@DAVE@", Sha256.hex(bytes("dave-key")))
                 .replace("@SCANNER@", Sha256.hex(bytes("scanner-key")))
+                .replace("@INES@", Sha256.hex("ines-key"))
+                .replace("@INES-LEAKED@", Sha256.hex("ines-leaked"))
+                .replace("@COMMENTS@", "# Revisions of 16 KiB or more are stored as differences.\n".repeat(200))
                 .replace(
                         "@LATE@",
                         IntStream.range(0, LATE_ROUTES)
@@ -214,7 +317,11 @@ class StoredDataWriter {
     }
 
     private static String revoke(StoredData data, int node, String consumer) {
-        return data.admin(node, "POST", "/v1/revocations", "{\"kind\":\"consumer\",\"value\":\"" + consumer + "\"}")
+        return revoke(data, node, "consumer", consumer);
+    }
+
+    private static String revoke(StoredData data, int node, String kind, String value) {
+        return data.admin(node, "POST", "/v1/revocations", "{\"kind\":\"%s\",\"value\":\"%s\"}".formatted(kind, value))
                 .findPath("id")
                 .asText();
     }
@@ -371,6 +478,95 @@ class StoredDataWriter {
                 () -> data.cluster.get(0, "/v1/audit?limit=1000").contains("abusers"));
     }
 
+    /** Each {@link StoredCaller} gets a top-up, spends a round of it, is counted for a round, and is banned with its first credential. */
+    private void writeCallers(StoredData data) throws GeneralSecurityException {
+        data.admin(0, "PUT", "/v1/consumers/paul", """
+                {"plan":"units","jwt":[{"issuer":"%s","subject":"paul-client"}],"api-keys":[
+                  {"name":"main","sha256":"%s"},{"name":"leaked","sha256":"%s"},{"name":"deleted","sha256":"%s"}]}
+                """.formatted(
+                        ISSUER, Sha256.hex("paul-key"), Sha256.hex("paul-leaked"), Sha256.hex("paul-deleted")));
+        data.admin(0, "PUT", "/v1/consumers/quinn", "{\"plan\":\"units\"}");
+        billALogin(data);
+
+        String registration = data.registerBackend();
+        for (StoredCaller caller : StoredCaller.values()) {
+            data.admin(0, "POST", caller.topUps(), caller.topUp());
+            for (String header : caller.round()) {
+                for (String budget : caller.budgets()) {
+                    expect(200, data.completeWith("/" + budget, header));
+                }
+            }
+        }
+        data.admin(0, "DELETE", registration, "");
+        countCallers(data);
+
+        for (StoredCaller caller : StoredCaller.values()) {
+            String header = caller.credentials().get(0);
+            Await.until(
+                    () -> caller + " is banned",
+                    () -> data.requestWith("/misuse", header).status() == 403);
+        }
+        Await.until(
+                () -> "the audit log has the bans",
+                () -> data.cluster.get(0, "/v1/audit?limit=1000").split("misuse").length
+                        > StoredCaller.values().length);
+        data.admin(0, "POST", "/v1/bans", "{\"consumer\":\"tess\",\"policy\":\"misuse\",\"for\":\"1d\"}");
+    }
+
+    /** The subject {@code rita} signs up in the portal, and gets a plan with a price. */
+    private void billALogin(StoredData data) throws GeneralSecurityException {
+        String rita = expect(200, data.portalAs("rita", "PUT", "plan", "{\"plan\":\"free\"}"))
+                .path("consumer")
+                .asText();
+        generated.put("consumer.rita", rita);
+        String key = expect(201, data.portalAs("rita", "POST", "keys", "{\"name\":\"laptop\"}"))
+                .path("key")
+                .asText();
+        data.admin(0, "PATCH", "/v1/consumers/" + rita, "{\"plan\":\"units\"}");
+        for (int i = 0; i < 7; i++) {
+            expect(200, data.request(0, "/units", key));
+        }
+    }
+
+    /** One round of requests of each caller and each address. */
+    private static void countCallers(StoredData data) throws GeneralSecurityException {
+        for (StoredCaller caller : StoredCaller.values()) {
+            for (String header : caller.round()) {
+                expect(200, data.requestWith("/calls", header));
+                expect(caller.isConsumer() ? 200 : 403, data.requestWith("/units", header));
+            }
+        }
+        expect(200, data.requestWith("/subjects", bearer(ISSUER, "sam")));
+        StoredData.ADDRESSES.forEach((address, requests) -> IntStream.range(0, requests)
+                .forEach(i -> expect(200, data.requestWith("/addresses", "X-Forwarded-For: " + address))));
+    }
+
+    private void writeWithdrawals(StoredData data) {
+        revoke(data, 0, "api-key", Sha256.hex("ines-leaked"));
+        revoke(data, 0, "api-key", Sha256.hex("paul-leaked"));
+        revoke(data, 0, "token", "leaked");
+        revoke(data, 0, "consumer", "rex");
+        data.admin(0, "DELETE", "/v1/consumers/paul/keys/deleted", "");
+        JsonNode token = data.admin(0, "POST", "/v1/tokens", "{\"name\":\"former\",\"role\":\"viewer\"}");
+        generated.put("token.former", token.path("secret").asText());
+        data.admin(0, "DELETE", "/v1/tokens/" + token.findPath("id").asText(), "");
+    }
+
+    /** The source {@code git} applies the part {@code shop}, in one revision for each content of its bundled file. */
+    private static void writeFolder(StoredData data, String... pages) {
+        data.admin(0, "PUT", "/v1/secrets/partners", StoredData.NAMED_SECRET);
+        for (String page : pages) {
+            String content = "{\"page\":\"" + page + "\"}";
+            data.admin(0, "PUT", "/v1/files/" + Sha256.hex(content), content);
+            data.admin(
+                    0,
+                    "PUT",
+                    "/v1/config/sources/git",
+                    "{\"parts\":{\"shop\":%s},\"files\":{\"shop/401.json\":\"%s\"}}"
+                            .formatted(TextNode.valueOf(SHOP), Sha256.hex(content)));
+        }
+    }
+
     /** An orderly stop would merge the changed rows into the file of their minute. */
     private static void crashWithChangedUsage(StoredData data, Path usage) {
         FakeTime.startingAt(WRITTEN.plus(Duration.ofMinutes(5))).forEach(data.cluster::set);
@@ -392,12 +588,12 @@ class StoredDataWriter {
     }
 
     /** The command line of the release encrypts it. */
-    private void writeBackup(NodeCluster cluster, Path folder, String classPath) throws IOException {
+    private void writeBackup(NodeCluster cluster, Path folder, Path target) throws IOException {
         Path file = folder.resolve("backup");
         ProcessBuilder command = new ProcessBuilder(
                         System.getProperty("java.home") + "/bin/java",
                         "-cp",
-                        classPath,
+                        release.classPath(),
                         "io.weir.cli.Cli",
                         "backup",
                         file.toString())
@@ -407,7 +603,7 @@ class StoredDataWriter {
                 .put("WEIR_TOKEN_FILE", folder.resolve("admin-token").toString());
         command.environment().put("WEIR_BACKUP_PASSPHRASE", StoredData.passphrase(release));
         assertThat(command.start().onExit().join().exitValue()).isZero();
-        Files.write(StoredData.backup(release), Files.readAllBytes(file));
+        Files.write(target, Files.readAllBytes(file));
     }
 
     /** Node 0 has stopped, and misses a revision and a deletion. Then each node runs alone, and stores what no other one has. */
@@ -441,7 +637,7 @@ class StoredDataWriter {
                 .isZero();
     }
 
-    private void pack(Path folder) throws IOException {
+    private void pack(Path folder, String names, Path archive) throws IOException {
         Map<String, byte[]> files = new TreeMap<>();
         files.put(
                 StoredData.GENERATED,
@@ -449,7 +645,7 @@ class StoredDataWriter {
         try (Stream<Path> all = Files.walk(folder)) {
             for (Path file : all.filter(Files::isRegularFile).toList()) {
                 String name = folder.relativize(file).toString();
-                if (name.matches("node-\\d/.*")) {
+                if (name.matches(names)) {
                     files.put(name, Files.readAllBytes(file));
                 }
             }
@@ -457,8 +653,8 @@ class StoredDataWriter {
         files.forEach((name, content) -> assertThat(new String(content, StandardCharsets.ISO_8859_1))
                 .as(name)
                 .doesNotContain(folder.toString(), System.getProperty("user.dir"), System.getProperty("java.home")));
-        Files.createDirectories(StoredData.archive(release).getParent());
-        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(StoredData.archive(release)))) {
+        Files.createDirectories(archive.getParent());
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive))) {
             for (Map.Entry<String, byte[]> file : files.entrySet()) {
                 ZipEntry entry = new ZipEntry(file.getKey());
                 entry.setTimeLocal(LocalDateTime.ofInstant(WRITTEN, ZoneOffset.UTC));
