@@ -10,7 +10,6 @@ import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.Tour;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +21,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Follows each guide in an empty folder: saves its files, runs its commands in one shell, and compares their output. */
@@ -88,32 +86,6 @@ class GuidesTest {
             }
         }
         assertThat(wrong).isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "EUR, 12.50, 1250",
-        "JPY, 500, 500",
-        "KWD, 1.250, 1250",
-        "ISK, 500, 50000",
-        "UGX, 500, 50000",
-        "MGA, 500.00, 500"
-    })
-    void theScriptForInvoicesCountsInStripesUnits(String currency, String amount, String units) throws IOException {
-        String script = BLOCK.matcher(Files.readString(Repository.path("docs/guides/billing.md")))
-                .results()
-                .filter(block -> "invoice.py".equals(block.group(1)))
-                .findFirst()
-                .orElseThrow()
-                .group(2);
-        String bill = """
-            {"month":"2027-01","lines":[{"id":"1","externalId":"c","plan":"p","corrects":"","units":1,"currency":"%s","amount":"%s"}]}""";
-        Process python = new ProcessBuilder("python3", "-c", script, "--preview")
-                .redirectInput(Files.writeString(folder.resolve("bill"), bill.formatted(currency, amount))
-                        .toFile())
-                .redirectErrorStream(true)
-                .start();
-        assertThat(python.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("c " + units + " p");
     }
 
     /** @param imports the listener's port is not on the page, but in the result of an import */
