@@ -63,12 +63,12 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
     public static Conversion of(Format format, Path file, ImportOptions options) throws IOException {
         HaproxyEnvironment environment = new HaproxyEnvironment(name -> options.variable(name, file));
         Statement source = switch (format) {
-            case NGINX -> NginxParser.parse(file, options.fill());
-            case HAPROXY -> HaproxyParser.parse(file, options, environment);
+            case NGINX -> NginxParser.parse(file, options);
+            case HAPROXY -> HaproxyParser.parse(file, environment);
             case KONG -> Statement.ofYaml(KongTemplate.read(file, options), file.toString());
-            case OPENAPI -> Statement.ofYaml(options.read(file), file.toString());
+            case OPENAPI -> options.readYaml(file);
             case LITELLM -> LitellmImport.read(file, options);
-            case PRICES -> Statement.ofYaml(read(file), file.toString());
+            case PRICES -> ImportOptions.NONE.readYaml(file);
         };
         if (source.children.isEmpty() && (format == Format.NGINX || format == Format.HAPROXY)) {
             throw new IOException(file + ":1: is empty (expected a configuration)");
@@ -98,7 +98,7 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
         return file.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new PriceCatalogue(
-                        Statement.ofYaml(read(file.get()), file.get().toString())));
+                        ImportOptions.NONE.readYaml(file.get())));
     }
 
     static String read(Path file) throws IOException {

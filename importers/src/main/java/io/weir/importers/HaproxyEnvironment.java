@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -34,22 +35,18 @@ final class HaproxyEnvironment {
         }
     }
 
-    /** Replaces {@code ${NAME}} of the variables that the file has set, which win over those of the import. */
-    String withOwn(String line) {
-        String filled = line;
-        for (Map.Entry<String, String> variable : set.entrySet()) {
-            filled = filled.replace("${" + variable.getKey() + "}", variable.getValue());
-        }
-        return filled;
-    }
-
-    /** Replaces the known variables in an address, or in text between double quotes. */
-    String expand(String text) {
+    /**
+     * Replaces the known variables in an address, or in text between double quotes.
+     *
+     * @param escape is applied to each value
+     */
+    String expand(String text, UnaryOperator<String> escape) {
         return REFERENCE
                 .matcher(text)
                 .replaceAll(found -> Matcher.quoteReplacement(Optional.ofNullable(found.group(1))
                         .or(() -> Optional.ofNullable(found.group(2)))
                         .flatMap(this::value)
+                        .map(escape)
                         .orElse(found.group())));
     }
 }

@@ -1,5 +1,6 @@
 package io.weir.importers;
 
+import io.weir.protocol.bundle.MaskedText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,22 +40,22 @@ final class HaproxyParser {
     }
 
     /** @param environment gets the variables that the file sets */
-    static Statement parse(Path file, ImportOptions options, HaproxyEnvironment environment) throws IOException {
-        String text = Conversion.read(file);
-        String[] lines = text.split("\n", -1);
-        String[] filled = options.filled(text, file).split("\n", -1);
+    static Statement parse(Path file, HaproxyEnvironment environment) throws IOException {
+        String[] lines = Conversion.read(file).split("\n", -1);
         HaproxyParser parser = new HaproxyParser(file.toString(), environment);
         for (int i = 0; i < lines.length; i++) {
             String place = file + ":" + (i + 1);
-            String own = environment.withOwn(lines[i]);
-            List<String> words = parser.words(own.equals(lines[i]) ? filled[i] : options.filled(own, file));
+            // Line by line, because the file sets variables too. The environment rejects a damaged value itself.
+            MaskedText line = MaskedText.ofKnown(lines[i], file.toString(), environment::value);
+            List<String> words = parser.words(line);
             int keyword = !words.isEmpty() && words.get(0).equals("no") ? 1 : 0;
             if (words.size() > keyword + 1 && TWO_WORDS.contains(words.get(keyword))) {
                 words.set(keyword, words.get(keyword) + " " + words.remove(keyword + 1));
             }
             if (!words.isEmpty() && words.get(0).matches("bind|server")) {
-                words.replaceAll(environment::expand);
+                words.replaceAll(word -> environment.expand(word, value -> value));
             }
+            words.replaceAll(line::unmask);
             if (!words.isEmpty()) {
                 parser.add(new Statement(place, words));
             }
@@ -81,9 +82,12 @@ final class HaproxyParser {
     }
 
     /** Quotes can begin and end within a word. Only double quotes have variables. */
-    private List<String> words(String line) {
+    private List<String> words(MaskedText line) {
         List<String> words = new ArrayList<>();
-        for (Matcher word = WORD.matcher(line); word.find() && word.group("word") != null; ) {
+        for (Matcher word = WORD.matcher(line.text()); word.find() && word.group("word") != null; ) {
+            if (line.unmask(word.group()).isEmpty()) {
+                continue; // an empty value is a word only in quotes
+            }
             words.add(QUOTED.matcher(word.group())
                     .replaceAll(part -> Matcher.quoteReplacement(
                             part.group(2) != null
@@ -91,10 +95,14 @@ final class HaproxyParser {
                                     : ESCAPE.matcher(
                                                     part.group(1) == null
                                                             ? part.group()
-                                                            : environment.expand(part.group(1)))
+                                                            : environment.expand(part.group(1), HaproxyParser::escaped))
                                             .replaceAll("$1"))));
         }
         return words;
+    }
+
+    private static String escaped(String value) {
+        return value.replace("\\", "\\\\");
     }
 
     private void add(Statement line) throws IOException {

@@ -1,15 +1,16 @@
 package io.weir.importers;
 
+import io.weir.protocol.bundle.MaskedText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.BinaryOperator;
 
 /**
  * What the source of an import does not contain. Texts are empty where nothing is given.
  *
- * @param fill replaces variables; takes the text and the name of the file, and of each that it includes
+ * @param environment empty if variables are not filled in
  * @param backend the URL of the backend of an OpenAPI description
  * @param issuer of its bearer tokens
  * @param audience of its bearer tokens
@@ -17,14 +18,14 @@ import java.util.function.BinaryOperator;
  * @param requiresKeys whether every operation takes an API key, in place of its security
  */
 public record ImportOptions(
-        BinaryOperator<String> fill,
+        Optional<Map<String, String>> environment,
         String backend,
         String issuer,
         String audience,
         boolean backendChecksCredentials,
         boolean requiresKeys,
         Prices prices) {
-    public static final ImportOptions NONE = new ImportOptions((text, file) -> text, "", "", "", false);
+    public static final ImportOptions NONE = new ImportOptions(Optional.empty(), "", "", "", false);
 
     /**
      * @param catalogue for the models of a LiteLLM proxy
@@ -42,25 +43,29 @@ public record ImportOptions(
     }
 
     public ImportOptions(
-            BinaryOperator<String> fill,
+            Optional<Map<String, String>> environment,
             String backend,
             String issuer,
             String audience,
             boolean backendChecksCredentials) {
-        this(fill, backend, issuer, audience, backendChecksCredentials, false, Prices.NONE);
+        this(environment, backend, issuer, audience, backendChecksCredentials, false, Prices.NONE);
     }
 
-    String read(Path file) throws IOException {
-        return filled(Conversion.read(file), file);
+    Statement readYaml(Path file) throws IOException {
+        return Statement.ofYaml(masked(Conversion.read(file), file), file.toString());
     }
 
     /** Empty if it is not set, or if variables are not filled in. */
     Optional<String> variable(String name, Path file) {
-        String reference = "${" + name + "}";
-        return Optional.of(filled(reference, file)).filter(value -> !value.equals(reference));
+        MaskedText reference = masked("${" + name + "}", file);
+        String value = reference.unmask(reference.text());
+        reference.end();
+        return environment.filter(all -> all.containsKey(name)).map(all -> value);
     }
 
-    String filled(String text, Path file) {
-        return fill.apply(text, file.toString());
+    MaskedText masked(String text, Path file) {
+        return environment
+                .map(all -> MaskedText.ofKnown(text, file.toString(), name -> Optional.ofNullable(all.get(name))))
+                .orElseGet(() -> MaskedText.unchanged(text));
     }
 }

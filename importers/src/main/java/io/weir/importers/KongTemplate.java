@@ -1,5 +1,6 @@
 package io.weir.importers;
 
+import io.weir.protocol.bundle.MaskedText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -18,7 +19,7 @@ final class KongTemplate {
     private KongTemplate() {}
 
     /** Besides <code>${NAME}</code>, fills <code>$NAME</code> and decK's <code>${{ env "NAME" }}</code> if they are set. */
-    static String read(Path file, ImportOptions options) throws IOException {
+    static MaskedText read(Path file, ImportOptions options) throws IOException {
         Matcher found = VARIABLE.matcher(Conversion.read(file));
         StringBuilder text = new StringBuilder();
         while (found.find()) {
@@ -26,7 +27,7 @@ final class KongTemplate {
             boolean set = options.variable(name, file).isPresent();
             found.appendReplacement(text, Matcher.quoteReplacement(set ? "${" + name + "}" : found.group()));
         }
-        return options.filled(found.appendTail(text).toString(), file);
+        return options.masked(found.appendTail(text).toString(), file);
     }
 
     static boolean isPlaceholder(String value) {

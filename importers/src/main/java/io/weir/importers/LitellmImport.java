@@ -49,10 +49,10 @@ final class LitellmImport {
 
     /** Reads a file with those that it includes. Their lists extend its own, and their other sections replace its own. */
     static Statement read(Path file, ImportOptions options) throws IOException {
-        Statement root = Statement.ofYaml(options.read(file), file.toString());
+        Statement root = options.readYaml(file);
         for (String name : root.texts("include")) {
             Path path = file.resolveSibling(name);
-            for (Statement section : Statement.ofYaml(options.read(path), path.toString()).children) {
+            for (Statement section : options.readYaml(path).children) {
                 Statement own = root.child(section.name);
                 if (own.isPresent() && section.children.stream().anyMatch(item -> item.name.equals("-"))) {
                     own.children.addAll(section.children);

@@ -1,5 +1,6 @@
 package io.weir.importers;
 
+import io.weir.protocol.bundle.MaskedText;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -8,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,21 +32,23 @@ final class NginxParser {
     private final Path file;
     private final Path main;
     private final Statement root;
-    private final BinaryOperator<String> fill;
+    private final ImportOptions options;
+    private final MaskedText text;
     private final Matcher token;
     private int line = 1;
 
-    private NginxParser(Path file, Path main, Statement root, BinaryOperator<String> fill) throws IOException {
+    private NginxParser(Path file, Path main, Statement root, ImportOptions options) throws IOException {
         this.root = root;
-        this.fill = fill;
+        this.options = options;
         this.file = file;
         this.main = main;
-        token = TOKEN.matcher(fill.apply(Conversion.read(file), file.toString()));
+        text = options.masked(Conversion.read(file), file);
+        token = TOKEN.matcher(text.text());
     }
 
-    static Statement parse(Path file, BinaryOperator<String> fill) throws IOException {
+    static Statement parse(Path file, ImportOptions options) throws IOException {
         Statement root = new Statement(file + ":1", List.of(""));
-        new NginxParser(file, file, root, fill).block(root, false, 0);
+        new NginxParser(file, file, root, options).block(root, false, 0);
         return root;
     }
 
@@ -64,7 +66,9 @@ final class NginxParser {
             start = words.isEmpty() ? line : start;
             Stream.of(token.group(2), token.group(3), token.group(4))
                     .filter(Objects::nonNull)
-                    .forEach(word -> words.add(unescaped(word)));
+                    .map(word -> text.unmask(unescaped(word)))
+                    .filter(word -> !word.isEmpty() || token.group(4) == null) // an empty value is a word only in quotes
+                    .forEach(words::add);
             line += (int)
                     token.group().chars().filter(character -> character == '\n').count();
             token.region(token.end(), token.regionEnd());
@@ -83,6 +87,7 @@ final class NginxParser {
         if (braced || !words.isEmpty()) {
             throw mistake("ends too early (expected " + (words.isEmpty() ? "}" : ";") + ")");
         }
+        text.end();
     }
 
     private void add(Statement parent, Statement statement, boolean opens, int depth) throws IOException {
@@ -150,7 +155,7 @@ final class NginxParser {
         String name = String.valueOf(pattern.getFileName());
         List<Path> found = matching(pattern);
         for (Path one : found) {
-            new NginxParser(one, main, root, fill).block(parent, false, depth + 1);
+            new NginxParser(one, main, root, options).block(parent, false, depth + 1);
         }
         if (found.isEmpty() && name.equals("proxy_params")) {
             DEBIAN_HEADERS.forEach(header -> parent.children.add(

@@ -6,6 +6,7 @@ import io.weir.config.parse.ForeignYaml;
 import io.weir.config.parse.SyntaxNode;
 import io.weir.config.parse.SyntaxNodes;
 import io.weir.importers.Conversion.Verdict;
+import io.weir.protocol.bundle.MaskedText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -156,9 +157,11 @@ final class Statement {
     }
 
     /** Items of lists are named {@code -}. Entries without a value are left out. */
-    static Statement ofYaml(String text, String file) throws IOException {
-        SyntaxNode root = ForeignYaml.read(text, file);
-        return of(file, "", root.at(), root, 0);
+    static Statement ofYaml(MaskedText text, String file) throws IOException {
+        SyntaxNode root = ForeignYaml.read(text.text(), file);
+        Statement made = of(text, file, "", root.at(), root, 0);
+        text.end();
+        return made;
     }
 
     private static String valueOf(SyntaxNode.Scalar scalar) {
@@ -168,21 +171,24 @@ final class Statement {
                 : text;
     }
 
-    private static Statement of(String file, String name, Position at, SyntaxNode value, int depth) throws IOException {
+    private static Statement of(MaskedText text, String file, String name, Position at, SyntaxNode value, int depth)
+            throws IOException {
         String place = file + ":" + at.line();
         if (depth > MAX_DEPTH) {
             throw new IOException(place + ": is nested deeper than " + MAX_DEPTH + " levels once aliases are expanded");
         }
         Statement made = new Statement(
-                place, value instanceof SyntaxNode.Scalar scalar ? List.of(name, valueOf(scalar)) : List.of(name));
+                place,
+                value instanceof SyntaxNode.Scalar scalar ? List.of(name, text.unmask(valueOf(scalar))) : List.of(name));
         for (SyntaxNode item : SyntaxNodes.items(value)) {
-            made.children.add(of(file, "-", item.at(), item, depth + 1));
+            made.children.add(of(text, file, "-", item.at(), item, depth + 1));
         }
         if (value instanceof SyntaxNode.Mapping mapping) {
             for (Map.Entry<String, SyntaxNode.Entry> field : mapping.entries().entrySet()) {
                 SyntaxNode.Entry entry = field.getValue();
                 if (!SyntaxNodes.isNull(entry.value())) {
-                    made.children.add(of(file, field.getKey(), entry.keyAt(), entry.value(), depth + 1));
+                    made.children.add(
+                            of(text, file, text.unmask(field.getKey()), entry.keyAt(), entry.value(), depth + 1));
                 }
             }
         }

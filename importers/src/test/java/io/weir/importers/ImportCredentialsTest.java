@@ -9,7 +9,6 @@ import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.Payload;
 import com.nimbusds.jose.crypto.MACSigner;
-import io.weir.cli.EnvironmentText;
 import io.weir.importers.Conversion.Format;
 import io.weir.node.auth.AuthFakes;
 import io.weir.node.auth.Revocations;
@@ -27,6 +26,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -120,9 +120,9 @@ class ImportCredentialsTest {
                   - { username: ann, acls: [{ group: staff }], jwt_secrets: [{ key: web, secret: secret-of-ann-with-at-least-32-bytes }] }
                 basicauth_credentials: [{ consumer: ann, username: anna, password: "${PASSWORD}" }]
                 """;
-        EnvironmentText variables = new EnvironmentText(
+        Optional<Map<String, String>> variables = Optional.of(
                 Map.of("BACKEND", backend.address(), "KEY", "secret-of-bob", "PASSWORD", "secret-of-anna"));
-        Conversion result = convert(Format.KONG, source, new ImportOptions(variables::fillKnown, "", "", "", false));
+        Conversion result = convert(Format.KONG, source, new ImportOptions(variables, "", "", "", false));
         assertThat(result.toString()).doesNotContain("secret-of");
         String ann = signed("web", secret("env:JWT_KEY_WEB"));
         try (TestGateway gateway = start(local(result));
@@ -228,7 +228,7 @@ class ImportCredentialsTest {
     @CsvSource({"true, 403, 403", "false, 501, 200"})
     void plansCanUseTheResultAsItIs(boolean requiresKeys, int withScopes, int withoutSecurity) throws IOException {
         ImportOptions options = new ImportOptions(
-                ImportOptions.NONE.fill(),
+                Optional.empty(),
                 "http://" + backend.address(),
                 "",
                 "",
@@ -261,12 +261,12 @@ class ImportCredentialsTest {
 
     @Test
     void thePathOfTheBackendIsTheBasePath() throws IOException {
-        ImportOptions options = new ImportOptions(ImportOptions.NONE.fill(), "http://a.test/api/v2", "", "", true);
+        ImportOptions options = new ImportOptions(Optional.empty(), "http://a.test/api/v2", "", "", true);
         assertThat(convert(Format.OPENAPI, API, options).yaml()).contains("path: /api/v2/a\n", "base-path: /api/v2");
     }
 
     private ImportOptions openApi(String issuer, boolean backendChecks) {
         return new ImportOptions(
-                ImportOptions.NONE.fill(), "http://" + backend.address(), issuer, "files", backendChecks);
+                Optional.empty(), "http://" + backend.address(), issuer, "files", backendChecks);
     }
 }

@@ -84,7 +84,7 @@ class ImportModelsTest {
         return Conversion.of(
                 format,
                 Files.writeString(folder.resolve("source"), source),
-                new ImportOptions(ImportOptions.NONE.fill(), "", "", "", false, false, prices));
+                new ImportOptions(Optional.empty(), "", "", "", false, false, prices));
     }
 
     private static String flat(Conversion result) {
@@ -213,7 +213,7 @@ class ImportModelsTest {
                 Format.LITELLM,
                 Files.writeString(folder.resolve("source"), source),
                 new ImportOptions(
-                        (text, file) -> text.replace("${" + variable + "}", "http://inside:81/v1"),
+                        Optional.of(Map.of(variable, "http://inside:81/v1")),
                         "",
                         "",
                         "",

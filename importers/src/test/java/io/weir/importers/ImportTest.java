@@ -3,7 +3,7 @@ package io.weir.importers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weir.cli.EnvironmentText;
+import io.weir.config.parse.ConfigText;
 import io.weir.config.model.EnumNames;
 import io.weir.config.parse.ConfigReader;
 import io.weir.importers.Conversion.Format;
@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -257,7 +258,7 @@ class ImportTest {
                 Format.HAPROXY,
                 Files.writeString(
                         folder.resolve("source"), "listen web\nmode http\nbind :80\n" + rule + "\nserver a a:1\n"),
-                new ImportOptions(new EnvironmentText(Map.of("KEY", "k"))::fillKnown, "", "", "", false));
+                new ImportOptions(Optional.of(Map.of("KEY", "k")), "", "", "", false));
 
         assertThat(result.blocked()).isEqualTo(blocked);
         assertThat(result.yaml().contains("^k$")).isEqualTo(blocked == 0);
@@ -391,7 +392,7 @@ class ImportTest {
         Conversion result = Conversion.of(
                 Format.HAPROXY,
                 Files.writeString(folder.resolve("source"), ("listen db; bind :5432; " + lines).replace(';', '\n')),
-                new ImportOptions(new EnvironmentText(Map.of("A", "a"))::fillKnown, "", "", "", false));
+                new ImportOptions(Optional.of(Map.of("A", "a")), "", "", "", false));
         assertThat(Stream.of("one", "two", "three")
                         .filter(name -> result.yaml().contains(name + ":1"))
                         .collect(Collectors.joining()))
@@ -535,7 +536,7 @@ class ImportTest {
         Conversion result = Conversion.of(
                 Format.HAPROXY,
                 Files.writeString(folder.resolve("source"), ("frontend web; mode http; " + lines).replace(';', '\n')),
-                new ImportOptions(new EnvironmentText(Map.of("PORT", "81"))::fillKnown, "", "", "", false));
+                new ImportOptions(Optional.of(Map.of("PORT", "81")), "", "", "", false));
         assertThat(Pattern.compile("address: '?([^\\s',}]+)")
                         .matcher(result.yaml())
                         .results()
@@ -618,6 +619,26 @@ class ImportTest {
         assertThat(result.report()).anyMatch(line -> line.reason().contains("the backend is left out"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            NGINX   | server { listen 80 ${EMPTY}; location / { proxy_set_header X-User "${V}"; proxy_pass http://a:1; } }
+            NGINX   | server { listen 80; location / { proxy_set_header X-User ${V}; proxy_pass http://a:1; } }
+            HAPROXY | listen web~mode http~bind :80 ${EMPTY}~http-request set-header X-User "${V}"~server a a:1
+            HAPROXY | listen web~mode http~bind :80~http-request set-header X-User "$V"~server a a:1
+            HAPROXY | global~setenv OWN ${V}~listen web~mode http~bind :80~http-request set-header X-User "${OWN}"~server a a:1
+            KONG    | {_format_version: "3.0", services: [{url: "http://a", routes: [{paths: [/]}], plugins: [{name: request-transformer, config: {add: {headers: ["X-User:$V"]}}}]}]}
+            """)
+    void aValueIsNeverReadAsSyntax(Format format, String source) throws IOException {
+        String value = "CORP\\tom\\\\ \"a\"; b' # c, ]";
+        Conversion result = Conversion.of(
+                format,
+                Files.writeString(folder.resolve("source"), source.replace('~', '\n')),
+                new ImportOptions(Optional.of(Map.of("V", value, "EMPTY", "")), "", "", "", false));
+
+        assertThat(ConfigText.json(result.yaml(), ConfigText.Secrets.SHOWN))
+                .contains("\"" + value.replace("\\", "\\\\").replace("\"", "\\\"") + "\"", "0.0.0.0:80");
+    }
+
     @Test
     void fillsVariablesInIncludedFilesToo() throws IOException {
         Files.writeString(folder.resolve("site"), "server { listen ${PORT}; return 301 https://${host}/; }");
@@ -626,7 +647,7 @@ class ImportTest {
                                 Format.NGINX,
                                 main,
                                 new ImportOptions(
-                                        new EnvironmentText(Map.of("PORT", "81"))::fillKnown, "", "", "", false))
+                                        Optional.of(Map.of("PORT", "81")), "", "", "", false))
                         .yaml())
                 .contains("0.0.0.0:81", "https://{request.host}/");
     }

@@ -1,6 +1,5 @@
 package io.weir.node.app;
 
-import io.weir.cli.EnvironmentText;
 import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.ConfigReader;
 import io.weir.importers.Conversion;
@@ -115,7 +114,7 @@ final class ImportCommand implements Callable<Integer> {
                     "--require-keys excludes --issuer, --audience and --backend-checks-credentials (expected one way to check credentials)");
         }
         return new ImportOptions(
-                env ? new EnvironmentText(System.getenv())::fillKnown : ImportOptions.NONE.fill(),
+                env ? Optional.of(System.getenv()) : Optional.empty(),
                 backend,
                 issuer,
                 audience,
