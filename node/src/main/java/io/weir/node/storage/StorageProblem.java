@@ -14,9 +14,7 @@ record StorageProblem(String node, Kind kind, String text) {
         WAITING,
         DAMAGED,
         DIFFERENT,
-        KEPT,
-        /** Tables without checksums. Only nodes of release 0.6.0 report them. */
-        UNCHECKED
+        KEPT
     }
 
     Finding finding() {

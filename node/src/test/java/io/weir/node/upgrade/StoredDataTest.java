@@ -512,7 +512,6 @@ class StoredDataTest {
         Await.until(
                 () -> "all tables are converted",
                 () -> Objects.requireNonNull(tables.listFiles(File::isFile)).length == 0);
-        Await.until(() -> "checksums", () -> !data.cluster.get(0, "/v1/status").contains("tables without checksums"));
         assertThat(row(data.get(0, "/v1/consumers/bob"), "external-id", "metadata/seats"))
                 .isEqualTo("cus_1 5");
     }

@@ -445,11 +445,6 @@ public final class CoreLog implements Extension {
         }
 
         @Override
-        public boolean isClusterUpdated() {
-            return view().allAtLeast(Release.REQUIRED);
-        }
-
-        @Override
         public String regionOf(String node) {
             return CoreLog.this.regionOf(node);
         }

@@ -51,8 +51,8 @@ public sealed interface Frame {
      * @param group the final one; only from a leader
      * @param term of the sender's last final entry
      * @param digest the sender's latest
-     * @param reach null from release 0.6.0
-     * @param summary of the sender's data, only for a node of another cluster. Release 0.6.0 neither sends nor reads it
+     * @param reach null from a node that is too old to be a member
+     * @param summary of the sender's data, only for a node of another cluster
      */
     record Hello(
             Peer from,
@@ -100,7 +100,7 @@ public sealed interface Frame {
         }
     }
 
-    /** Only a node that has named itself in {@link Request#via} gets it, so none of release 0.6.0. */
+    /** Only a node that has named itself in {@link Request#via} gets it. */
     record Relay(String origin, Frame reply) implements ToServer {}
 
     /** A session has one batch of commands under way at a time, so a repeated or late one has no effect. */
@@ -116,7 +116,7 @@ public sealed interface Frame {
      */
     record Select(long id, String table, byte[] keys, int limit, long atLeast) implements Call {}
 
-    /** Reads from the {@link CountFeeds} of the voter that gets it, and is never passed on. Release 0.6.0 cannot decode it. */
+    /** Reads from the {@link CountFeeds} of the voter that gets it, and is never passed on. */
     record Watch(long id, String table, int shift, FeedCursor cursor) implements Call {}
 
     record Sync(Position from) implements Call {}
@@ -179,7 +179,7 @@ public sealed interface Frame {
 
     record ClientBlock(String source, TableDisk.Block block) implements ToClient {}
 
-    /** @param onArrival see {@link LogClient#await(String, Position, boolean, java.time.Duration)}. Release 0.6.0 neither sends nor reads it */
+    /** @param onArrival see {@link LogClient#await(String, Position, boolean, java.time.Duration)} */
     record Await(String origin, long id, Position position, boolean onArrival) implements ToClient {}
 
     record Applied(long id) implements ToClient {}

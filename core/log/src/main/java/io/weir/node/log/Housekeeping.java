@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
  * The entries that the log keeps about itself, and when a voter writes them. It looks at them only when something else happens, so it has
@@ -18,9 +17,6 @@ public final class Housekeeping {
 
     /** They are in no backup. */
     public static final Set<String> SETS = Set.of(FORMATS, COMPARISONS);
-
-    /** Nodes of release 0.6.0 store their tables with checksums only once it is there. */
-    private static final Change TABLES = Change.put(FORMATS, "tables", "2");
 
     private static final String LAST = "last";
     private static final String THOROUGH = "all ";
@@ -45,36 +41,20 @@ public final class Housekeeping {
         return entries.text(COMPARISONS, LAST);
     }
 
-    private static boolean usesChecksums(Entries entries) {
-        return !entries.text(TABLES.set(), TABLES.id()).isEmpty();
-    }
-
     /** This voter has applied a request for a comparison. One from before its start does not count as its own. */
     void compares(String self, long nowMillis) {
         comparedAs = askedAs.equals(self) ? self : comparedAs;
         comparedMillis = nowMillis;
     }
 
-    /**
-     * Each voter asks for a comparison when it starts. After that, the leader does so at most once an hour.
-     *
-     * @param updated whether all members and voters are present, and can read tables with checksums
-     */
-    Optional<Command> next(
-            Entries entries, Group group, String self, boolean leads, BooleanSupplier updated, long nowMillis) {
-        if (nowMillis - proposedMillis < RETRY_MILLIS) {
+    /** Each voter asks for a comparison when it starts. After that, the leader does so at most once an hour. */
+    Optional<Command> next(Group group, String self, boolean leads, long nowMillis) {
+        boolean due = !self.equals(comparedAs) || leads && nowMillis - comparedMillis > INTERVAL_MILLIS;
+        if (!due || nowMillis - proposedMillis < RETRY_MILLIS || group.voters().size() < 2 || !group.votes(self)) {
             return Optional.empty();
         }
-        Optional<Change> wanted = Optional.empty();
-        if (!usesChecksums(entries)) {
-            wanted = Optional.of(TABLES).filter(any -> leads && updated.getAsBoolean());
-        } else if (group.voters().size() > 1
-                && group.votes(self)
-                && (!self.equals(comparedAs) || leads && nowMillis - comparedMillis > INTERVAL_MILLIS)) {
-            askedAs = self;
-            wanted = Optional.of(Change.put(COMPARISONS, LAST, self + " " + nowMillis));
-        }
-        proposedMillis = wanted.isPresent() ? nowMillis : proposedMillis;
-        return wanted.map(change -> Command.of(List.of(change)));
+        askedAs = self;
+        proposedMillis = nowMillis;
+        return Optional.of(Command.of(List.of(Change.put(COMPARISONS, LAST, self + " " + nowMillis))));
     }
 }

@@ -62,7 +62,7 @@ final class Links {
                 unheardMillis = loop.millis();
             }
         }
-        // Release 0.6.0 reports nothing, so only the link to that node itself is awaited.
+        // A node that is too old reports nothing. It must not keep this one from joining, and from naming it as the cause.
         Frame.Reach reach = Objects.requireNonNullElse(hello.reach(), new Frame.Reach(List.of(from), List.of()));
         Report before = reports.put(from, new Report(reach, loop.millis()));
         return news || before == null || !isFresh(before.atMillis) || !reach.equals(before.reach);

@@ -20,8 +20,8 @@ import org.lmdbjava.LmdbException;
 import org.lmdbjava.Txn;
 
 /**
- * Reads a table that is one file of LMDB, without checksums. Release 0.4.0 stores all tables so. Releases 0.5.0 and 0.6.0 store and send
- * such files until their log has the entry {@code tables} in {@link Housekeeping#FORMATS}. All methods block.
+ * Reads a table that is one file of LMDB, without checksums. Release 0.4.0 stores all tables so. Releases 0.5.0 and 0.6.0 may have kept
+ * such files. All methods block.
  */
 final class LmdbConverter {
     /** Only reserves addresses. No table is larger. */

@@ -112,11 +112,6 @@ public final class LogServer {
             return "";
         }
 
-        /** Whether all members can read tables with checksums. A node that has joined a cluster of 0.4.0 by mistake must not change its log. */
-        default boolean isClusterUpdated() {
-            return true;
-        }
-
         /** Of a member or a voter; empty without regions. */
         default String regionOf(String node) {
             return "";
@@ -355,15 +350,8 @@ public final class LogServer {
                 .filter(own -> isLevelWithLeader(own) && tables.isPresent() && phase == Peer.Phase.RUNNING)
                 .orElse(null);
         if (voter != null) {
-            Group group = store.group();
             housekeeping
-                    .next(
-                            voter.state().entries(),
-                            group,
-                            store.id(),
-                            voter.leads(),
-                            () -> host.isClusterUpdated() && areAllMembers(group),
-                            loop.millis())
+                    .next(store.group(), store.id(), voter.leads(), loop.millis())
                     .ifPresent(command -> {
                         loop.execute(() -> serve(new Frame.Request(
                                 network.self(),
@@ -379,12 +367,6 @@ public final class LogServer {
         return voter.leader()
                 .filter(leader -> peers.seen(leader.id()).committed() <= store.stored())
                 .isPresent();
-    }
-
-    private boolean areAllMembers(Group group) {
-        return group.voters().stream()
-                .allMatch(voter -> voter.id().equals(store.id())
-                        || peers.get(voter.id()).filter(this::isMember).isPresent());
     }
 
     /** Any thread. The tables of this voter; empty until it has applied an entry. */

@@ -141,7 +141,7 @@ public record LogStatus(
                 .toList();
     }
 
-    /** What this node has, and the node with the longest log of each other cluster. Of release 0.6.0, only that length is known. */
+    /** What this node has, and the node with the longest log of each other cluster. */
     public String compareWithOtherLogs() {
         Map<String, Peer> longest = withOtherLog().stream()
                 .sorted(Comparator.comparing(Peer::name))
