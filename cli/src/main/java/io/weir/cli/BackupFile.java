@@ -47,7 +47,7 @@ import javax.crypto.spec.SecretKeySpec;
 public final class BackupFile {
     public static final int MIN_PASSPHRASE = 12;
 
-    /** A client that encrypts the backup requests a generated cluster secret with it. Release 0.6.0 would reject a query parameter. */
+    /** A client that encrypts the backup requests a generated cluster secret with it. */
     public static final String INCLUDE_SECRET = "Weir-Include-Secret";
 
     /** As in OWASP's Password Storage Cheat Sheet. */

@@ -25,7 +25,7 @@ import java.util.Set;
  *
  * @param place where the search found it; nodes in different places belong to different clusters
  * @param certificate the file with the admin API's certificate; empty without TLS
- * @param fingerprint the SHA-256 of the certificate in use; empty without TLS, and for a node of release 0.6.0
+ * @param fingerprint the SHA-256 of the certificate in use; empty without TLS
  */
 record LocalNode(Path place, Path folder, String url, String certificate, String fingerprint) {
     private static final Path PACKAGED = Path.of("/var/lib/weir");

@@ -131,7 +131,7 @@ public record Parts(
         return sizes;
     }
 
-    /** Whether it has bundled files or sources, which release 0.6.0 would drop. */
+    /** Whether it has bundled files or sources. */
     public static boolean hasFilesOrSources(String stored) {
         return !isPlain(stored) && Stream.of(FILES, FALLBACK_FILES, SOURCE).anyMatch(stored::contains);
     }

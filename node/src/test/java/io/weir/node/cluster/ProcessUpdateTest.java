@@ -145,10 +145,10 @@ class ProcessUpdateTest {
     /** {@code ReleaseGuardTest} shows the rejection in each run, without a second old release to compile. */
     @Test
     @EnabledIf("io.weir.policy.api.testkit.Scale#isLong")
-    void aClusterOf050RejectsThisReleaseAndIsUpdatedThrough060(@TempDir Path folder) throws Exception {
-        String between = PreviousRelease.V0_6_0.classPath();
+    void aClusterOf060RejectsThisReleaseAndIsUpdatedThrough070(@TempDir Path folder) throws Exception {
+        String between = PreviousRelease.V0_7_0.classPath();
         try (ProcessCluster cluster = ProcessCluster.startRelease(
-                        folder, 3, ONE_QUOTA, PreviousRelease.V0_5_0.classPath(), settings(3));
+                        folder, 3, ONE_QUOTA, PreviousRelease.V0_6_0.classPath(), settings(3));
                 RetryingClients clients = clients(cluster, 3)) {
             revoke(cluster, 0, "leaked");
             assertThat(get(cluster, 1, "/quota", 0).status()).isEqualTo(200);
@@ -160,7 +160,7 @@ class ProcessUpdateTest {
                 assertThat(cluster.node(node).awaitEnd(180)).isEqualTo(1);
                 assertThat(cluster.node(node).output())
                         .contains(
-                                "runs release 0.5.0 or older (expected 0.6.0 or newer); update all nodes to 0.6.0 first");
+                                "runs release 0.6.0 or older (expected 0.7.0 or newer); update all nodes to 0.7.0 first");
                 cluster.install(node, between);
                 cluster.startAgain(node);
             }

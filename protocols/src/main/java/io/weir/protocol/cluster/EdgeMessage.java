@@ -53,7 +53,7 @@ public sealed interface EdgeMessage extends ClusterMessage {
      *
      * @param registration changes whenever the recipient may have missed messages
      * @param stay changes whenever the recipient was unreachable or removed, so that changes went on without it
-     * @param members null if the recipient has this version. The core nodes come first; from 0.7.0 on, in the order of their age
+     * @param members null if the recipient has this version. The core nodes come first, in the order of their age
      * @param revision of the configuration that the sender runs
      * @param entries the digest of the sender's shared entries
      * @param cutOff as in {@link Offer}

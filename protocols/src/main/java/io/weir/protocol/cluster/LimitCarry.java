@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param incarnation of the stopped owner
  * @param slowSilences those that apply to slow buckets; null from owners that use {@code silences} for all
- * @param debtors the number of members whose credit counts as spent; 0 is left out, so that replicas on release 0.6.0 have the same digest
+ * @param debtors the number of members whose credit counts as spent; 0 is left out, so that replicas on release 0.7.0 have the same digest
  */
 public record LimitCarry(
         int partition,

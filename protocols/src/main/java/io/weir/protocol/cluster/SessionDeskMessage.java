@@ -40,7 +40,7 @@ public sealed interface SessionDeskMessage extends ClusterMessage {
             implements SessionDeskMessage {}
 
     /**
-     * The assignments that a node has used recently, of all partitions that it expects on this core node. Release 0.6.0 cannot read it.
+     * The assignments that a node has used recently, of all partitions that it expects on this core node.
      *
      * @param desk gets {@link Hosts}, and is notified of outdated assignments
      */

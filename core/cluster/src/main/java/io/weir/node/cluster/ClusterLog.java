@@ -308,7 +308,7 @@ public final class ClusterLog implements Extension {
         return client.getNearby(table, keys, index, TIMEOUT);
     }
 
-    /** See {@link LogClient#watch}. It needs no majority. Call it only while all members have release 0.7.0. */
+    /** See {@link LogClient#watch}. It needs no majority. */
     public CompletionStage<FeedPage> watch(String table, int shift, FeedCursor cursor) {
         return client.watch(table, shift, cursor, TIMEOUT);
     }

@@ -9,7 +9,7 @@ import org.apache.pekko.cluster.Member;
 
 /**
  * The member role that announces whether a node has stores of release 0.3.0 or older that are not in the log yet, and how
- * old they are. Nodes of 0.6.0 read it too. The package {@code upgrade} reads the stores, and judges their age.
+ * old they are. Nodes of 0.7.0 read it too. The package {@code upgrade} reads the stores, and judges their age.
  *
  * @param started when the node started
  * @param lastContact when its data was last in sync; empty if it has none

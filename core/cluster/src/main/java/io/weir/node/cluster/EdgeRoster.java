@@ -110,14 +110,12 @@ public final class EdgeRoster implements Extension {
     }
 
     private void onMessage(EdgeMessage message) {
-        if (message instanceof EdgeMessage.Heartbeat beat
-                && !RequiredRelease.of(system).isReachedBy(member(beat.edge()))) {
+        if (message instanceof EdgeMessage.Heartbeat beat && !Release.REQUIRED.isReachedBy(member(beat.edge()))) {
             new Effects()
                     .send(
                             beat.edge().address(),
                             new EdgeMessage.Rejected(
-                                    system.address().toString(),
-                                    "it " + RequiredRelease.of(system).tooOld() + "; update it"));
+                                    system.address().toString(), "it " + Release.TOO_OLD + "; update it"));
         } else {
             state.onMessage(message, System.nanoTime());
         }

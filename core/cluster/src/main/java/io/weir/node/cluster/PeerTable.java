@@ -210,10 +210,6 @@ final class PeerTable {
         if (peer.connecting || nowNanos - peer.nextAttemptNanos < 0) {
             return;
         }
-        if (!Members.of(system).allAtLeast(Release.V0_7_0)) {
-            peer.nextAttemptNanos = nowNanos + MIN_PAUSE_NANOS;
-            return;
-        }
         peer.connecting = true;
         String from = self;
         calls.call(Members.name(peer.member), PORT, peer.id, CALL_TIMEOUT)

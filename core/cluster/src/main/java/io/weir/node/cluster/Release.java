@@ -9,17 +9,17 @@ import org.apache.pekko.cluster.Member;
  * also counts as each earlier one. Features use {@link Members#allAtLeast}.
  */
 public enum Release {
-    /** Nodes of 0.6.0 require these roles of each member. */
+    /** Older nodes remove a member without the roles of their time. With them, this node stays until it has named the cause and exits. */
     V0_5_0("quiet", "serves-edges", "refreshes", "log", "release:0.5.0"),
     V0_6_0("release:0.6.0"),
     V0_7_0("release:0.7.0"),
     V0_8_0("release:0.8.0");
 
     /** The oldest release that may be a member. */
-    public static final Release REQUIRED = V0_6_0;
+    public static final Release REQUIRED = V0_7_0;
 
     /** Describes a node that has not reached {@link #REQUIRED}. */
-    public static final String TOO_OLD = "runs release 0.5.0 or older (expected 0.6.0 or newer)";
+    public static final String TOO_OLD = "runs release 0.6.0 or older (expected 0.7.0 or newer)";
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
     private final List<String> roles;

@@ -57,11 +57,6 @@ final class Downing {
 
     private record ByLog(ActorSystem<?> system, LoggedRemovals removals) implements IsolatedSideStays.Log {
         @Override
-        public boolean decides() {
-            return LoggedRemovals.isInEffect(Members.of(system));
-        }
-
-        @Override
         public boolean needsOutsider(Predicate<Member> alsoHere) {
             return log(system)
                     .filter(status -> !hasVoters(status, system, alsoHere, false))

@@ -4,7 +4,6 @@ import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
-import io.weir.node.cluster.Release;
 import io.weir.node.cluster.Removals;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.cluster.decide.RemovalPlan;
@@ -64,11 +63,6 @@ final class LoggedRemovals implements RemovalPlan.Effects {
         return own;
     }
 
-    /** Nodes of release 0.6.0 would neither fence the member, nor wait for the entry. */
-    static boolean isInEffect(Members members) {
-        return members.allAtLeast(Release.V0_7_0);
-    }
-
     /** Any thread. See {@link RemovalPlan#propose}. */
     void propose(List<Member> members) {
         actor.tell(() -> {
@@ -102,7 +96,7 @@ final class LoggedRemovals implements RemovalPlan.Effects {
         RemovalPlan.View view = new RemovalPlan.View(
                 Members.id(members.self()),
                 nodes,
-                isInEffect(members) ? CoreLog.get(system).status().flatMap(this::leader) : Optional.empty(),
+                CoreLog.get(system).status().flatMap(this::leader),
                 overload.isRecent(now));
         removals.setBrokenLinks(byName(view.brokenLinks()));
         Map<String, String> entries = removals.entries();

@@ -4,7 +4,7 @@ import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreRole;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
-import io.weir.node.cluster.RequiredRelease;
+import io.weir.node.cluster.Release;
 import io.weir.node.log.Command;
 import io.weir.node.log.Housekeeping;
 import java.util.List;
@@ -18,14 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node from sharing a cluster with a release before the {@link RequiredRelease}. Old core nodes are removed from a cluster that has
+ * Keeps this node from sharing a cluster with a release before {@link Release#REQUIRED}. Old core nodes are removed from a cluster that has
  * been updated. Otherwise the newcomer gives way. Old edge nodes are rejected by the {@link EdgeRoster}.
  */
 public final class ReleaseGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ReleaseGuard.class);
 
     /** An entry of the log, which the first node of this release writes when it finds no older member than it requires. */
-    static final String MARK = "requires-0.6.0";
+    static final String MARK = "requires-0.7.0";
 
     private ReleaseGuard() {}
 
@@ -38,8 +38,8 @@ public final class ReleaseGuard {
         List<Member> old = tooOld(system);
         if (!old.isEmpty()
                 && !wasUpdated(system).exceptionally(failure -> false).join()) {
-            throw new IllegalStateException(problem(system, old.get(0))
-                    + "; update all nodes to 0.6.0 first, or stop them all before you start this release");
+            throw new IllegalStateException(problem(old.get(0))
+                    + "; update all nodes to 0.7.0 first, or stop them all before you start this release");
         }
         CoreRole.onTake(system, () -> mark(system));
         CoreRole.onTake(
@@ -47,7 +47,7 @@ public final class ReleaseGuard {
                 () -> Members.onChange(
                         system,
                         () -> tooOld(system).stream().filter(Members::isCore).forEach(member -> {
-                            LOG.error("{}. It is removed from the cluster; update it too", problem(system, member));
+                            LOG.error("{}. It is removed from the cluster; update it too", problem(member));
                             Cluster.get(system).manager().tell(new Down(member.address()));
                         })));
     }
@@ -71,12 +71,11 @@ public final class ReleaseGuard {
 
     private static List<Member> tooOld(ActorSystem<?> system) {
         return Members.of(system).expected().stream()
-                .filter(member -> !RequiredRelease.of(system).isReachedBy(member))
+                .filter(member -> !Release.REQUIRED.isReachedBy(member))
                 .toList();
     }
 
-    private static String problem(ActorSystem<?> system, Member member) {
-        return "the member " + Members.name(member) + " "
-                + RequiredRelease.of(system).tooOld();
+    private static String problem(Member member) {
+        return "the member " + Members.name(member) + " " + Release.TOO_OLD;
     }
 }

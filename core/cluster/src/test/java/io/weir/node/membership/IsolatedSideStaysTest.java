@@ -42,13 +42,7 @@ final class IsolatedSideStaysTest {
 
     private static final class FakeLog implements IsolatedSideStays.Log {
         final List<Member> asked = new ArrayList<>();
-        boolean decides;
         boolean needsOutsider;
-
-        @Override
-        public boolean decides() {
-            return decides;
-        }
 
         @Override
         public boolean needsOutsider(Predicate<Member> alsoHere) {
@@ -161,7 +155,6 @@ final class IsolatedSideStaysTest {
     @Test
     void theEndsOfABrokenLinkAreLeftToTheLog() {
         hasVoters = Optional.of(true);
-        log.decides = true;
         strategy.add(member(1, MemberStatus.up()));
         strategy.addUnreachable(member(2, MemberStatus.up()));
         strategy.addUnreachable(member(3, MemberStatus.up()));
@@ -174,10 +167,9 @@ final class IsolatedSideStaysTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, true, 1", "true, false, 0", "false, true, 0"})
-    void aMajorityThatNeedsAnOutsiderRemovesOnlyEndedMembersItself(boolean decides, boolean needsOutsider, int asked) {
+    @CsvSource({"true, 1", "false, 0"})
+    void aMajorityThatNeedsAnOutsiderRemovesOnlyEndedMembersItself(boolean needsOutsider, int asked) {
         hasVoters = Optional.of(true);
-        log.decides = decides;
         log.needsOutsider = needsOutsider;
         strategy.add(member(1, MemberStatus.up()));
         strategy.addUnreachable(member(2, MemberStatus.up()));
@@ -191,7 +183,6 @@ final class IsolatedSideStaysTest {
     @Test
     void twoCrashesInARowAreNoIndirectConnection() {
         hasVoters = Optional.of(true);
-        log.decides = true;
         reportTwoCrashes("1>2 1>3 4>2 4>3");
         assertThat(removed()).containsExactly("10.0.0.2", "10.0.0.3");
     }

@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ProcessUpdateTest} shows in a long run that a node does not start beside real nodes of release 0.5.0. */
+/** {@code ProcessUpdateTest} shows in a long run that a node does not start beside real nodes of release 0.6.0. */
 @Tag("cluster")
 class ReleaseGuardTest {
-    private static final List<String> ROLES_OF_0_5_0 =
-            List.of("quiet", "serves-edges", "refreshes", "log", "release:0.5.0");
     private static final List<String> ROLES_OF_0_6_0 =
             List.of("quiet", "serves-edges", "refreshes", "log", "release:0.5.0", "release:0.6.0");
-    private static final String OLD = roles(ROLES_OF_0_5_0);
+    private static final List<String> ROLES_OF_0_7_0 =
+            List.of("quiet", "serves-edges", "refreshes", "log", "release:0.5.0", "release:0.6.0", "release:0.7.0");
+    private static final String OLD = roles(ROLES_OF_0_6_0);
 
     private static String roles(List<String> release) {
         return "pekko.cluster.roles = [\"name:old\", \"" + String.join("\", \"", release) + "\"]";
@@ -47,7 +47,7 @@ class ReleaseGuardTest {
             assertThatIllegalStateException()
                     .isThrownBy(() -> ReleaseGuard.start(updated))
                     .withMessageContaining(
-                            "the member old runs release 0.5.0 or older (expected 0.6.0 or newer); update all nodes to 0.6.0 first");
+                            "the member old runs release 0.6.0 or older (expected 0.7.0 or newer); update all nodes to 0.7.0 first");
             assertThat(Members.of(updated).expected()).hasSize(2);
         }
     }
@@ -83,7 +83,7 @@ class ReleaseGuardTest {
             try (Logged log = Logged.of(ReleaseGuard.class.getName())) {
                 cluster.join(OLD);
                 Await.until(() -> "it is noticed", () -> !log.lines().isEmpty());
-                assertThat(log.lines()).allMatch(line -> line.contains("the member old runs release 0.5.0 or older"));
+                assertThat(log.lines()).allMatch(line -> line.contains("the member old runs release 0.6.0 or older"));
             }
             Await.until(
                     () -> "it is removed", () -> Members.of(first).expected().size() == 2);
@@ -94,11 +94,11 @@ class ReleaseGuardTest {
     void anOldEdgeNodeIsRejectedWithTheReason(@TempDir Path directory) {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory);
                 Logged log = Logged.of(EdgeLink.class.getName())) {
-            cluster.startEdge(() -> List.of(cluster.system(0).address()), ROLES_OF_0_5_0);
+            cluster.startEdge(() -> List.of(cluster.system(0).address()), ROLES_OF_0_6_0);
 
             Await.until(
                     () -> "the reason: " + log.lines(),
-                    () -> log.lines().stream().anyMatch(line -> line.contains("it runs release 0.5.0")));
+                    () -> log.lines().stream().anyMatch(line -> line.contains("it runs release 0.6.0")));
             assertThat(Members.of(cluster.system(0)).edges()).isEmpty();
         }
     }
@@ -108,17 +108,17 @@ class ReleaseGuardTest {
         try (InProcessCluster cluster = InProcessCluster.of(2, directory)) {
             ActorSystem<Void> edge = cluster.startEdge(0);
             List<ActorSystem<Void>> nodes = List.of(cluster.system(0), cluster.system(1), edge);
-            nodes.forEach(node -> awaitAll(node, Release.V0_7_0));
+            nodes.forEach(node -> awaitAll(node, Release.V0_8_0));
 
-            cluster.grow(roles(ROLES_OF_0_6_0));
+            cluster.grow(roles(ROLES_OF_0_7_0));
             for (ActorSystem<Void> node : nodes) {
                 Await.until(() -> "four members", () -> Members.of(node).count() == 4);
-                assertThat(Members.of(node).allAtLeast(Release.V0_6_0)).isTrue();
-                assertThat(Members.of(node).allAtLeast(Release.V0_7_0)).isFalse();
+                assertThat(Members.of(node).allAtLeast(Release.V0_7_0)).isTrue();
+                assertThat(Members.of(node).allAtLeast(Release.V0_8_0)).isFalse();
             }
 
             cluster.stop(2);
-            nodes.forEach(node -> awaitAll(node, Release.V0_7_0));
+            nodes.forEach(node -> awaitAll(node, Release.V0_8_0));
         }
     }
 
@@ -130,15 +130,15 @@ class ReleaseGuardTest {
             if (watches.get()) {
                 Members.onChange(
                         system,
-                        () -> overlooked.compareAndSet(false, Members.of(system).allAtLeast(Release.V0_7_0)));
+                        () -> overlooked.compareAndSet(false, Members.of(system).allAtLeast(Release.V0_8_0)));
             }
         })) {
-            cluster.startEdge(() -> List.of(cluster.system(0).address()), ROLES_OF_0_6_0);
+            cluster.startEdge(() -> List.of(cluster.system(0).address()), ROLES_OF_0_7_0);
             Await.until(
                     () -> "the edge node", () -> Members.of(cluster.system(0)).count() == 2);
             watches.set(true);
 
-            awaitAll(cluster.grow(), Release.V0_6_0);
+            awaitAll(cluster.grow(), Release.V0_7_0);
 
             assertThat(overlooked).isFalse();
         }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Asks all nodes about their certificates, because files differ between them. Nodes of release 0.6.0 do not reply. */
+/** Asks all nodes about their certificates, because files differ between them. */
 final class ClusterCertificateReports implements CertificateReports {
     private static final NodeCalls.Topic<Question, Reply> TOPIC =
             new NodeCalls.Topic<>("certificates", Question.class, Reply.class);

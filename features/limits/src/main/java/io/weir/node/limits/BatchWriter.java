@@ -155,7 +155,7 @@ final class BatchWriter {
         });
         number(pongs.spent().first()).list(pongs.spent().keys(), this::key);
         flag(pongs.spent().complete());
-        number(0); // an empty list, which release 0.6.0 expects
+        number(0); // an empty list, which release 0.7.0 expects
     }
 
     private BatchWriter owner(CopyMessage message) {

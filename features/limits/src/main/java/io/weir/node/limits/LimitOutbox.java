@@ -2,7 +2,6 @@ package io.weir.node.limits;
 
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.PeerConnections;
-import io.weir.node.cluster.Release;
 import io.weir.node.cluster.Wire;
 import io.weir.node.limits.decide.AskPace;
 import io.weir.node.limits.decide.Detour;
@@ -97,7 +96,7 @@ final class LimitOutbox implements LimitNode.Network {
 
     /** Within a region, the head keeps the shares of members that it cannot reach. */
     private List<String> relays(Members members) {
-        return shards == null || !members.allAtLeast(Release.V0_7_0)
+        return shards == null
                 ? List.of()
                 : members.active().stream()
                         .filter(member -> Members.isCore(member) && !members.isSelf(member))

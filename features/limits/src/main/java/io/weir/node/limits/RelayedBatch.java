@@ -3,7 +3,7 @@ package io.weir.node.limits;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** A batch that a core node passes on to another member. Both are named by their ids. Release 0.6.0 cannot read it. */
+/** A batch that a core node passes on to another member. Both are named by their ids. */
 @SuppressWarnings("ArrayRecordComponent")
 record RelayedBatch(String via, String to, byte[] batch) {
     /** No batch begins with it: see {@link BatchWriter#FORMAT}. */

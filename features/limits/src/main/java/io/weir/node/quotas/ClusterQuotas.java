@@ -5,7 +5,6 @@ import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Home;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
-import io.weir.node.cluster.Release;
 import io.weir.node.cluster.decide.RegionLoss;
 import io.weir.node.log.Command;
 import io.weir.node.log.LogClient;
@@ -356,7 +355,7 @@ public final class ClusterQuotas {
             Members members = Members.of(system);
             note(members);
             ledger.nextLookup(local(), System.nanoTime()).ifPresent(ClusterQuotas.this::lookUp);
-            if (!members.isCore() && members.allAtLeast(Release.V0_7_0)) {
+            if (!members.isCore()) {
                 ledger.nextPolls(System.nanoTime()).forEach(ClusterQuotas.this::poll);
             }
             // Whether the others are reachable is only known to a member.

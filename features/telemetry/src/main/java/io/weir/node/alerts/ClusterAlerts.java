@@ -44,7 +44,7 @@ public final class ClusterAlerts implements AutoCloseable {
     private static final Duration TEST_TIMEOUT = Duration.ofSeconds(12);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
 
-    /** The request is ignored. Its type and the name of the topic are what release 0.6.0 expects. */
+    /** The request is ignored. Its type and the name of the topic are what release 0.7.0 expects. */
     private static final NodeCalls.Topic<Long, Reply> ELECT =
             new NodeCalls.Topic<>("alerts-read", Long.class, Reply.class);
 

@@ -5,7 +5,6 @@ import io.weir.node.cluster.Members;
 import io.weir.node.cluster.PartitionExtractor;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.Placement;
-import io.weir.node.cluster.Release;
 import io.weir.node.cluster.RoundTrips;
 import io.weir.node.cluster.Services;
 import io.weir.node.cluster.Wire;
@@ -131,7 +130,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         cache = new SessionCache(capacity, Periodic.onDemand(system, "session-use", REPORT_USE, this::onUse)::wake);
         owned = new OwnedSessions(expiring::wake);
         deadlines = new ReplyDeadlines(calls.clock(), this::roundTrip);
-        copies = new SessionCopies(calls, cache, file, region, deadlines);
+        copies = new SessionCopies(calls, cache, file, region, deadlines, Periodic.scheduler(system));
         copies.onSupplied = Periodic.onDemandBlocking(system, "session-file-supplied", SAVE_SUPPLIED, saveOnce)::wake;
         arbiter = new SessionArbiter(system, () -> agents, deadlines);
 
@@ -199,7 +198,6 @@ public final class ClusterSessions implements SessionService, SessionQuery {
     }
 
     private void onMembers() {
-        copies.batchTimer = Members.of(system).allAtLeast(Release.V0_7_0) ? Periodic.scheduler(system) : null;
         nearInEffect = Optional.ofNullable(Members.of(system).hasRegions() ? near : null);
         if (region != null) {
             agents = region.agents();

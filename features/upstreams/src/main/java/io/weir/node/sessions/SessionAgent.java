@@ -2,7 +2,6 @@ package io.weir.node.sessions;
 
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.MessageParts;
-import io.weir.node.cluster.Release;
 import io.weir.node.cluster.Services;
 import io.weir.node.cluster.Wire;
 import io.weir.node.sessions.decide.SessionTable;
@@ -148,11 +147,9 @@ final class SessionAgent {
                 .filter(member -> !members.isSelf(member))
                 .map(Member::address)
                 .collect(Collectors.toSet());
-        return !members.allAtLeast(Release.V0_7_0)
-                ? Map.of()
-                : owners.cores().get().stream()
-                        .filter(core -> active.contains(core.path().address()))
-                        .collect(Collectors.toMap(core -> core.path().address(), core -> core, (one, other) -> one));
+        return owners.cores().get().stream()
+                .filter(core -> active.contains(core.path().address()))
+                .collect(Collectors.toMap(core -> core.path().address(), core -> core, (one, other) -> one));
     }
 
     private void passOn(SessionDeskMessage.Used used) {

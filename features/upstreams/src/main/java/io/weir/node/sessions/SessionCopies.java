@@ -86,8 +86,8 @@ final class SessionCopies {
     /** The copy in the other scope, of a session whose scope has just changed. */
     volatile Function<SessionKey, @Nullable Copy> former = key -> null;
 
-    /** The timer for merged lookups. Null unless all nodes serve {@link #FIND_MANY}. */
-    volatile OnDemandTask.@Nullable Scheduler batchTimer;
+    /** For merged lookups. */
+    private final OnDemandTask.Scheduler timer;
 
     /** By the name of a core node. */
     private final Map<String, LookupBatches<Request, Reply>> lookups = new ConcurrentHashMap<>();
@@ -103,7 +103,9 @@ final class SessionCopies {
             SessionCache cache,
             SessionFile file,
             @Nullable SessionRegion region,
-            ReplyDeadlines deadlines) {
+            ReplyDeadlines deadlines,
+            OnDemandTask.Scheduler timer) {
+        this.timer = timer;
         this.region = region;
         this.deadlines = deadlines;
         this.findTopic = scoped(FIND);
@@ -129,14 +131,13 @@ final class SessionCopies {
 
     /** A lookup in another region does not wait for the reply to an earlier one, which takes long. */
     private CompletionStage<Reply> lookUp(String core, Request request) {
-        OnDemandTask.Scheduler timer = batchTimer;
-        if (timer == null || calls.isFar(core)) {
+        if (calls.isFar(core)) {
             return calls.call(core, findTopic, request, TIMEOUT);
         }
-        return lookups.computeIfAbsent(core, same -> newLookups(core, timer)).lookUp(request);
+        return lookups.computeIfAbsent(core, this::newLookups).lookUp(request);
     }
 
-    private LookupBatches<Request, Reply> newLookups(String core, OnDemandTask.Scheduler timer) {
+    private LookupBatches<Request, Reply> newLookups(String core) {
         return new LookupBatches<>(
                 all -> calls.call(core, scoped(FIND_MANY), new Requests(all), TIMEOUT)
                         .thenApply(Replies::all),

@@ -165,7 +165,14 @@ class SessionCopiesTest {
     }
 
     private static SessionCopies copies(LocalCalls node, SessionCache cache, SessionFile file) {
-        return new SessionCopies(node, cache, file, null, new ReplyDeadlines(node.clock(), () -> Duration.ZERO));
+        // Local calls end at once, so no lookup is held back.
+        return new SessionCopies(
+                node,
+                cache,
+                file,
+                null,
+                new ReplyDeadlines(node.clock(), () -> Duration.ZERO),
+                (task, delay) -> () -> {});
     }
 
     private SessionCopies empty(LocalCalls node) {

@@ -65,9 +65,6 @@ public final class IsolatedSideStays extends DowningStrategy {
 
     /** Removes the members that another side could keep. The log orders those removals, so that only one side makes one. */
     public interface Log {
-        /** False while a member runs a release without such removals. */
-        boolean decides();
-
         /** Whether the majority depends on a voter that is no member yet. Both ends of a broken link can count that voter. */
         boolean needsOutsider(Predicate<Member> alsoHere);
 
@@ -188,14 +185,13 @@ public final class IsolatedSideStays extends DowningStrategy {
         long now = nanos.getAsLong();
         Set<UniqueAddress> down = candidates(decision);
         silentSince.keySet().removeIf(node -> !unreachable().contains(node));
-        boolean logDecides = hasLog && log.decides();
-        boolean contested = logDecides && log.needsOutsider(this::isOnlyMissedByLostMembers);
+        boolean contested = hasLog && log.needsOutsider(this::isOnlyMissedByLostMembers);
         List<Member> byLog = new ArrayList<>();
         for (Member member : CollectionConverters.asJava(allMembersInDC())) {
             if (down.contains(member.uniqueAddress())) {
                 long silent = now - silentSince.computeIfAbsent(member.uniqueAddress(), node -> now);
                 // The log chooses between the ends of a broken link.
-                boolean isEnd = logDecides && decision.isIndirectlyConnected() && !isMissedByAll(member);
+                boolean isEnd = hasLog && decision.isIndirectlyConnected() && !isMissedByAll(member);
                 boolean due = !isEnd && silent >= patienceNanos(member, decision, now);
                 if (due && contested && !hasEnded.test(member)) {
                     byLog.add(member);
