@@ -10,6 +10,7 @@ policies:
       request: { accept: [application/xml, application/yaml, application/cbor, application/x-www-form-urlencoded], to: application/json }
       response: { formats: [application/json, application/xml, application/yaml, application/cbor] }
       # The lines of an order are an array, even if there is only one.
-      xml: { arrays: [line] }
+      # Its counts are numbers.
+      xml: { arrays: [line], types: inferred }
 routes:
   - { name: orders, match: { path: /** }, policies: [formats], to: orders }

@@ -1,5 +1,7 @@
 package io.weir.config.adapt;
 
+import io.weir.config.model.AdaptationRule;
+import java.util.stream.Stream;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.adapt.RuleCompiler.GuardedRule;
 import io.weir.config.model.AdaptationRule.ValuePlace;
@@ -50,7 +52,21 @@ public final class AdaptationChain {
                         .flatMap(rule -> RulePlaces.of(rule).stream())
                         .anyMatch(place -> place.name().equals("/*/path")),
                 RuleCompiler.rules(adaptation.response()),
-                RuleCompiler.rules(adaptation.errors()));
+                RuleCompiler.rules(Stream.concat(dropsOfErrors(adaptation), adaptation.errors().stream()).toList()));
+    }
+
+    /** What a version drops from responses it drops from errors too, unless their rules name that place. */
+    private static Stream<AdaptationRule> dropsOfErrors(Adaptation adaptation) {
+        Set<ValuePlace> named = adaptation.errors().stream()
+                .flatMap(rule -> RulePlaces.of(rule).stream())
+                .collect(Collectors.toSet());
+        return adaptation.response().stream()
+                .filter(rule -> rule.action() instanceof AdaptationRule.Drop)
+                .map(rule -> new AdaptationRule.Conditional(
+                        rule.when(),
+                        new AdaptationRule.Drop(RulePlaces.of(rule).stream()
+                                .filter(place -> !named.contains(place))
+                                .toList())));
     }
 
     /** @param adaptations validated, ordered from the client's version to the backend's */
@@ -102,6 +118,18 @@ public final class AdaptationChain {
                     : reads(step.responseRules(status), operation);
             if (reads) {
                 return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a rule drops a member of the body of a response with this status. */
+    public boolean hides(List<VersionOperation> operations, int status) {
+        for (int i = 0; i < steps.size(); i++) {
+            for (GuardedRule rule : steps.get(i).responseRules(status)) {
+                if (rule.rule() instanceof CompiledRule.Drop && rule.when().matches(operations.get(i))) {
+                    return true;
+                }
             }
         }
         return false;

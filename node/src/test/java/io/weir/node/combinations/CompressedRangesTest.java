@@ -23,7 +23,7 @@ final class CompressedRangesTest {
         policies:
           - { name: cache, cache: { memory: 1MiB } }
           - { name: compress, compress: {} }
-          - { name: steps, transform: { response: { body: [ { merge: { internal: null } } ] } } }
+          - { name: steps, transform: { response: { body: [ { merge: { source: gateway } } ] } } }
         """;
     private static final String FIELDS =
             "Content-Type: text/plain\r\nETag: \"T\"\r\nAccept-Ranges: bytes\r\nCache-Control: max-age=600\r\n";

@@ -40,15 +40,17 @@ final class UnchangedPassesTest {
     private static final int RESOURCES = 8;
     private static final String DATE = "Thu, 01 Jan 2015 00:00:00 GMT";
     private static final String STEP = "body: [ { merge: { internal: null } } ]";
+    /** Without {@code when}, an error that cannot be read would lose its body. */
+    private static final String SUCCESS_STEP = "body: [ { when: { status: 2xx }, merge: { internal: null } } ]";
 
     /** A route has one policy of each list, or none. */
     private static final List<List<String>> POLICIES = List.of(
             List.of(
                     "transform: { request: { " + STEP + " } }",
-                    "transform: { response: { " + STEP + " } }",
-                    "transform: { request: { " + STEP + " }, response: { " + STEP + " } }",
+                    "transform: { response: { " + SUCCESS_STEP + " } }",
+                    "transform: { request: { " + STEP + " }, response: { " + SUCCESS_STEP + " } }",
                     "transform: { response: { body: [ { when: { status: 418 }, project: a } ] } }",
-                    "transform: { response: { body: [ { patch: [ { op: remove, path: /internal } ], on-failure: skip } ] } }"),
+                    "transform: { response: { body: [ { when: { status: 2xx }, patch: [ { op: remove, path: /internal } ], on-failure: skip } ] } }"),
             List.of("compress: {}"),
             List.of("cache: { memory: 1MiB }"),
             List.of("decompress: {}"),
@@ -60,7 +62,7 @@ final class UnchangedPassesTest {
             List.of("headers: { request: { remove: [X-Internal] } }"));
 
     private static final String ADAPT =
-            "{ from: v2, request: [ { drop: \"query:internal\" } ], response: [ { drop: /internal } ], errors: [ { drop: /internal } ] }";
+            "{ from: v2, request: [ { drop: \"query:internal\" } ], response: [ { rename: { from: /internal, to: /other } } ], errors: [ { rename: { from: /internal, to: /other } } ] }";
 
     private static final List<Body> BODIES = List.of(
             new Body("application/json", "{ \"a\" : [ 1.0, 1E2, \"\\u00e4\\/\" ],\n  \"b\": {} }"),

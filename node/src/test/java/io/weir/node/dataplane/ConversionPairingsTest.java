@@ -42,9 +42,9 @@ final class ConversionPairingsTest {
                       request: [ { rename: { from: "/items/*/customer", to: "/items/*/customerId" } } ]
                       response: [ { rename: { from: "/items/*/customerId", to: "/items/*/customer" } } ]
             policies:
-              - { name: xml, transform: { request: { accept: [application/xml], to: application/json }, response: { offer: [application/json, application/xml] } } }
-              - { name: soap, transform: { soap: { version: "1.1", namespace: "urn:shop", operation: Get, action: "urn:shop:Get" } } }
-              - { name: served, transform: { soap: { side: client, version: "1.1", namespace: "urn:shop", operation: Get, action: "urn:shop:Get" } } }
+              - { name: xml, transform: { xml: { types: inferred }, request: { accept: [application/xml], to: application/json }, response: { offer: [application/json, application/xml] } } }
+              - { name: soap, transform: { xml: { types: inferred }, soap: { version: "1.1", namespace: "urn:shop", operation: Get, action: "urn:shop:Get" } } }
+              - { name: served, transform: { xml: { types: inferred }, soap: { side: client, version: "1.1", namespace: "urn:shop", operation: Get, action: "urn:shop:Get" } } }
               - { name: bodies, transform: { request: { body: [{ merge: { by: "{request.host}" } }] }, response: { body: [{ patch: [{ op: remove, path: /by }] }] } } }
               - { name: plain, decompress: { max-size: 4MiB, max-ratio: 1000 } }
               - { name: small, compress: { encodings: [gzip], types: [application/json, application/x-ndjson], min-size: 10B } }

@@ -1,5 +1,6 @@
 package io.weir.node.versions;
 
+import io.weir.policy.api.support.EditableFormats;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage;
@@ -205,7 +206,8 @@ final class AdaptFilter implements Filter {
             replace(exchange, adapted.body);
         }
         name(exchange, message);
-        if (!exchange.isWebSocket()) {
+        // A backend may ignore the handshake, and send its usual response.
+        if (!exchange.isWebSocket() || version.chain().hides(message.operations(), OK)) {
             adaptResponse(exchange, message.operations());
         }
         return Outcome.CONTINUE;
@@ -245,6 +247,9 @@ final class AdaptFilter implements Filter {
         boolean reads = version.chain().readsResponse(operations, OK);
         if (reads) {
             Preconditions.withholdByteRange(exchange);
+        }
+        if (version.chain().hides(operations, OK)) {
+            EditableFormats.request(exchange.request(), type -> AdaptedResponse.jsonType(type) != null);
         }
         RequestHead asked = exchange.head();
         String host = asked.text(asked.hostStart(), asked.authorityEnd());

@@ -1,5 +1,7 @@
 package io.weir.node.versions;
 
+import java.util.Objects;
+import io.weir.policy.api.support.EditableFormats;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage;
@@ -44,6 +46,8 @@ final class AdaptedResponse implements ResponseTranslation {
     private String charset = "";
     /** Null when not buffering. */
     private @Nullable ByteArrayOutputStream body;
+    /** Rules drop members, and the body is no JSON. It may still turn out to be empty. */
+    private boolean withheld;
 
     /**
      * @param operations the request's operation in each version
@@ -82,6 +86,14 @@ final class AdaptedResponse implements ResponseTranslation {
                 fields.remove("content-range");
                 status = 200;
             }
+        }
+        withheld = json == null
+                && !toHead
+                && !isBodiless(status)
+                && version.chain().hides(operations, status)
+                && !EditableFormats.isFile(Objects.requireNonNullElse(fields.value("content-type"), ""));
+        if (withheld) {
+            return;
         }
         if (!adapts || toHead || isBodiless(status)) {
             pass(to);
@@ -130,7 +142,7 @@ final class AdaptedResponse implements ResponseTranslation {
     }
 
     /** Null unless the type is that of a JSON text. */
-    private static @Nullable MediaType jsonType(@Nullable String field) {
+    static @Nullable MediaType jsonType(@Nullable String field) {
         MediaType type = field == null ? null : MediaType.parse(MediaType.ofResponse(field));
         return type != null && type.namesJson() ? type : null;
     }
@@ -180,9 +192,12 @@ final class AdaptedResponse implements ResponseTranslation {
 
     @Override
     public void onData(byte[] data, Response to) {
+        if (withheld) {
+            withhold(to);
+        }
         ByteArrayOutputStream kept = body;
         if (kept == null) {
-            return; // already reported as too large
+            return; // the response has ended
         }
         if (kept.size() + data.length > version.maxBytes()) {
             body = null;
@@ -197,14 +212,7 @@ final class AdaptedResponse implements ResponseTranslation {
         ByteArrayOutputStream kept = body;
         byte[] bytes = kept == null ? new byte[0] : kept.toByteArray();
         if (bytes.length == 0) {
-            AdaptedMessage message = AdaptedMessage.response(operations, status, fields::value, null);
-            try {
-                version.chain().response(message);
-                take(message);
-                empty(message.status(), to);
-            } catch (AdaptationException e) {
-                bad(e.reason(), to);
-            }
+            withoutBody(to);
         } else if (bytes.length <= version.smallBytes()) {
             adapted(bytes).send(to);
         } else {
@@ -212,6 +220,29 @@ final class AdaptedResponse implements ResponseTranslation {
             if (!workers.trySubmit(() -> adapted(bytes), later, adapted -> adapted.send(to))) {
                 later.execute(() -> problem(AdaptFilter.OVERLOADED, to));
             }
+        }
+    }
+
+    private void withoutBody(Response to) {
+        AdaptedMessage message = AdaptedMessage.response(operations, status, fields::value, null);
+        try {
+            version.chain().response(message);
+            take(message);
+            empty(message.status(), to);
+        } catch (AdaptationException e) {
+            bad(e.reason(), to);
+        }
+    }
+
+    /** A success becomes an error. Any other response keeps its status and headers, and loses its body. */
+    private void withhold(Response to) {
+        if (status < 300) {
+            bad(EditableFormats.NOT_EDITABLE, to);
+        } else {
+            fields.onBodyReplaced();
+            fields.remove("content-type");
+            fields.remove("content-encoding");
+            withoutBody(to);
         }
     }
 
@@ -225,6 +256,9 @@ final class AdaptedResponse implements ResponseTranslation {
         // could parse must not pass without the rules.
         if (refused != null && (status < 300 || beginsLikeJson(bytes))) {
             return to -> bad(reason(refused), to);
+        }
+        if (refused != null && version.chain().hides(operations, status)) {
+            return this::withhold;
         }
         AdaptedMessage message = AdaptedMessage.response(operations, status, fields::value, tree);
         try {

@@ -200,11 +200,11 @@ final class AdaptationOnTheWireTest {
     @CsvSource(delimiter = '|', textBlock = """
             GET     | 200 | 'Content-Type: application/json' | '{"customerId":1}' | 200 | '{"customer":1}'   | an answer
             GET     | 200 | 'Content-Type: application/hal+json; charset=utf-8' | '{"customerId":1}' | 200 | '{"customer":1}' | its type is one of JSON
-            GET     | 200 | 'Content-Type: text/plain'       | '{"customerId":1}' | 200 | '{"customerId":1}' | another type passes
-            GET     | 200 | 'X-A: b'                         | '{"customerId":1}' | 200 | '{"customerId":1}' | and what has none
+            GET     | 200 | 'Content-Type: text/plain'       | '{"customerId":1}' | 502 | 'bad-answer'       | another type could show what is dropped
+            GET     | 200 | 'X-A: b'                         | '{"customerId":1}' | 502 | 'bad-answer'       | and what has none
             GET     | 404 | 'Content-Type: application/problem+json' | '{"fault":"x","customerId":1}' | 404 | '{"customerId":1,"error":"x"}' | errors have rules of their own
             GET     | 409 | 'Content-Type: application/json' | '{"fault":"x"}'    | 400 | '{"error":"x"}'    | and statuses
-            GET     | 500 | 'Content-Type: text/html'        | '<b>'              | 500 | '<b>'              | an error that is no JSON
+            GET     | 500 | 'Content-Type: text/html'        | '<b>'              | 500 | ''                 | an error that is no JSON
             GET     | 204 | 'X-A: b'                         | ''                 | 204 | ''                 | nothing to adapt
             GET     | 304 | 'ETag: "x"'                      | ''                 | 304 | ''                 | nor here
             GET     | 200 | 'Content-Type: application/json' | ''                 | 200 | ''                 | an empty body is none

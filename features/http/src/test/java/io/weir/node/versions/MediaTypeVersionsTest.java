@@ -33,7 +33,7 @@ final class MediaTypeVersionsTest {
                 adapt:
                   from: v3.beta
                   request: [ { move: { from: "query:page", to: /page } }, { rename: { from: "query:q", to: "query:search" } } ]
-                  response: [ { drop: /internal } ]
+                  response: [ { rename: { from: /internal, to: /own } } ]
                   errors: [ { rename: { from: /fault, to: /error } } ]
         """;
     private static final String V2 = "Accept: application/vnd.shop.v2.1+json\r\n";

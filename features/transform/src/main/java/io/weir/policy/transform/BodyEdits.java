@@ -46,6 +46,15 @@ public final class BodyEdits {
 
     /** Edits one body. May run on a worker, so it must not access the exchange. */
     interface BodyEdit {
+        static boolean anyHides(List<BodyEdit> edits, int status) {
+            for (BodyEdit edit : edits) {
+                if (edit.hides(status)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
         static boolean anyAppliesTo(List<BodyEdit> edits, int status) {
             for (BodyEdit edit : edits) {
                 if (edit.appliesTo(status)) {
@@ -65,8 +74,17 @@ public final class BodyEdits {
         @Nullable
         JsonNode edit(JsonNode tree, int status, boolean onLoop) throws BodyFault;
 
-        /** The same edit for an XML document whose root element is the tree's only member; see {@link EditSteps.TreeEdit#inRoot}. */
-        BodyEdit inRoot();
+        /**
+         * The same edit for XML or CSV that the policy does not name as the backend's format; see {@link RemovedMembers}.
+         *
+         * @param withRoot whether a root element is the tree's only member; see {@link EditSteps.TreeEdit#inRoot}
+         */
+        BodyEdit inForeignFormat(boolean withRoot);
+
+        /** Whether a step keeps data of a response with this status from the client. */
+        boolean hides(int status);
+
+        boolean projects();
 
         /** Whether a step applies to a response with this status. */
         boolean appliesTo(int status);

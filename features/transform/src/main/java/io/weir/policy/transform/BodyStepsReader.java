@@ -63,7 +63,7 @@ final class BodyStepsReader {
                         ValueType.text("expression in JSONata", ValueParsers::any, "an expression in JSONata"))
                 .map(text -> project(fields, text));
         List<Statuses> when = ofResponse
-                ? fields.about("The step applies only to some responses.", "`{ status: 2xx }`")
+                ? fields.about("The step applies only to some responses.", "`2xx`, but members are removed at every status")
                         .child("when", RewriteReader.WHEN)
                         .map(RewriteReader::when)
                         .orElse(SUCCESS_STATUSES)
@@ -73,7 +73,8 @@ final class BodyStepsReader {
             fields.mistakes()
                     .add(fields.place(), "a step must have exactly one edit", "one of " + String.join(", ", KINDS));
         }
-        return patch.or(() -> merge).or(() -> project).map(edit -> new Step(when, edit));
+        boolean alwaysRemoves = ofResponse && !fields.has("when");
+        return patch.or(() -> merge).or(() -> project).map(edit -> new Step(when, alwaysRemoves, edit));
     }
 
     private static Optional<Edit> merge(MappingReader fields) {

@@ -32,18 +32,22 @@ final class EditSteps {
         TreeEdit bind(FilterContext exchange);
     }
 
-    private record Compiled(List<Statuses> when, UnboundStep edit) {}
+    private record Compiled(Step step, RemovedMembers removed, UnboundStep edit) {}
 
     /** A step bound to one exchange's values. */
-    private record Bound(List<Statuses> when, TreeEdit edit) {
+    private record Bound(Step step, RemovedMembers removed, TreeEdit edit) {
+        boolean removes(int status) {
+            return !removed.isEmpty() && (step.alwaysRemoves() || holds(status));
+        }
+
         /** A step for 200 also applies to 206, because the client chooses between them by its {@code Range}. */
         boolean holds(int status) {
-            for (Statuses statuses : when) {
+            for (Statuses statuses : step.when()) {
                 if (status >= statuses.from() && status <= statuses.to() || status == 206 && statuses.from() == 200) {
                     return true;
                 }
             }
-            return when.isEmpty();
+            return step.when().isEmpty();
         }
     }
 
@@ -59,7 +63,7 @@ final class EditSteps {
         this.max = max;
         this.maxDepth = deepest;
         for (Step step : steps.steps()) {
-            this.steps.add(new Compiled(step.when(), compile(step.edit())));
+            this.steps.add(new Compiled(step, RemovedMembers.of(step.edit()), compile(step.edit())));
         }
     }
 
@@ -114,16 +118,38 @@ final class EditSteps {
         for (Compiled step : steps) {
             TreeEdit edit = step.edit.bind(exchange);
             if (edit != null) {
-                bound.add(new Bound(step.when, edit));
+                bound.add(new Bound(step.step, step.removed, edit));
             }
         }
-        return bound.isEmpty() ? null : new BoundSteps(bound, max, maxDepth, false);
+        return bound.isEmpty() ? null : new BoundSteps(bound, max, maxDepth, false, false);
     }
 
-    private record BoundSteps(List<Bound> steps, long max, int deepest, boolean hasRoot) implements BodyEdit {
+    /** @param foreign see {@link BodyEdit#inForeignFormat} */
+    private record BoundSteps(List<Bound> steps, long max, int deepest, boolean foreign, boolean hasRoot)
+            implements BodyEdit {
         @Override
-        public BodyEdit inRoot() {
-            return new BoundSteps(steps, max, deepest, true);
+        public BodyEdit inForeignFormat(boolean withRoot) {
+            return new BoundSteps(steps, max, deepest, true, withRoot);
+        }
+
+        @Override
+        public boolean hides(int status) {
+            for (Bound step : steps) {
+                if (step.removes(status) || step.edit instanceof ProjectionEdit && step.holds(status)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        @Override
+        public boolean projects() {
+            for (Bound step : steps) {
+                if (step.edit instanceof ProjectionEdit) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         @Override
@@ -144,7 +170,7 @@ final class EditSteps {
         @Override
         public Projection.@Nullable Result editText(byte[] json, int status, boolean onLoop) throws BodyFault {
             int first = 0;
-            while (first < steps.size() && !steps.get(first).holds(status)) {
+            while (first < steps.size() && !steps.get(first).holds(status) && !steps.get(first).removes(status)) {
                 first++;
             }
             Projection.Result projected = first < steps.size() && steps.get(first).edit instanceof ProjectionEdit edit
@@ -161,18 +187,42 @@ final class EditSteps {
         private @Nullable JsonNode editFrom(int first, JsonNode tree, int status, boolean onLoop) throws BodyFault {
             JsonNode edited = null;
             for (Bound step : steps.subList(first, steps.size())) {
-                if (step.holds(status)) {
-                    JsonNode before = edited == null ? tree : edited;
-                    String root = hasRoot ? root(before) : null;
-                    TreeEdit edit = root == null ? step.edit : step.edit.inRoot(root);
-                    JsonNode after = onLoop ? edit.editOnLoop(before) : edit.edit(before);
-                    if (after != null) {
-                        TreeSize.check(after, max, deepest);
-                        edited = after;
-                    }
+                JsonNode after = edit(step, edited == null ? tree : edited, status, onLoop);
+                if (after != null) {
+                    TreeSize.check(after, max, deepest);
+                    edited = after;
                 }
             }
             return edited;
+        }
+
+        private @Nullable JsonNode edit(Bound step, JsonNode tree, int status, boolean onLoop) throws BodyFault {
+            if (!step.holds(status)) {
+                return removeOnly(step, tree, status) ? tree : null;
+            }
+            // A merge may set a member of the same name, and a patch fails if its member is gone.
+            boolean isMerge = step.edit instanceof MergePatch;
+            boolean removed = foreign && isMerge && removeOnly(step, tree, status);
+            String root = hasRoot ? root(tree) : null;
+            TreeEdit edit = root == null ? step.edit : step.edit.inRoot(root);
+            JsonNode after = onLoop ? edit.editOnLoop(tree) : edit.edit(tree);
+            // A patch that is skipped because one member is missing must not leave the others.
+            if (!isMerge && (after == null ? step.step.alwaysRemoves() || foreign : foreign && !adds(step))) {
+                removed = removeOnly(step, after == null ? tree : after, status);
+            }
+            return after == null && removed ? tree : after;
+        }
+
+        private static boolean adds(Bound step) {
+            return step.step.edit() instanceof BodySteps.Patch patch
+                    && patch.operations().stream().anyMatch(one -> one.op() != BodySteps.Op.REMOVE);
+        }
+
+        private boolean removeOnly(Bound step, JsonNode tree, int status) {
+            if (!step.removes(status)) {
+                return false;
+            }
+            return foreign ? step.removed.removeEverywhere(tree) : step.removed.removeFrom(tree);
         }
 
         /** Null unless the tree is one element that has members or is empty. */

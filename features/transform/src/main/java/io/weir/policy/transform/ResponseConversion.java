@@ -1,5 +1,6 @@
 package io.weir.policy.transform;
 
+import io.weir.policy.api.support.EditableFormats;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.RequestIds;
 import io.weir.policy.api.ResponseTranslation;
@@ -36,6 +37,10 @@ final class ResponseConversion implements ResponseTranslation {
 
     /** It is an error, a redirect or a 206 to which no step applies. If it cannot be converted, its status and headers matter more than its format. */
     private boolean optional;
+    /** Steps hide data of such a response, so its body must not pass unless they have read it. */
+    private boolean hides;
+    /** The body is in no format that steps can edit. It may still turn out to be empty. */
+    private boolean withheld;
 
     /** @param head whether the request is HEAD */
     ResponseConversion(ConversionPlan plan, boolean head, int maxBytes, BoundedWork workers, RequestIds ids) {
@@ -56,10 +61,14 @@ final class ResponseConversion implements ResponseTranslation {
         boolean unreadable =
                 lines.coded() || lines.length() > maxBytes || !lines.part().isWhole();
         boolean mayBeRead = found != null || lines.part() == PartialContent.MULTIPART;
+        boolean hasBody = !head && status != 204 && status != 304 && lines.length() != 0;
+        hides = hasBody && plan.hides(status);
         if (!lines.part().isWhole() && mayBeRead && plan.edits(status) && !head) {
             problem(
                     TransformProblems.BAD_RESPONSE.withDetail("The response is a byte range, which cannot be edited"),
                     to);
+        } else if (hides && (found == null ? !EditableFormats.isFile(lines.type()) : optional && unreadable)) {
+            withheld = true;
         } else if (found == null || status == 204 && !found.acceptsEmptyBody() || optional && unreadable && !head) {
             boolean converted = status == 304 && plan.converts();
             to.passThrough(status, bytes((converted ? lines.others() : lines.same()) + plan.vary()));
@@ -88,13 +97,17 @@ final class ResponseConversion implements ResponseTranslation {
     public void onData(byte[] data, Response to) {
         ByteArrayOutputStream all = body;
         StreamedBody<Response> pieces = stream;
-        if (pieces != null) {
+        if (withheld) {
+            withhold(to);
+        } else if (pieces != null) {
             pieces.add(data);
         } else if (all == null) {
             to.body(data);
         } else if (all.size() + (long) data.length > maxBytes) {
             body = null;
-            if (optional) {
+            if (optional && hides) {
+                withhold(to);
+            } else if (optional) {
                 beginUnchanged(all.toByteArray(), to);
                 to.body(data);
             } else {
@@ -117,7 +130,9 @@ final class ResponseConversion implements ResponseTranslation {
         ConversionHead lines = response;
         Conversion known = conversion;
         StreamedBody<Response> pieces = stream;
-        if (pieces != null) {
+        if (withheld) {
+            unchanged(new byte[0], trailers).send(to);
+        } else if (pieces != null) {
             pieces.end(to);
         } else if (all == null || lines == null || known == null) {
             to.end(trailers);
@@ -160,7 +175,21 @@ final class ResponseConversion implements ResponseTranslation {
     }
 
     private Deferred<Response> failing(Problem problem, Deferred<Response> asItIs) {
-        return optional ? asItIs : to -> problem(problem, to);
+        if (!optional) {
+            return to -> problem(problem, to);
+        }
+        return hides ? this::withhold : asItIs;
+    }
+
+    /** A success becomes an error. Any other response keeps its status and headers, and loses its body. */
+    private void withhold(Response to) {
+        ConversionHead lines = Objects.requireNonNull(response);
+        if (lines.status() < 300) {
+            problem(TransformProblems.BAD_RESPONSE.withDetail(EditableFormats.NOT_EDITABLE), to);
+        } else {
+            to.head(lines.status(), bytes("Content-Length: 0\r\n" + lines.others() + plan.vary()));
+            to.end();
+        }
     }
 
     private Deferred<Response> unchanged(byte[] bytes, byte[] trailers) {
@@ -320,6 +349,11 @@ final class ResponseConversion implements ResponseTranslation {
 
         /** Whether a step applies to responses with this status. */
         boolean edits(int status);
+
+        /** Whether a step keeps data of responses with this status from the client. */
+        default boolean hides(int status) {
+            return false;
+        }
 
         /** The Vary line for every response; may be empty. */
         String vary();

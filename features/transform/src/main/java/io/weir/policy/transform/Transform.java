@@ -82,7 +82,7 @@ public record Transform(
      * @param hints adds attributes for type information that XML would otherwise lose
      */
     public record Xml(Optional<String> root, Types types, List<String> arrays, List<String> texts, boolean hints) {
-        public static final Xml DEFAULT = new Xml(Optional.empty(), Types.INFERRED, List.of(), List.of(), true);
+        public static final Xml DEFAULT = new Xml(Optional.empty(), Types.TEXT, List.of(), List.of(), true);
 
         public Xml {
             arrays = List.copyOf(arrays);
@@ -178,10 +178,19 @@ public record Transform(
             steps = List.copyOf(steps);
         }
 
-        /** @param when the response statuses it applies to; empty for requests */
-        public record Step(List<Statuses> when, Edit edit) {
+        /**
+         * @param when the response statuses it applies to; empty for requests
+         * @param alwaysRemoves whether the members that it removes are removed at the other statuses too
+         */
+        public record Step(List<Statuses> when, boolean alwaysRemoves, Edit edit) {
             public Step {
                 when = List.copyOf(when);
+            }
+
+            /** Part of cache keys and entity tags, which must stay the same for existing configurations. */
+            @Override
+            public String toString() {
+                return "Step[when=" + when + ", edit=" + edit + "]";
             }
         }
 

@@ -1,5 +1,6 @@
 package io.weir.policy.transform;
 
+import io.weir.policy.api.support.EditableFormats;
 import io.weir.config.model.BodyFormat;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
@@ -67,10 +68,12 @@ public final class TransformFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
-        if (exchange.isWebSocket()) {
+        List<BodyEdit> changes = responseEdits(edits, exchange);
+        // A backend may ignore the handshake, and send its usual response.
+        if (exchange.isWebSocket() && !BodyEdit.anyHides(changes, 200)) {
             return Outcome.CONTINUE;
         }
-        Problem refused = prepareResponse(exchange);
+        Problem refused = prepareResponse(exchange, changes);
         if (refused != null) {
             exchange.response().addHeader("Vary", "Accept");
             return exchange.deny(refused);
@@ -79,8 +82,7 @@ public final class TransformFilter implements Filter {
     }
 
     /** Returns null if a format acceptable to the client is available. */
-    private @Nullable Problem prepareResponse(FilterContext exchange) {
-        List<BodyEdit> changes = responseEdits(edits, exchange);
+    private @Nullable Problem prepareResponse(FilterContext exchange, List<BodyEdit> changes) {
         Transform.Response offer = response;
         if (offer == null && changes.isEmpty()) {
             return null;
@@ -91,6 +93,10 @@ public final class TransformFilter implements Filter {
             return TransformProblems.NOT_ACCEPTABLE.withDetail(
                     "Available media types: " + String.join(", ", offer == null ? List.of() : offer.offer()));
         }
+        if (offer == null && plan.hides(200)) {
+            boolean projects = changes.stream().anyMatch(BodyEdit::projects);
+            EditableFormats.request(exchange.request(), type -> isEditable(type, projects));
+        }
         if (plan.converts() || plan.edits(206)) {
             Preconditions.withholdByteRange(exchange);
         }
@@ -100,6 +106,12 @@ public final class TransformFilter implements Filter {
         exchange.response()
                 .decode(Long.MAX_VALUE, plan::reads); // converted bodies have their own limit; others need none
         return null;
+    }
+
+    /** A projection is written for one spelling of the data, which XML and CSV do not share with the other formats. */
+    private static boolean isEditable(String type, boolean projects) {
+        BodyFormat format = BodyFormat.of(type).orElse(null);
+        return format != null && !NegotiatedResponse.isDocument(type) && !(projects && Formats.isForeign(format));
     }
 
     private @Nullable ConversionPlan plan(FilterContext exchange, Transform.Response offer, List<BodyEdit> changes) {
@@ -224,7 +236,7 @@ public final class TransformFilter implements Filter {
             if (wanted == BodyFormat.CSV && head.status() >= 400) {
                 wanted = own; // an error is no table
             }
-            if (own == wanted && !BodyEdit.anyAppliesTo(edits, head.status())) {
+            if (own == wanted && !changes(head.status())) {
                 return null;
             }
             boolean problem =
@@ -252,9 +264,17 @@ public final class TransformFilter implements Filter {
                 return conversion(xml, type, formats.of(wanted), PROBLEM_JSON);
             }
             Codec same = own == BodyFormat.XML ? xml : formats.of(own);
-            return BodyEdit.anyAppliesTo(edits, head.status())
-                    ? conversion(same, type, same, MediaType.inUtf8(head.type()))
+            return changes(head.status()) ? conversion(same, type, same, MediaType.inUtf8(head.type()))
                     : null;
+        }
+
+        private boolean changes(int status) {
+            return edits(status) || hides(status);
+        }
+
+        @Override
+        public boolean hides(int status) {
+            return BodyEdit.anyHides(edits, status);
         }
 
         private Conversion conversion(Codec reads, MediaType type, Codec writes, String contentType) {
@@ -310,9 +330,14 @@ public final class TransformFilter implements Filter {
 
         /** The edits for a body in a format that the policy does not name as the backend's, and that a client may have chosen. */
         List<BodyEdit> fit(List<BodyEdit> edits, BodyFormat format) {
-            return format == BodyFormat.XML && xml.root().isEmpty()
-                    ? edits.stream().map(BodyEdit::inRoot).toList()
+            boolean withRoot = format == BodyFormat.XML && xml.root().isEmpty();
+            return isForeign(format)
+                    ? edits.stream().map(edit -> edit.inForeignFormat(withRoot)).toList()
                     : edits;
+        }
+
+        static boolean isForeign(BodyFormat format) {
+            return format == BodyFormat.XML || format == BodyFormat.CSV;
         }
 
         /** Adds a charset if the type does not imply one. */

@@ -133,7 +133,7 @@ final class TransformReader {
         Transform.Xml xml = new Transform.Xml(
                 fields.about("The root element, which is then not part of the data.")
                         .value("root", ELEMENT),
-                types(fields, Types.INFERRED),
+                types(fields),
                 fields.about("The elements that are always arrays, even if there is only one.")
                         .words("arrays", ELEMENT),
                 fields.about("The elements that are always texts, such as postcodes.")
@@ -149,7 +149,7 @@ final class TransformReader {
     }
 
     private static Types form(MappingReader fields) {
-        Types types = types(fields, Types.TEXT);
+        Types types = types(fields);
         fields.end();
         return types;
     }
@@ -164,7 +164,7 @@ final class TransformReader {
                                         TransformReader::delimiter,
                                         "one character that is not a letter, digit or quote, e.g. \";\", or tab"),
                                 Transform.Csv.DEFAULT.delimiter()),
-                types(fields, Types.TEXT),
+                types(fields),
                 !fields.about("Writes `'` before texts that a spreadsheet would run as formulas.")
                         .flag("escape-formulas", true));
         fields.end();
@@ -183,9 +183,9 @@ final class TransformReader {
         return good ? Optional.of(text.charAt(0)) : Optional.empty();
     }
 
-    private static Types types(MappingReader fields, Types normal) {
+    private static Types types(MappingReader fields) {
         return fields.about("With `inferred`, texts that look like numbers and booleans become those.")
-                .valueOr("types", ValueType.oneOf(Types.values()), normal);
+                .valueOr("types", ValueType.oneOf(Types.values()), Types.TEXT);
     }
 
     /** Reads {@code transform.soap}. */

@@ -46,7 +46,7 @@ record TreeConversion(Codec from, String charset, List<BodyEdit> edits, Codec to
                 changed = true;
             }
         }
-        // A tree lacks the layout, the comments, and in XML the order of elements.
+        // A tree lacks the layout and the comments.
         return keepsFormat && !changed
                 ? Converted.UNCHANGED
                 : new Converted(status, contentType, source.writer().write(tree));

@@ -122,7 +122,7 @@ final class EditsOnTheWireTest {
         /skipping | application/json  | {"v": 3}                | {"v": 3}                   | it does not, and nothing is done
         /strict   | application/json  | {"n":2}                 | {"n":4}                    | projected
         /strict   | application/vnd.x+json | {"n":2}            | {"n":4}                    | JSON by its suffix
-        /formats  | application/xml   | <a><b>1</b></a>         | {"a":{"b":1},"added":"1"}  | converted, then merged
+        /formats  | application/xml   | <a><b>1</b></a>         | {"a":{"b":"1"},"added":"1"} | converted, then merged
         """)
     void whatCanBeDoneArrives(String path, String type, String body, String arrives, String reason) {
         assertThat(post(path, type, body).status()).as(reason).isEqualTo(200);
@@ -152,7 +152,7 @@ final class EditsOnTheWireTest {
         WireMessage bad = client.get("/out/bad");
         assertThat(bad.status()).isEqualTo(502);
         assertThat(bad.problem()).isEqualTo("bad-answer");
-        assertThat(client.get("/out/text").body()).isEqualTo("{\"ok\":true}");
+        assertThat(client.get("/out/text").problem()).isEqualTo("bad-answer");
     }
 
     @Test

@@ -32,7 +32,7 @@ final class FormatsOnTheWireTest {
                 .route("policies: [formats]")
                 .more("policies: [{ name: formats, transform: { "
                         + "request: { accept: [application/xml], to: application/json }, "
-                        + "response: { offer: [application/json, application/xml] }, max-body: 64KiB } }]")
+                        + "response: { offer: [application/json, application/xml] }, xml: { types: inferred }, max-body: 64KiB } }]")
                 .toString());
     }
 

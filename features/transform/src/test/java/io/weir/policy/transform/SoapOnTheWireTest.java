@@ -58,7 +58,7 @@ final class SoapOnTheWireTest {
             assertThat(response.status()).isEqualTo(200);
             assertThat(response.field("Content-Type")).contains("application/json");
             assertThat(response.body())
-                    .isEqualTo("{\"price\":{\"@currency\":\"EUR\",\"#text\":9.50},\"line\":[\"a\",\"b\"]}");
+                    .isEqualTo("{\"price\":{\"@currency\":\"EUR\",\"#text\":\"9.50\"},\"line\":[\"a\",\"b\"]}");
             WireMessage asked = backend.request();
             assertThat(asked.field("SOAPAction")).contains("\"urn:shop:GetPrice\"");
             assertThat(asked.field("Content-Type")).contains("text/xml; charset=utf-8");
@@ -91,7 +91,7 @@ final class SoapOnTheWireTest {
 
     @ParameterizedTest(name = "{0}: {4}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        1.1 | <e:Fault><faultcode>e:Client.Item</faultcode><faultstring>No such item</faultstring><detail><d>7</d></detail></e:Fault> | 400 | {"code":"Client","detail":{"d":7}} | the client's
+        1.1 | <e:Fault><faultcode>e:Client.Item</faultcode><faultstring>No such item</faultstring><detail><d>7</d></detail></e:Fault> | 400 | {"code":"Client","detail":{"d":"7"}} | the client's
         1.1 | <e:Fault><faultcode>e:Server</faultcode><faultstring>No such item</faultstring></e:Fault>                               | 502 | {"code":"Server"}                  | the server's
         1.2 | <e:Fault><e:Code><e:Value>e:Sender</e:Value></e:Code><e:Reason><e:Text xml:lang="en">No such item</e:Text></e:Reason></e:Fault>   | 400 | {"code":"Sender"}   | the sender's
         1.2 | <e:Fault><e:Code><e:Value>e:Receiver</e:Value></e:Code><e:Reason><e:Text xml:lang="en">No such item</e:Text></e:Reason></e:Fault> | 502 | {"code":"Receiver"} | the receiver's

@@ -31,7 +31,7 @@ final class StoredFormatsTest {
                 TestGateway gateway = TestGateway.start(Documents.to(backend)
                         .route("policies: [stored, formats]")
                         .more("policies: [{ name: stored, cache: { memory: 1MiB } }, { name: formats, transform: {"
-                                + " response: { offer: [application/json, application/xml] } } }]")
+                                + " response: { offer: [application/json, application/xml] }, xml: { types: inferred } } }]")
                         .toString());
                 WireClient client = gateway.client()) {
             for (int round = 0; round < 2; round++) {

@@ -55,6 +55,7 @@ final class UnchangedOnTheWireTest {
           - { name: projects, transform: { request: { body: [ { project: "{ 'mode': mode, 'phone': tel }" } ] } } }
           - name: steps
             transform:
+              xml: { types: inferred }
               request: { body: [ { merge: { internal: null } } ] }
               response: { body: [ { merge: { internal: null } } ] }
           - name: formats
@@ -62,7 +63,7 @@ final class UnchangedOnTheWireTest {
               max-body: 1KiB
               request: { accept: [application/x-www-form-urlencoded] }
               response: { formats: [application/xml, application/json] }
-          - { name: requests, transform: { request: { body: [ { merge: { internal: null } } ] } } }
+          - { name: requests, transform: { xml: { types: inferred }, request: { body: [ { merge: { internal: null } } ] } } }
         """;
     private static final String DATE = "Thu, 01 Jan 2015 00:00:00 GMT";
     private static final String JSON = "Content-Type: application/json\r\n";
@@ -119,7 +120,7 @@ final class UnchangedOnTheWireTest {
         assertThat(last().values("If-Match")).containsExactly(condition);
     }
 
-    /** The digests are those that 0.6.0 has for these routes. */
+    /** The digests are those that 0.6.0 has for these routes, whose default was {@code types: inferred}. */
     @ParameterizedTest
     @CsvSource({"/steps, W/\"1~XcAT3lX9\"", "/requests, \"1~coHgPCoM\""})
     void tagsOfEarlierReleasesStillWork(String path, String tag) {
@@ -394,7 +395,7 @@ final class UnchangedOnTheWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/formats, 302, 1", "/steps, 401, 1", "/steps, 429, 1", "/formats, 401, 1", "/formats, 503, 1000"})
+    @CsvSource({"/formats, 302, 1", "/only200, 401, 1", "/only200, 429, 1", "/formats, 401, 1", "/formats, 503, 1000"})
     void anErrorToWhichNoStepAppliesPasses(String path, int status, int repeats) {
         String text = "no ".repeat(repeats);
         String head = "HTTP/1.1 " + status + " X\r\n" + JSON + "Retry-After: 7\r\n";

@@ -34,6 +34,13 @@ public final class XmlCodec implements Codec {
     }
 
     @Override
+    public Editable readEditable(byte[] body, String charset) throws BodyFault {
+        ElementOrder order = new ElementOrder();
+        JsonNode tree = XmlReader.parse(XmlCharsets.decode(body, charset), form, depth, false, order).tree();
+        return new Editable(tree, edited -> new XmlWriter(form, order).document(edited));
+    }
+
+    @Override
     public byte[] write(JsonNode tree) throws BodyFault {
         return new XmlWriter(form).document(tree);
     }
@@ -62,7 +69,10 @@ public final class XmlCodec implements Codec {
 
         private final boolean bare;
 
-        private XmlReader(XMLStreamReader xml, Transform.Xml form, int depth, boolean bare) {
+        private final @Nullable ElementOrder order;
+
+        private XmlReader(XMLStreamReader xml, Transform.Xml form, int depth, boolean bare, @Nullable ElementOrder order) {
+            this.order = order;
             this.bare = bare;
             this.xml = xml;
             this.form = form;
@@ -87,19 +97,19 @@ public final class XmlCodec implements Codec {
         }
 
         static JsonNode read(String text, Transform.Xml form, int depth) throws BodyFault {
-            return parse(text, form, depth, false).tree();
+            return parse(text, form, depth, false, null).tree();
         }
 
         /** The root element, with local names and without namespace declarations. */
         static XmlElement bare(String text, Transform.Xml form, int depth) throws BodyFault {
-            return parse(text, form, depth, true).root();
+            return parse(text, form, depth, true, null).root();
         }
 
-        private static XmlReader parse(String text, Transform.Xml form, int depth, boolean bare) throws BodyFault {
+        private static XmlReader parse(String text, Transform.Xml form, int depth, boolean bare, @Nullable ElementOrder order) throws BodyFault {
             try {
                 XMLStreamReader xml = FACTORY.createXMLStreamReader(new StringReader(text));
                 try {
-                    XmlReader reader = new XmlReader(xml, form, depth, bare);
+                    XmlReader reader = new XmlReader(xml, form, depth, bare, order);
                     reader.document();
                     return reader;
                 } finally {
@@ -163,7 +173,7 @@ public final class XmlCodec implements Codec {
             if (level > depth) {
                 throw TreeBuilder.tooDeep(depth);
             }
-            XmlElement element = new XmlElement(xml, form, bare);
+            XmlElement element = new XmlElement(xml, form, bare, order);
             count(1 + xml.getAttributeCount());
             while (true) {
                 switch (xml.next()) {

@@ -36,9 +36,20 @@ final class XmlElement {
     private String type = "";
     private String array = "";
     private boolean nil;
+    private final @Nullable ElementOrder order;
+    /** Among the children of its parent. */
+    private int position;
 
-    /** Reads the start tag that {@code xml} is positioned at. */
-    XmlElement(XMLStreamReader xml, Transform.Xml form, boolean bare) throws BodyFault {
+    private int childCount;
+    private boolean interleaved;
+
+    /**
+     * Reads the start tag that {@code xml} is positioned at.
+     *
+     * @param order null unless the tree will be written as XML again
+     */
+    XmlElement(XMLStreamReader xml, Transform.Xml form, boolean bare, @Nullable ElementOrder order) throws BodyFault {
+        this.order = order;
         this.namespace = xml.getNamespaceURI() == null ? "" : xml.getNamespaceURI();
         this.local = xml.getLocalName();
         this.form = form;
@@ -159,7 +170,10 @@ final class XmlElement {
         if (children.isEmpty()) {
             children = new LinkedHashMap<>(4);
         }
-        children.computeIfAbsent(child.name, name -> new ArrayList<>(1)).add(child);
+        List<XmlElement> alike = children.computeIfAbsent(child.name, name -> new ArrayList<>(1));
+        child.position = childCount++;
+        interleaved |= !alike.isEmpty() && alike.get(alike.size() - 1).position != child.position - 1;
+        alike.add(child);
     }
 
     private boolean isEmptyArray() {
@@ -182,7 +196,11 @@ final class XmlElement {
             if (object.has(key)) {
                 throw BodyFault.malformed("A name appears twice in one element");
             }
-            object.set(key, member(key, child.getValue()));
+            JsonNode member = member(key, child.getValue());
+            if (order != null && interleaved) {
+                key = order.add(key, member, child.getValue().stream().mapToInt(one -> one.position).toArray());
+            }
+            object.set(key, member);
         }
         return object;
     }

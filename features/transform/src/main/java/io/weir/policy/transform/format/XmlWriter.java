@@ -1,5 +1,8 @@
 package io.weir.policy.transform.format;
 
+import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -26,7 +29,14 @@ final class XmlWriter {
     private boolean xsi;
     private long repeated;
 
+    private final ElementOrder order;
+
     XmlWriter(Transform.Xml form) {
+        this(form, new ElementOrder());
+    }
+
+    XmlWriter(Transform.Xml form, ElementOrder order) {
+        this.order = order;
         this.form = form;
     }
 
@@ -87,12 +97,14 @@ final class XmlWriter {
     private void object(String tag, String name, ObjectNode object, Prefixes prefixes) throws BodyFault {
         boolean attributes = false;
         boolean elements = false;
+        boolean interleaved = false;
         for (Map.Entry<String, JsonNode> member : object.properties()) {
             if (prefixes.isAttribute(member.getKey(), member.getValue())) {
                 attribute(member.getKey().substring(1), member.getValue().textValue());
                 attributes = true;
             } else if (!member.getKey().equals("#text")) {
                 elements = true;
+                interleaved |= order.has(member.getKey());
             }
         }
         JsonNode text = object.get("#text");
@@ -105,12 +117,52 @@ final class XmlWriter {
             return;
         }
         out.append('>');
-        for (Map.Entry<String, JsonNode> member : object.properties()) {
-            if (!prefixes.isAttribute(member.getKey(), member.getValue())) {
-                member(member.getKey(), member.getValue(), prefixes);
+        if (interleaved) {
+            inOrder(object, prefixes);
+        } else {
+            for (Map.Entry<String, JsonNode> member : object.properties()) {
+                if (!prefixes.isAttribute(member.getKey(), member.getValue())) {
+                    member(member.getKey(), member.getValue(), prefixes);
+                }
             }
         }
         out.append("</").append(tag).append('>');
+    }
+
+    /** @param isItem it is one of several elements of its member */
+    private record Child(int position, String name, JsonNode value, boolean isItem) {}
+
+    /** Writes the children in the order in which they were read. */
+    private void inOrder(ObjectNode object, Prefixes prefixes) throws BodyFault {
+        List<Child> children = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> member : object.properties()) {
+            String name = member.getKey();
+            JsonNode[] values = ElementOrder.elements(member.getValue());
+            int[] positions = order.positions(name, values);
+            if (values.length > 1) {
+                countRepeated(name, values.length, prefixes);
+                for (int i = 0; i < values.length; i++) {
+                    children.add(new Child(positions[i], name, values[i], true));
+                }
+            } else if (!prefixes.isAttribute(name, member.getValue())) {
+                children.add(new Child(values.length == 0 ? 0 : positions[0], name, member.getValue(), false));
+            }
+        }
+        children.sort(Comparator.comparingInt(Child::position));
+        for (Child child : children) {
+            if (child.isItem) {
+                element(prefixes.with(child.value).name(child.name), child.name, child.value, "", prefixes);
+            } else {
+                member(child.name, child.value, prefixes);
+            }
+        }
+    }
+
+    private void countRepeated(String name, int items, Prefixes prefixes) throws BodyFault {
+        repeated += items < 2 ? 0 : 2L * (items - 1) * prefixes.name(name).length();
+        if (repeated > MAX_REPEATED) {
+            throw BodyFault.unconvertible("The names of the arrays are too long to repeat them for each item in XML");
+        }
     }
 
     private void member(String name, JsonNode value, Prefixes prefixes) throws BodyFault {
@@ -127,12 +179,7 @@ final class XmlWriter {
         }
         boolean alone = array.size() == 1 && !known && form.hints();
         weir |= alone;
-        repeated += array.size() < 2
-                ? 0
-                : 2L * (array.size() - 1) * prefixes.name(name).length();
-        if (repeated > MAX_REPEATED) {
-            throw BodyFault.unconvertible("The names of the arrays are too long to repeat them for each item in XML");
-        }
+        countRepeated(name, array.size(), prefixes);
         for (JsonNode item : array) {
             element(prefixes.with(item).name(name), name, item, alone ? " weir:array=\"true\"" : "", prefixes);
         }
