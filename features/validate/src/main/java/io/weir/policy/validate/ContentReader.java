@@ -134,6 +134,9 @@ final class ContentReader {
         if (unchecked.contains(type.essence())) {
             return any;
         }
+        if (place.node().has("itemSchema")) {
+            faults.unchecked(Pointers.child(place.pointer(), "itemSchema"), "describes the items of a stream");
+        }
         if (type.isJson() && !type.essence().endsWith("/*")) {
             return new MediaKind(type.essence(), parameters, Form.JSON, schema == null ? null : at);
         }
@@ -144,7 +147,7 @@ final class ContentReader {
             return new MediaKind(type.essence(), parameters, Form.FORM, at);
         }
         if (type.essence().matches("(\\*|application)/\\*")) {
-            faults.warn(at, "is checked only for application/json");
+            faults.unchecked(at, "is checked only for application/json, and describes other types too");
             return new MediaKind(type.essence(), parameters, Form.ANY, at);
         }
         faults.unchecked(at, type.isForm() ? "is a form with an encoding" : "describes " + type.essence());

@@ -1,5 +1,6 @@
 package io.weir.policy.validate;
 
+import java.util.stream.Collectors;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -11,6 +12,9 @@ final class ContractErrors {
 
     private final Set<String> found = new LinkedHashSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
+
+    /** The warnings about what the description requires, and no check enforces. */
+    private final Set<String> gaps = new LinkedHashSet<>();
 
     private final Runnable beforeStep;
 
@@ -52,11 +56,40 @@ final class ContractErrors {
     }
 
     void unchecked(SchemaException cause) {
-        cause.faults().forEach(fault -> warnings.add(fault + UNCHECKED));
+        cause.faults().forEach(fault -> gap(fault + UNCHECKED));
     }
 
     void unchecked(String pointer, String why) {
+        gap("#" + pointer + ": " + why + UNCHECKED);
+    }
+
+    /** For a keyword that has no effect in other validators either, or that only follows from another one. */
+    void ignored(String pointer, String why) {
         warn(pointer, why + UNCHECKED);
+    }
+
+    private void gap(String text) {
+        gaps.add(text);
+        warnings.add(text);
+    }
+
+    /** @param accepted places such as {@code #/paths/~1a}, with all that is below them */
+    List<String> gapsOutside(List<String> accepted) {
+        return gaps.stream()
+                .filter(gap -> accepted.stream().noneMatch(at -> gap.startsWith(at + "/") || gap.startsWith(at + ": ")))
+                .toList();
+    }
+
+    boolean isGap(String warning) {
+        return gaps.contains(warning);
+    }
+
+    /** The line of the policy that accepts these gaps. */
+    static String remedy(List<String> gaps) {
+        return gaps.stream()
+                .map(gap -> '"' + gap.substring(0, gap.indexOf(": ")).replace("\\", "\\\\").replace("\"", "\\\"") + '"')
+                .distinct()
+                .collect(Collectors.joining(", ", "unchecked: [", "] in the policy"));
     }
 
     /** @throws SchemaException if there are errors */

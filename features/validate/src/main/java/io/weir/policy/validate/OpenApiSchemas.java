@@ -24,6 +24,8 @@ import java.util.Set;
 final class OpenApiSchemas {
     private static final List<String> COMBINATIONS = List.of("$ref", "allOf", "anyOf", "oneOf");
 
+    private static final String DEPENDS = "depends on ";
+
     private final ContractTree tree;
     private final ObjectNode root;
     private final ContractErrors faults;
@@ -134,14 +136,19 @@ final class OpenApiSchemas {
             JsonNode removed = schema.remove(keyword);
             if (removed != null) {
                 changed |= removed.isContainerNode();
-                faults.unchecked(Pointers.child(pointer, keyword), why);
                 // An unknown keyword has no effect for other validators either.
-                if (SchemaChecker.KEYWORDS.contains(keyword)
-                        || keyword.matches("dependencies|additionalItems|\\$recursiveRef")) {
+                boolean restricts = SchemaChecker.KEYWORDS.contains(keyword)
+                        || keyword.matches("dependencies|additionalItems|\\$recursiveRef");
+                if (restricts) {
                     relaxed.add(pointer);
                 }
+                if (restricts && !why.startsWith(DEPENDS)) {
+                    faults.unchecked(Pointers.child(pointer, keyword), why);
+                } else {
+                    faults.ignored(Pointers.child(pointer, keyword), why);
+                }
                 if (keyword.matches("properties|patternProperties")) {
-                    remove(schema, pointer, "additionalProperties", "depends on " + keyword);
+                    remove(schema, pointer, "additionalProperties", DEPENDS + keyword);
                 }
             }
         }
@@ -172,7 +179,7 @@ final class OpenApiSchemas {
             if (!relaxed.contains(pointer)) {
                 return;
             }
-            String why = "depends on a schema that is not fully checked";
+            String why = DEPENDS + "a schema that is not fully checked";
             for (String keyword : List.of("not", "if")) {
                 if (relaxed.contains(Pointers.child(pointer, keyword))) {
                     remove(schema, pointer, keyword, why);

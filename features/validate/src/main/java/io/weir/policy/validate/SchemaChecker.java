@@ -145,7 +145,7 @@ final class SchemaChecker {
         outdated(schema, pointer);
         schema.fieldNames().forEachRemaining(keyword -> {
             if (isUnknown(keyword)) {
-                faults.unchecked(Pointers.child(pointer, keyword), UNKNOWN);
+                faults.ignored(Pointers.child(pointer, keyword), UNKNOWN);
             }
         });
         identity(schema, pointer);

@@ -77,7 +77,7 @@ final class SchemaCompiler {
         return new BodySchema(inner, rules.compile(inner.getSchemaNode()));
     }
 
-    /** A schema pattern matched in linear time. Lookaheads and backreferences are rejected at compile time. */
+    /** A schema pattern. It is matched in linear time, unless it needs a {@link BacktrackingPattern}. */
     static final class SafePattern implements RegularExpression {
         private static final int MAX_LENGTH = 1_000;
         private static final int MAX_SIZE = 10_000;
@@ -95,10 +95,10 @@ final class SchemaCompiler {
                 + "\\x{1681}-\\x{1fff}\\x{200b}-\\x{2027}\\x{202a}-\\x{202e}\\x{2030}-\\x{205e}\\x{2060}-\\x{2fff}"
                 + "\\x{3001}-\\x{fefe}\\x{ff00}-\\x{10ffff}\\w";
 
-        private final Pattern pattern;
+        private final RegularExpression engine;
 
-        private SafePattern(Pattern pattern) {
-            this.pattern = pattern;
+        private SafePattern(RegularExpression engine) {
+            this.engine = engine;
         }
 
         /** @throws IllegalArgumentException with the reason, if the pattern is unsupported */
@@ -111,12 +111,15 @@ final class SchemaCompiler {
                 if (pattern.programSize() > MAX_SIZE) {
                     throw new IllegalArgumentException("is a pattern that repeats too much");
                 }
-                return new SafePattern(pattern);
+                return new SafePattern(value -> {
+                    ValidationBudget.spendOnThread(
+                            1L + (long) value.length() * pattern.programSize() / ValidationBudget.PATTERN_UNITS);
+                    return pattern.matcher(value).find();
+                });
             } catch (PatternSyntaxException e) {
-                throw new IllegalArgumentException(
-                        "is a pattern that cannot be matched safely: " + e.getDescription()
-                                + " (no look-around, no back-references)",
-                        e);
+                return new SafePattern(BacktrackingPattern.of(translated(text))
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "is a pattern that cannot be read: " + e.getDescription(), e)));
             }
         }
 
@@ -189,9 +192,7 @@ final class SchemaCompiler {
 
         @Override
         public boolean matches(String value) {
-            ValidationBudget.spendOnThread(
-                    1L + (long) value.length() * pattern.programSize() / ValidationBudget.PATTERN_UNITS);
-            return pattern.matcher(value).find();
+            return engine.matches(value);
         }
     }
 }

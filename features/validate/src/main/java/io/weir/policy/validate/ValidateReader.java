@@ -108,14 +108,14 @@ final class ValidateReader {
                                         "path",
                                         ValidateReader::basePath,
                                         "a path such as /v1, without a slash at its end")),
-                fields.about("Bodies of these types are not checked, and cause"
-                                + " no warning. This field needs `openapi`.")
+                fields.about("Bodies of these types are not checked. A place such as `#/paths/~1files` accepts"
+                                + " what cannot be checked there and below. This field needs `openapi`.")
                         .words(
                                 "unchecked",
                                 ValueType.text(
-                                        "media type",
-                                        ValidateReader::mediaType,
-                                        "a media type such as multipart/form-data")),
+                                        "media type or place",
+                                        ValidateReader::unchecked,
+                                        "a media type such as multipart/form-data, or a place such as \"#/paths/~1files\"")),
                 formats(fields));
     }
 
@@ -125,7 +125,7 @@ final class ValidateReader {
                 : Optional.of(text).filter(path -> PATH.matcher(path).matches());
     }
 
-    private static Optional<String> mediaType(String text) {
-        return Optional.of(text).filter(type -> MEDIA_TYPE.matcher(type).matches());
+    private static Optional<String> unchecked(String text) {
+        return Optional.of(text).filter(one -> one.startsWith("#/") || MEDIA_TYPE.matcher(one).matches());
     }
 }

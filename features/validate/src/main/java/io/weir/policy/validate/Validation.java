@@ -38,7 +38,7 @@ public record Validation(String name, int bodyBytes, JsonLimits json, Optional<C
      * An OpenAPI description (or Swagger 2.0) of paths, parameters and bodies.
      *
      * @param basePath the prefix of its paths; empty takes it from {@code servers}
-     * @param unchecked media types that pass without a check or a warning
+     * @param unchecked media types that pass without a check, and places of the description that need not be checkable
      * @param formats whether the "format" keyword is enforced
      */
     public record OpenApi(JsonSource source, Optional<String> basePath, List<String> unchecked, boolean formats)

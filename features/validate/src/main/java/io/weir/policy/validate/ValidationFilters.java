@@ -20,6 +20,8 @@ import java.util.function.Function;
 
 /** Makes the filters of {@code validate} policies. */
 public final class ValidationFilters {
+    private static final int MAX_NAMED = 20;
+
     private ValidationFilters() {}
 
     /** @throws io.weir.policy.api.StagingException when the policy's contract cannot be used */
@@ -39,14 +41,26 @@ public final class ValidationFilters {
                 throw read.refused(String.valueOf(e.getMessage()));
             }
         };
-        return ContractSource.compiled(
-                        gateway, policy.name(), source, Compiled.class, List.of(found, policy.json()), compile)
-                .filter(checks);
+        Compiled compiled = ContractSource.compiled(
+                gateway, policy.name(), source, Compiled.class, List.of(found, policy.json()), compile);
+        List<String> gaps = compiled.gaps;
+        if (!gaps.isEmpty()) {
+            String more = gaps.size() == 1 ? "" : " (and " + (gaps.size() - 1) + " more, which `weir check` lists)";
+            gateway.closeRoutes(
+                    policy, gaps.get(0) + more, ContractErrors.remedy(gaps.subList(0, Math.min(MAX_NAMED, gaps.size()))));
+        }
+        return compiled.filter(checks);
     }
 
-    /** A contract that has been compiled. */
-    interface Compiled {
-        Filter filter(BodyCheckRunner checks);
+    /**
+     * A contract that has been compiled.
+     *
+     * @param gaps what cannot be checked, and is not in {@code unchecked}
+     */
+    record Compiled(Function<BodyCheckRunner, Filter> factory, List<String> gaps) {
+        Filter filter(BodyCheckRunner checks) {
+            return factory.apply(checks);
+        }
     }
 
     /** @throws SchemaException with all errors */
@@ -56,7 +70,7 @@ public final class ValidationFilters {
         try {
             if (contract instanceof Validation.OpenApi openApi) {
                 ContractPaths paths = ContractReader.read(source.tree(), openApi, policy.json(), faults);
-                return checks -> new OpenApiFilter(paths, checks);
+                return new Compiled(checks -> new OpenApiFilter(paths, checks), faults.gapsOutside(openApi.unchecked()));
             }
             Validation.Schema schema = (Validation.Schema) contract;
             SchemaChecker review = new SchemaChecker(source.tree(), faults);
@@ -64,7 +78,9 @@ public final class ValidationFilters {
             review.end();
             faults.end();
             BodySchema root = SchemaCompiler.of(source.tree(), schema.formats()).root();
-            return checks -> new JsonValidationFilter(new JsonCheck(policy.json(), root), checks, schema.required());
+            return new Compiled(
+                    checks -> new JsonValidationFilter(new JsonCheck(policy.json(), root), checks, schema.required()),
+                    List.of());
         } catch (com.networknt.schema.SchemaException e) {
             throw new SchemaException("", "cannot be compiled: " + e.getMessage());
         }
@@ -103,11 +119,16 @@ public final class ValidationFilters {
             try {
                 ContractSource read = ContractSource.read(policy.name(), source, files);
                 try {
-                    ValidationFilters.compile(policy, contract, read, faults);
+                    for (String gap : ValidationFilters.compile(policy, contract, read, faults).gaps) {
+                        mistakes.add(read.label() + gap + " (expected " + ContractErrors.remedy(List.of(gap)) + " \""
+                                + policy.name() + "\")");
+                    }
                 } catch (SchemaException e) {
                     e.faults().forEach(fault -> mistakes.add(read.label() + fault));
                 }
-                faults.warnings().forEach(warning -> warnings.add(read.label() + warning));
+                faults.warnings().stream()
+                        .filter(warning -> !faults.isGap(warning))
+                        .forEach(warning -> warnings.add(read.label() + warning));
             } catch (StagingException e) {
                 mistakes.add(String.valueOf(e.getMessage()));
             }

@@ -80,17 +80,20 @@ final class DescriptionsAsWrittenTest {
             3.0.3 | { pattern: '^\\ud83d\\udc32+[\\ud83d\\ude00-\\ud83d\\ude4f]$' }      | "🐲🐲😁"   | "🐲a"      | ``
             2.0   | { allOf: [{ $ref: "#/definitions/Named" }, { required: [name, note] }] } | {"name":"","note":null} | {"name":null,"note":""} | ``
             2.0   | { properties: { old: { $ref: "#/definitions/Named" }, list: { items: { items: { allOf: [{ $ref: "#/definitions/Named" }], required: [name] } } } } } | {"old":{"name":null},"list":[[{"name":""}]]} | {"list":[[{"name":null}]]} | ``
+            3.0.3 | { pattern: '^(?=.*[A-Z])(?=.*\\d)(?!.*\\s).{4,}$' }                  | "Abc1"     | "abc1"     | ``
+            3.0.3 | { pattern: '^(?!b)[a[&&]+$' }                                        | "a[&"      | "a\\n"     | ``
+            3.0.3 | { pattern: '^(a+)+(?<!b)\\1$' }                                      | "aa"       | "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!" | ``
             3.0.3 | { type: string, maxlength: 1 }                                       | "ab"       | 1          | /maxlength: is not a keyword
             3.0.3 | { type: strong, maxLength: 1 }                                       | 1          | "ab"       | /type: is not valid
             3.0.3 | { properties: { a: { type: string, required: true }, b: text } }     | {"b":1}    | {"a":1}    | /a/required: is not valid
-            3.0.3 | { type: string, pattern: "(?=a)" }                                   | "b"        | 1          | /pattern: is a pattern that cannot
+            3.0.3 | { type: string, pattern: "(?=a" }                                   | "b"        | 1          | /pattern: is a pattern that cannot
             3.0.3 | { type: array, items: { $ref: "other.yaml#/A" } }                    | [1]        | 1          | is an external reference
             3.0.3 | { type: array, items: { $ref: "#/definitions/None" } }               | [1]        | 1          | cannot be resolved
             3.0.3 | { type: array, items: [{ type: string }] }                           | [1]        | 1          | /items: is not a schema
             3.0.3 | { $ref: "#/definitions/Pet" }                                        | {"bark":1} | {}         | is a circular reference
-            3.0.3 | { type: string, not: { pattern: "(?=a)" } }                          | "b"        | 1          | /not: depends on
-            3.0.3 | { type: string, oneOf: [{ pattern: "(?=a)" }, { pattern: b }] }      | "b"        | 1          | /oneOf: depends on
-            3.1.0 | { type: object, patternProperties: { "(?=a)": {} }, additionalProperties: false } | {"a":1} | 1  | /additionalProperties: depends on
+            3.0.3 | { type: string, not: { pattern: "(?=a" } }                          | "b"        | 1          | /not: depends on
+            3.0.3 | { type: string, oneOf: [{ pattern: "(?=a" }, { pattern: b }] }      | "b"        | 1          | /oneOf: depends on
+            3.1.0 | { type: object, patternProperties: { "(?=a": {} }, additionalProperties: false } | {"a":1} | 1  | /additionalProperties: depends on
             """)
     void schemas(String version, String schema, String good, String bad, String warning) throws Exception {
         BodyContent content = operation(

@@ -2,6 +2,10 @@ package io.weir.policy.validate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.api.ConfigFiles;
+import java.util.List;
+import io.weir.config.parse.ConfigReader;
+import io.weir.config.parse.ConfigChecker;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
@@ -276,5 +280,33 @@ final class OpenApiPolicyTest {
 
         assertThat(response.status()).isEqualTo(status);
         assertThat(response.body()).doesNotContain("costly");
+    }
+
+    @Test
+    void whatCannotBeCheckedClosesTheRouteUntilItIsListed() {
+        String config = """
+                weir: 1
+                listeners: [{ name: public, address: "127.0.0.1:0" }]
+                policies:
+                  - name: described
+                    validate:
+                      openapi: { openapi: 3.0.3, paths: { /a: { get: { parameters: [{ name: q, in: query, schema: { type: string, pattern: "(" } }] } } } }
+                      LINE
+                routes:
+                  - { name: a, match: { path: /a }, policies: [described], respond: { status: 204 } }
+                  - { name: b, match: { path: /b }, respond: { status: 204 } }
+                """;
+        String line = "unchecked: [\"#/paths/~1a/get/parameters/0/schema/pattern\"]";
+        ConfigChecker.Findings found = ValidationFilters.ContractFiles.of(
+                ConfigReader.read(config.replace("LINE", ""), "t.yaml").orThrow(), new ConfigFiles(Path.of("")));
+        assertThat(found.mistakes()).singleElement().asString().contains(line);
+
+        for (String added : List.of("", line, "unchecked: [\"#/paths/~1a\"]")) {
+            try (TestGateway own = TestGateway.start(config.replace("LINE", added));
+                    WireClient visitor = own.client()) {
+                assertThat(visitor.get("/b").status()).isEqualTo(204);
+                assertThat(visitor.get("/a").status()).isEqualTo(added.isEmpty() ? 503 : 204);
+            }
+        }
     }
 }

@@ -210,7 +210,7 @@ final class ValidatePolicyTest {
             refuses(
                     gateway,
                     "\"file:" + wrong + "\"",
-                    "wrong.json#/items/pattern: is a pattern that cannot be matched safely");
+                    "wrong.json#/items/pattern: is a pattern that cannot be read");
             refuses(gateway, "\"file:none.json\"", "file:none.json: cannot be read on this node");
             refuses(gateway, "{ type: strong }", "policy \"order\"#/type: is not valid JSON Schema 2020-12");
         }
