@@ -1,5 +1,6 @@
 package io.weir.node.routing;
 
+import java.util.function.UnaryOperator;
 import io.weir.config.model.BodyFormat;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -31,7 +32,10 @@ public final class EntityTagFilter implements Filter {
     private static final HeaderName RANGE = HeaderName.of("range");
     private static final HeaderName IF_UNMODIFIED_SINCE = HeaderName.of("if-unmodified-since");
 
+    private static final UnaryOperator<String> ANY_DIGEST = tag -> toBackend(tag, null);
+
     private final RepresentationDigests digests;
+    private final String ownDigest;
     /** False if the rules change only requests. The filter then only reads the tags that such routes have had up to 0.6.0. */
     private final boolean marks;
     /** The digest with which a write must name a tag; null for any, since the state of a resource does not depend on the rules. */
@@ -39,11 +43,39 @@ public final class EntityTagFilter implements Filter {
 
     private final InstantSource clock;
 
-    public EntityTagFilter(RouteRules rules, InstantSource clock) {
+    /** @param othersMark whether other routes add marks, which a write on this one may then have */
+    EntityTagFilter(RouteRules rules, boolean othersMark, InstantSource clock) {
         this.digests = new RepresentationDigests(rules);
         this.marks = rules.changeResponses();
-        this.stateDigest = marks ? null : rules.digest();
+        this.stateDigest = marks || othersMark ? null : rules.digest();
+        this.ownDigest = rules.digest();
         this.clock = clock;
+    }
+
+    /**
+     * For the routes that change no bodies. A resource may be read through one route and written through another.
+     *
+     * @param digests false if tags are only weakened, so that nothing else in them is the gateway's
+     */
+    record UnmarkingFilter(boolean digests) implements Filter {
+        @Override
+        public Outcome onRequest(FilterContext exchange) {
+            Method method = exchange.head().method();
+            if (method == Method.GET || method == Method.HEAD) {
+                return Outcome.CONTINUE;
+            }
+            if (digests) {
+                unmark(exchange.request(), null);
+            } else {
+                Preconditions.restoreWeakened(exchange.request());
+            }
+            return Outcome.CONTINUE;
+        }
+    }
+
+    private static void unmark(UpstreamRequest request, @Nullable String digest) {
+        Preconditions.map(request, Preconditions.IF_NONE_MATCH, digest == null ? ANY_DIGEST : tag -> toBackend(tag, digest));
+        rewriteIfMatch(request, digest);
     }
 
     @Override
@@ -53,24 +85,23 @@ public final class EntityTagFilter implements Filter {
         }
         UpstreamRequest request = exchange.request();
         Method method = exchange.head().method();
+        boolean reads = method == Method.GET || method == Method.HEAD;
+        if (!marks) {
+            unmark(request, reads ? ownDigest : stateDigest);
+            return Outcome.CONTINUE;
+        }
         String held = request.header(Preconditions.IF_NONE_MATCH);
-        boolean reads = marks && (method == Method.GET || method == Method.HEAD);
-        String required = stateDigest;
-        if (marks) {
-            String digest = digests.of(exchange);
-            String since = reads && held == null ? request.header(IF_MODIFIED_SINCE) : null;
-            if (reads) {
-                rewriteValidators(request, held, digest);
-                required = digest; // a read asks for the same body, not only for the same state
-            }
-            String ifRange = reads ? rewriteIfRange(request, digest) : null;
-            String range = method == Method.GET ? request.header(RANGE) : null;
-            exchange.response().translate(() -> new Marking(digest, held, since, range, ifRange));
+        String digest = digests.of(exchange);
+        String since = reads && held == null ? request.header(IF_MODIFIED_SINCE) : null;
+        if (reads) {
+            rewriteValidators(request, held, digest);
+            rewriteIfMatch(request, digest); // a read asks for the same body, not only for the same state
+        } else {
+            unmark(request, null);
         }
-        if (!reads && held != null) {
-            Preconditions.map(request, Preconditions.IF_NONE_MATCH, tag -> toBackend(tag, stateDigest));
-        }
-        rewriteIfMatch(request, required);
+        String ifRange = reads ? rewriteIfRange(request, digest) : null;
+        String range = method == Method.GET ? request.header(RANGE) : null;
+        exchange.response().translate(() -> new Marking(digest, held, since, range, ifRange));
         return Outcome.CONTINUE;
     }
 

@@ -80,6 +80,10 @@ final class FilterChain implements CoreModule.CoreGateway {
     private final CompiledCache.Use compiled;
     private final Set<String> opensAll;
     private final SharedCounts sharedCounts;
+    private final boolean marksTags;
+    /** Empty if no route can change entity tags. */
+    private final Optional<Filter> unmarking;
+
     private NodeServices services;
 
     /** @param lasting the state of modules that outlives revisions */
@@ -104,6 +108,12 @@ final class FilterChain implements CoreModule.CoreGateway {
                 .with(
                         DataSources.OfRevision.class,
                         ports.services().get(DataSources.class).of(document));
+        marksTags = marksTags(document);
+        boolean weakensTags = document.policies().stream()
+                .anyMatch(policy -> PolicyKind.of(policy).has(PolicyKind.Rule.VARIES_RESPONSES));
+        unmarking = marksTags || weakensTags
+                ? Optional.of(new EntityTagFilter.UnmarkingFilter(marksTags))
+                : Optional.empty();
         factories.optional(Stage.ENTITY_TAGS, this::entityTags);
         modules.forEach(module -> module.addFilters(factories, this));
         document.policies().forEach(policy -> factories.require(policy.getClass()));
@@ -119,8 +129,17 @@ final class FilterChain implements CoreModule.CoreGateway {
         boolean changesBodies = route.allPolicies().stream()
                 .anyMatch(policy -> PolicyKind.of(policy).has(PolicyKind.Rule.CHANGES_BODIES));
         return changesBodies || route.version().isPresent() && route.rules().changeResponses()
-                ? Optional.of(new EntityTagFilter(route.rules(), clock()))
-                : Optional.empty();
+                ? Optional.of(new EntityTagFilter(route.rules(), marksTags, clock()))
+                : unmarking;
+    }
+
+    private static boolean marksTags(GatewayConfig config) {
+        return config.policies().stream()
+                        .anyMatch(policy -> PolicyKind.of(policy).has(PolicyKind.Rule.CHANGES_BODIES)
+                                && !policy.changesOnlyRequests())
+                || config.apis().stream()
+                        .flatMap(api -> api.versions().stream())
+                        .anyMatch(version -> version.adapt().isPresent());
     }
 
     SharedCounts sharedCounts() {

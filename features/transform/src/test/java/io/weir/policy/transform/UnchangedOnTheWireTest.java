@@ -30,6 +30,7 @@ final class UnchangedOnTheWireTest {
           - { name: steps, match: { path: /steps }, policies: [steps], to: backend }
           - { name: formats, match: { path: /formats }, policies: [formats], to: backend }
           - { name: requests, match: { path: /requests }, policies: [requests], to: backend }
+          - { name: plain, match: { path: /plain }, to: backend }
           - { name: adds, match: { path: /adds }, policies: [adds], to: backend }
           - { name: patches, match: { path: /patches }, policies: [patches], to: backend }
           - { name: projects, match: { path: /projects }, policies: [projects], to: backend }
@@ -453,5 +454,17 @@ final class UnchangedOnTheWireTest {
         assertThat(last().field("Content-Type")).contains("application/x-www-form-urlencoded; charset=utf-8");
 
         assertThat(send("POST /formats", type + "UTF-16\r\n", "a=1").status()).isEqualTo(415);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/plain", "/requests"})
+    void aWriteOnAnotherRouteHasTheBackendsTag(String path) {
+        respond(200, JSON + "ETag: \"7\"\r\n", "{\"internal\":1}");
+        String tag = client.get("/steps").field("ETag").orElseThrow();
+
+        send("PUT " + path, "If-Match: " + tag + "\r\n", "");
+        assertThat(last().values("If-Match")).containsExactly("\"7\"");
+        client.get(path, "If-None-Match: " + tag + "\r\n");
+        assertThat(last().values("If-None-Match")).containsExactly(tag);
     }
 }
