@@ -109,10 +109,8 @@ policies:
       request: { accept: [application/json, application/xml, application/yaml], to: application/json }
       response: { formats: [application/json, application/xml, application/yaml] }
   # The backends send no caching headers; their responses are cached for a minute.
-  - name: good-for-a-minute
-    rewrite: { response: { headers: { set: { Cache-Control: max-age=60 } } } }
   - name: stored
-    cache: { memory: 16MiB }
+    cache: { memory: 16MiB, default-ttl: 1m }
 
 apis:
   # /orders/v1/... and /orders/v2/...; v1 is deprecated, and its responses carry deprecation headers.
@@ -180,7 +178,7 @@ routes:
 
   - name: cached
     match: { path: /cached/** }
-    policies: [stored, good-for-a-minute]
+    policies: [stored]
     to: demo
 
   # One request in ten goes to the next version.

@@ -848,6 +848,7 @@ spec:
                           nullable: true
                           type: "array"
                           "items": { nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                    "default-ttl": { description: "How long the statuses 200, 203 and 204 are fresh if they have no explicit lifetime. It takes the place of heuristic.\n\nType: duration. Default: 0s.", nullable: true, x-kubernetes-int-or-string: true }
                     "heuristic": { description: "A response without an explicit lifetime is fresh for a tenth of the time since its Last-Modified, but at most for this long. With 0, it is not fresh at all.\n\nType: duration. Default: 10m.", nullable: true, x-kubernetes-int-or-string: true }
                     "negative": { description: "How long the statuses 404, 405, 410, 414 and 501 are fresh if they have no explicit lifetime.\n\nType: duration. Default: 0s.", nullable: true, x-kubernetes-int-or-string: true }
                     "strip-tags": { description: "Removes Cache-Tag and Surrogate-Key from responses.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
@@ -1336,7 +1337,7 @@ spec:
                               "merge": { description: "A JSON Merge Patch (RFC 7396).\n\nType: mapping. Default: none.", nullable: true, type: "object", x-kubernetes-preserve-unknown-fields: true }
                               "project": { description: "An expression of up to 4,000 characters, whose result replaces the body. A step has exactly one of patch, merge and project.\n\nType: expression in JSONata. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "when":
-                                description: "The step applies only to some responses.\n\nType: mapping. Default: { status: 2xx }."
+                                description: "The step applies only to some responses.\n\nType: mapping. Default: 2xx, but members are removed at every status."
                                 nullable: true
                                 type: "object"
                                 x-kubernetes-preserve-unknown-fields: true
@@ -1363,7 +1364,7 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                       properties:
                         "root": { description: "The root element, which is then not part of the data.\n\nType: element name. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
-                        "types": { description: "With inferred, texts that look like numbers and booleans become those.\n\nType: text, inferred. Default: inferred.", nullable: true, type: "string", enum: ["text","inferred"] }
+                        "types": { description: "With inferred, texts that look like numbers and booleans become those.\n\nType: text, inferred. Default: text.", nullable: true, type: "string", enum: ["text","inferred"] }
                         "arrays":
                           description: "The elements that are always arrays, even if there is only one.\n\nType: list: element name. Default: none."
                           nullable: true
@@ -1418,7 +1419,7 @@ spec:
                     "formats": { description: "Checks the keyword format (docs/reference/policies/validate.md#formats) too. This field needs schema or openapi.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                     "base-path": { description: "The part of request paths that precedes the paths of the description, or /. This field needs openapi.\n\nType: path. Default: from the first of servers, or basePath.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                     "unchecked":
-                      description: "Bodies of these types are not checked, and cause no warning. This field needs openapi.\n\nType: list: media type. Default: none."
+                      description: "Bodies of these types are not checked. A place such as #/paths/~1files accepts what cannot be checked there and below. This field needs openapi.\n\nType: list: media type or place. Default: none."
                       nullable: true
                       type: "array"
                       "items": { nullable: true, x-kubernetes-preserve-unknown-fields: true }

@@ -71,7 +71,7 @@ spec:
           "spec.cache.key": {"headers":"","cookies":"","consumer":"","authenticated":"","sort-query":"","ignore-query":"","ignore-headers":"","ignore-cookies":"","query":""},
           "spec.cache.disk": {"path":"","size":""},
           "spec.cache.bypass": {"cookies":"","headers":"","query":""},
-          "spec.cache": {"memory":"","max-entry":"","key":"spec.cache.key","heuristic":"","negative":"","strip-tags":"","cluster":"","disk":"spec.cache.disk","client-no-cache":"","bypass":"spec.cache.bypass","status-header":""},
+          "spec.cache": {"memory":"","max-entry":"","key":"spec.cache.key","default-ttl":"","heuristic":"","negative":"","strip-tags":"","cluster":"","disk":"spec.cache.disk","client-no-cache":"","bypass":"spec.cache.bypass","status-header":""},
           "spec.compress.level": {"br":"","zstd":"","gzip":""},
           "spec.compress": {"encodings":"","types":"","min-size":"","level":"spec.compress.level"},
           "spec.concurrency.plans": {"name":"","max":"","queue":"","wait":"","scope":""},

@@ -13,6 +13,13 @@ public interface ResponseObserver {
      */
     boolean onHead(ParsedResponse head, FilterContext exchange);
 
+    /**
+     * Receives the head as the backend has sent it, if policies may change it before {@link #onHead}. Called for each attempt.
+     *
+     * @param head valid only during the call
+     */
+    default void onUntranslatedHead(ParsedResponse head) {}
+
     /** Receives unframed body data; the callee owns the array. */
     void onData(byte[] data);
 

@@ -25,6 +25,14 @@ public interface UpstreamRequest {
      */
     void setTarget(String method, String path, String query);
 
+    /**
+     * Chooses among the route's upstreams now, and returns the name. Empty if a sticky session may decide later, or the route has no
+     * upstream.
+     */
+    default String chooseUpstream() {
+        return "";
+    }
+
     /** All values of a header, joined by commas; null if there is none. */
     @Nullable
     String header(HeaderName name);

@@ -1,5 +1,6 @@
 package io.weir.policy.cache;
 
+import io.weir.protocol.http.RequestHead;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.cache.CacheResponder.CacheStatus;
@@ -55,7 +56,8 @@ public final class CacheFilter implements Filter {
         if (statusHeader != null) {
             exchange.response().addCacheOutcome(statusHeader);
         }
-        Method method = exchange.head().method();
+        RequestHead head = exchange.head();
+        Method method = head.method();
         if (method != Method.GET && method != Method.HEAD) {
             Invalidation.watch(stores, same, exchange);
             return pass(exchange, "method", "");
@@ -65,6 +67,10 @@ public final class CacheFilter implements Filter {
         }
         if (bypass != null && bypass.applies(exchange.current())) {
             return pass(exchange, "bypass", "rule");
+        }
+        String obstacle = obstacle(exchange, head);
+        if (!obstacle.isEmpty()) {
+            return pass(exchange, "bypass", obstacle);
         }
         CacheRequest asked = withoutUnkeyed(exchange);
         if (asked.preconditions() || !store.isCurrent()) {
@@ -84,6 +90,11 @@ public final class CacheFilter implements Filter {
         }
         if (bypass != null && bypass.applies(exchange.current())) {
             note.accept("bypass: the request has a cookie, header or parameter of bypass");
+            return Outcome.CONTINUE;
+        }
+        String obstacle = obstacle(exchange, exchange.head());
+        if (!obstacle.isEmpty()) {
+            note.accept("bypass: the response depends on the request's " + obstacle);
             return Outcome.CONTINUE;
         }
         CacheRequest asked = withoutUnkeyed(exchange);
@@ -111,6 +122,14 @@ public final class CacheFilter implements Filter {
             note.accept("stored, but must be revalidated");
         }
         return asked.control().onlyIfCached() ? exchange.deny(NOT_STORED) : Outcome.CONTINUE;
+    }
+
+    /** What the response depends on although no key can have it; empty if there is nothing. */
+    private String obstacle(FilterContext exchange, RequestHead head) {
+        if (CacheRequest.hasForeignRange(head)) {
+            return "range";
+        }
+        return route.split() && exchange.request().chooseUpstream().isEmpty() ? "session" : "";
     }
 
     /** Removes the parameters and cookies that the policy leaves out of the key. */

@@ -1,5 +1,7 @@
 package io.weir.policy.cache;
 
+import io.weir.config.model.Api;
+import java.util.regex.Pattern;
 import io.weir.config.controller.Controller;
 import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
@@ -22,6 +24,8 @@ import java.util.stream.Collectors;
 
 /** Registers the policy {@code cache}. */
 public final class CacheModule implements PolicyModule {
+    private static final Pattern LIFETIME = Pattern.compile("cache-control|expires", Pattern.CASE_INSENSITIVE);
+
     @Override
     public List<PolicyKind<?>> kinds() {
         return List.of(PolicyKind.of(
@@ -50,6 +54,10 @@ public final class CacheModule implements PolicyModule {
         }
         CachedPaths cached = new CachedPaths(gateway.configuration());
         Set<String> sharingUrls = sharingUrls(gateway.configuration());
+        Set<String> branching = gateway.configuration().routes().stream()
+                .filter(route -> route.action() instanceof Route.Action.Split)
+                .map(Route::name)
+                .collect(Collectors.toSet());
         filters.perRoute(Stage.CACHE, CachePolicy.class, (policy, route) -> {
             RouteKey key = RouteKey.of(
                     route.name(),
@@ -57,7 +65,10 @@ public final class CacheModule implements PolicyModule {
                     route.inputs(),
                     route.changeResponses(),
                     route.policies().stream().anyMatch(CacheModule::asksAServer),
-                    sharingUrls.contains(policy.name()));
+                    sharingUrls.contains(policy.name()),
+                    branching.contains(route.name())
+                            || forward(route).filter(to -> to.targets().size() > 1).isPresent(),
+                    LIFETIME.matcher(route.text()).find());
             return new CacheFilter(policy, stores, key, sameResource(route), gateway.identityHeaders(route));
         });
         filters.anyRoute(
@@ -67,19 +78,29 @@ public final class CacheModule implements PolicyModule {
                         : Optional.empty());
     }
 
-    /** When the rules of a Kubernetes object move, their names stay. So a name does not say whose responses they are. */
+    /** Of a route with several upstreams, the request's own is in the discriminator, so that weights can change. */
     private static String digest(RouteRules rules) {
-        return rules.route()
+        String destination = forward(rules)
+                .map(to -> (to.targets().size() == 1 ? to.targets().get(0).upstream() : "") + to.host())
+                .orElse("");
+        // When the rules of a Kubernetes object move, their names stay. So a name does not say whose responses they are.
+        String ofController = rules.route()
                 .filter(route -> Controller.hasNamed(route.name()))
-                .map(route -> RouteRules.digestOf(rules.text()
-                        + route.match()
-                        + route.policies()
-                        + route.branches().stream()
-                                .map(branch -> branch.action() instanceof Route.Action.Forward forward
-                                        ? forward.upstreams()
-                                        : "")
-                                .toList()))
-                .orElseGet(rules::digest);
+                .map(route -> route.match().toString() + route.policies())
+                .orElse("");
+        return RouteRules.digestOf(rules.text() + '\n' + destination + ofController);
+    }
+
+    private static Optional<Route.Action.Forward> forward(RouteRules rules) {
+        return rules.route()
+                .map(Route::action)
+                .or(() -> rules.api().stream()
+                        .flatMap(api -> api.versions().stream()
+                                .filter(version -> rules.name().equals(api.name() + "/" + version.name())))
+                        .<Route.Action>map(Api.Version::to)
+                        .findFirst())
+                .filter(Route.Action.Forward.class::isInstance)
+                .map(Route.Action.Forward.class::cast);
     }
 
     /** The policies of the routes that are chosen by more than their URL and method. */

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param cookies cookies in the cache key
  * @param consumer caches separately per consumer
  * @param authenticated caches authenticated requests separately from anonymous ones
+ * @param defaultTtl freshness of successes without an explicit lifetime; with {@link Duration#ZERO}, {@code heuristic} decides
  * @param heuristic maximum heuristic freshness; {@link Duration#ZERO} disables it
  * @param negative freshness of errors without an explicit lifetime
  * @param stripTags hides {@code Cache-Tag} and {@code Surrogate-Key} from clients
@@ -36,8 +37,7 @@ public record CachePolicy(
         List<String> cookies,
         boolean consumer,
         boolean authenticated,
-        Duration heuristic,
-        Duration negative,
+        Duration defaultTtl, Duration heuristic, Duration negative,
         boolean stripTags,
         boolean cluster,
         Optional<Disk> disk,

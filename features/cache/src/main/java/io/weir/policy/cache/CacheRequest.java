@@ -54,9 +54,18 @@ record CacheRequest(
         String target = target(exchange, rule);
         boolean known = exchange.identity() != null;
         boolean ofItsOwn = rule.byConsumer() && exchange.consumer() != null;
+        List<String> credentials = rule.credentials().in(exchange, head);
+        String discriminator = rule.discriminator(exchange, head, route);
+        if (route.split()) {
+            discriminator += "\n>" + route.route() + ' ' + exchange.request().chooseUpstream();
+        }
+        if (route.editsLifetime() && !credentials.isEmpty()) {
+            // A stored response does not show whose lifetime it has, so that of a visitor must not be found.
+            discriminator += "\n?";
+        }
         return new CacheRequest(
                 primary(exchange.isSecure(), authority, target),
-                rule.discriminator(exchange, head, route),
+                discriminator,
                 route.route(),
                 authority,
                 target,
@@ -67,7 +76,7 @@ record CacheRequest(
                 (known ? !ofItsOwn : has(head, AUTHORIZATION) || rule.byConsumer() && route.guardedElsewhere())
                         || rule.own().hasExtraIdentity(exchange),
                 rule.isSharedOnly(exchange),
-                rule.credentials().in(exchange, head));
+                credentials);
     }
 
     static String authority(RequestHead head, boolean secure) {
@@ -153,6 +162,11 @@ record CacheRequest(
         return pragma != null && CacheControl.parse(pragma).noCache() ? NO_CACHE : CacheControl.NONE;
     }
 
+    /** Whether it has a range in another unit than bytes, which selects other data. */
+    static boolean hasForeignRange(RequestHead head) {
+        return has(head, RANGE) && !ByteRanges.isKnown(text(head, RANGE));
+    }
+
     static boolean has(RequestHead head, HeaderName name) {
         return head.indexOf(name, 0) >= 0;
     }
@@ -183,7 +197,7 @@ record CacheRequest(
 
     /** Decides the owner, which is the same for requests with and without credentials. */
     String ownerKey() {
-        return primary + '\n' + route + '\n' + discriminator;
+        return primary + '\n' + RouteKey.name(route) + '\n' + discriminator;
     }
 
     /** The key for request coalescing. */

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A route's addition to the cache key, needed because rules behind the cache transform messages. Immutable.
  *
- * @param route the route name and a digest of those rules; changing them hides all earlier entries
+ * @param route the route name and a digest of those rules and of its upstream; changing them hides all earlier entries
  * @param headers the headers that the rules read
  * @param query the parameters that the rules read
  * @param groups whether the rules read groups of the route's regular expressions
@@ -17,6 +17,8 @@ import java.util.List;
  * @param changed whether responses are transformed
  * @param guardedElsewhere whether another server admits the callers, perhaps without naming them
  * @param sharesUrls whether another route with the same cache may serve its URLs
+ * @param split whether the route has several upstreams or branches, each of which has its own responses
+ * @param editsLifetime whether a rule may give a lifetime that the backend has not given
  */
 public record RouteKey(
         String route,
@@ -28,19 +30,23 @@ public record RouteKey(
         boolean asn,
         boolean changed,
         boolean guardedElsewhere,
-        boolean sharesUrls) {
+ boolean sharesUrls,
+ boolean split,
+ boolean editsLifetime) {
     private static final char DIGEST = '~';
 
-    /** @param digest of the rules; empty: there are none */
+    
     public static RouteKey of(
             String name,
             String digest,
             RequestInputs inputs,
             boolean changed,
             boolean guardedElsewhere,
-            boolean sharesUrls) {
+ boolean sharesUrls,
+ boolean split,
+ boolean editsLifetime) {
         return new RouteKey(
-                digest.isEmpty() ? name : name + DIGEST + digest,
+                name + DIGEST + digest,
                 inputs.headers().stream().sorted().map(HeaderName::of).toList(),
                 inputs.query().stream().sorted().toList(),
                 inputs.groups(),
@@ -49,7 +55,9 @@ public record RouteKey(
                 inputs.asn(),
                 changed,
                 guardedElsewhere,
-                sharesUrls);
+ sharesUrls,
+ split,
+ editsLifetime);
     }
 
     /** The route's name alone. */

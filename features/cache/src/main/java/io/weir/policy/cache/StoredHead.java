@@ -197,6 +197,11 @@ record StoredHead(
         return List.copyOf(tags);
     }
 
+    /** Whether both have the same status and the same caching directives. */
+    boolean isCachedLike(StoredHead other) {
+        return status == other.status && control.equals(other.control) && times.expires() == other.times.expires();
+    }
+
     /** Whether it has an {@code Expires} that applies. */
     boolean expires() {
         return times.expires() != HttpDate.NONE && !targeted;

@@ -32,6 +32,9 @@ final class UpstreamFetch implements ResponseObserver {
     private final long requestNanos = System.nanoTime();
     private final BodyAccumulator filling;
     private @Nullable StoredHead head;
+    /** The backend's own head, if a policy has changed its status or its caching headers. */
+    private @Nullable StoredHead unedited;
+
     private @Nullable FilterContext exchange;
     private boolean completed;
     private boolean missUncounted;
@@ -104,7 +107,7 @@ final class UpstreamFetch implements ResponseObserver {
         request.request().addLines(conditions(known).getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** Includes unknown range units: the backend's rejection would otherwise reach all waiters. */
+    
     private static boolean hasRange(RequestHead head) {
         return head.indexOf(CacheRequest.RANGE, 0) >= 0 || head.indexOf(CacheRequest.IF_RANGE, 0) >= 0;
     }
@@ -121,8 +124,21 @@ final class UpstreamFetch implements ResponseObserver {
     }
 
     @Override
-    public boolean onHead(ParsedResponse parsed, FilterContext context) {
+    public void onUntranslatedHead(ParsedResponse parsed) {
+        unedited = StoredHead.of(parsed, store.clock.millis() / 1000);
+    }
+
+    private StoredHead read(ParsedResponse parsed) {
         StoredHead arrived = StoredHead.of(parsed, store.clock.millis() / 1000);
+        if (unedited != null && unedited.isCachedLike(arrived)) {
+            unedited = null;
+        }
+        return arrived;
+    }
+
+    @Override
+    public boolean onHead(ParsedResponse parsed, FilterContext context) {
+        StoredHead arrived = read(parsed);
         CachedResponse known = stale;
         if (known != null && arrived.status() == 304 && known.head().canBeRevalidated()) {
             onNotModified(known, arrived, context);
@@ -194,16 +210,23 @@ final class UpstreamFetch implements ResponseObserver {
                 && context.tokenForBackend() != null) {
             return Verdict.AUTHORIZATION;
         }
-        Storability.Response response = new Storability.Response(
-                arrived.status(),
-                arrived.control(),
-                arrived.expires(),
+        Verdict verdict = Storability.of(asked.control(), facts(arrived), store.lifetime(arrived));
+        StoredHead own = unedited;
+        return verdict == Verdict.STORE && own != null
+                ? Storability.ofEdited(facts(own), store.lifetime(own), arrived.control())
+                : verdict;
+    }
+
+    private Storability.Response facts(StoredHead of) {
+        return new Storability.Response(
+                of.status(),
+                of.control(),
+                of.expires(),
                 asked.authorized(),
-                asked.isPersonal(arrived),
-                arrived.setsCookie(),
-                store.rule().isBeyondKey(arrived.vary()),
-                arrived.canBeRevalidated());
-        return Storability.of(asked.control(), response, store.lifetime(arrived));
+                asked.isPersonal(of),
+                of.setsCookie(),
+                store.rule().isBeyondKey(of.vary()),
+                of.canBeRevalidated());
     }
 
     /** Handles a 304. Freshens the entry unless the 304 identifies another representation (§4.3.4). */
@@ -352,8 +375,13 @@ final class UpstreamFetch implements ResponseObserver {
         }
 
         @Override
+        public void onUntranslatedHead(ParsedResponse parsed) {
+            fetch.onUntranslatedHead(parsed);
+        }
+
+        @Override
         public boolean onHead(ParsedResponse parsed, FilterContext context) {
-            StoredHead arrived = StoredHead.of(parsed, store.clock.millis() / 1000);
+            StoredHead arrived = fetch.read(parsed);
             CachedResponse stale = known;
             boolean confirms =
                     arrived.status() == 304 && stale != null && stale.head().canBeRevalidated();

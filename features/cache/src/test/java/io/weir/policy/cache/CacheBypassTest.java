@@ -57,4 +57,14 @@ final class CacheBypassTest {
         CacheScripts.Script script = scripts.script("Cache-Control: max-age=60");
         assertThat(outcome(script.ask("X-Fresh: 1 ;; Host: example.com"))).isEqualTo("[BYPASS] body-1");
     }
+
+    @Test
+    void aRangeInAnotherUnitReachesTheBackend() {
+        CacheScripts.Script script = scripts.script("Cache-Control: max-age=60");
+        script.ask("");
+
+        assertThat(outcome(script.ask("Range: items=10-19"))).isEqualTo("[BYPASS] body-2");
+        assertThat(script.asked().get(1).field("Range")).contains("items=10-19");
+        assertThat(outcome(script.ask(""))).isEqualTo("[HIT] body-1");
+    }
 }

@@ -159,7 +159,7 @@ final class CacheReuseTest {
             | 404 Cache-Control: max-age=60 | Range: bytes=0-1 | | stored 404 | RFC 9110 §14.2 no part of an error
             | Cache-Control: max-age=60 | Range: bytes=0-1 | | stored 206 | RFC 9110 §14.2 a part of what is stored
             | Cache-Control: max-age=60 | HEAD Range: bytes=0-1 | | stored | RFC 9110 §14.2 only GET has parts
-            | Cache-Control: max-age=60 | Range: pages=1-2 | | stored | RFC 9110 §14.2 a unit that is unknown
+            | Cache-Control: max-age=60 | Range: pages=1-2 | | asked | RFC 9110 §14.2 a unit that is unknown
             | Cache-Control: max-age=60 ;; ETag: "a" | If-Range: "b" | | stored | RFC 9110 §13.1.5 means nothing without Range
             | Cache-Control: max-age=60 ;; Last-Modified: {-9000} | If-Modified-Since: {-9000} | | stored 304 | §4.3.2 the same date
             | Cache-Control: max-age=60 ;; Last-Modified: {-9000} | If-Modified-Since: {-8000} | | stored 304 | §4.3.2 a later date

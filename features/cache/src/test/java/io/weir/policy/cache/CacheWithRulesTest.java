@@ -2,6 +2,8 @@ package io.weir.policy.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
+import java.util.List;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
@@ -308,5 +310,78 @@ final class CacheWithRulesTest {
                     .as("nor the other way round")
                     .contains("\"user\":\"\"");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            200 | ''                                   | ''             | ''             | 1
+            200 | Cache-Control: max-age=60            | Cookie: a=1    | Cookie: a=2    | 1
+            500 | ''                                   | ''             | ''             | 2
+            404 | ''                                   | ''             | ''             | 2
+            200 | Cache-Control: private, no-store     | ''             | ''             | 2
+            200 | Cache-Control: private               | ''             | ''             | 2
+            200 | Cache-Control: no-cache              | ''             | ''             | 2
+            200 | ''                                   | Cookie: a=1    | Cookie: a=2    | 2
+            200 | ''                                   | Cookie: a=1    | ''             | 2
+            200 | ''                                   | ''             | Cookie: a=1    | 2
+            """)
+    void aLifetimeOfTheRouteIsOnlyForUnmarkedSuccesses(int status, String header, String first, String second, int requests) {
+        try (TestBackend backend = TestBackend.answering(
+                        request -> "HTTP/1.1 " + status + " X\r\n" + line(header) + "Content-Length: 1\r\n\r\na");
+                TestGateway gateway = TestGateway.start(document(backend, """
+                        policies:
+                          - { name: store, cache: {} }
+                          - { name: hour, rewrite: { response: { headers: { set: { Cache-Control: max-age=3600 } } } } }
+                          - { name: ttl, cache: { default-ttl: 1h } }
+                        routes:
+                          - { name: edited, match: { path: /edited }, policies: [store, hour], to: shop }
+                          - { name: ttl, match: { path: /ttl }, policies: [ttl], to: shop }
+                        """));
+                WireClient client = gateway.client()) {
+            for (String path : List.of("/edited", "/ttl")) {
+                client.get(path, line(first));
+                client.get(path, line(second));
+                assertThat(backend.requests()).filteredOn(request -> request.target().equals(path)).as(path).hasSize(requests);
+            }
+        }
+    }
+
+    private static String line(String header) {
+        return header.isEmpty() ? "" : header + "\r\n";
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            to: [{ upstream: a, weight: 1 }, { upstream: b, weight: 1 }], split-by: "header:X-User"
+            to: [{ upstream: a, weight: 1 }, { upstream: b, weight: 1, request-headers: { set: { X-Side: b } } }]
+            """)
+    void eachUpstreamHasItsOwnResponses(String split) {
+        try (TestBackend a = named("a");
+                TestBackend b = named("b")) {
+            String config = """
+                    weir: 1
+                    listeners: [ { name: public, address: 127.0.0.1:0 } ]
+                    upstreams: [ { name: a, endpoints: [ "%s" ] }, { name: b, endpoints: [ "%s" ] } ]
+                    policies: [ { name: store, cache: {} } ]
+                    routes: [ { name: r, policies: [store], TO } ]
+                    """.formatted(a.address(), b.address());
+            try (TestGateway gateway = TestGateway.start(config.replace("TO", "to: a"));
+                    WireClient client = gateway.client()) {
+                assertThat(client.get("/x").body()).isEqualTo("a");
+                gateway.change(config.replace("TO", "to: b"));
+                assertThat(client.get("/x").body()).isEqualTo("b");
+
+                gateway.change(config.replace("TO", split));
+                assertThat(IntStream.range(0, 100).mapToObj(user -> client.get("/x", "X-User: " + user + "\r\n").body()))
+                        .contains("a", "b");
+                assertThat(a.requests()).hasSize(2);
+                assertThat(b.requests()).hasSize(2);
+            }
+        }
+    }
+
+    private static TestBackend named(String name) {
+        return TestBackend.answering(
+                request -> "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: 1\r\n\r\n" + name);
     }
 }

@@ -59,8 +59,7 @@ final class PeerSimulationTest {
             List.of(),
             false,
             true,
-            Duration.ZERO,
-            Duration.ZERO,
+ Duration.ZERO, Duration.ZERO, Duration.ZERO,
             false,
             true,
             Optional.empty(),
@@ -193,7 +192,7 @@ final class PeerSimulationTest {
         private final CacheFilter filter = new CacheFilter(
                 POLICY,
                 caches,
-                new RouteKey(ROUTE.name(), List.of(), List.of(), false, false, false, false, false, false, false),
+                new RouteKey(ROUTE.name(), List.of(), List.of(), false, false, false, false, false, false, false, false, false),
                 ResourceAliases.NONE);
         private final PeerCacheServer door = new PeerCacheServer(caches);
         private int floor;

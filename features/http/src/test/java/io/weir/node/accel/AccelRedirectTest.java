@@ -75,6 +75,7 @@ final class AccelRedirectTest {
                 routes:
                   - { name: app, match: { path: /app/** }, policies: [downloads, small, pages], to: app }
                   - { name: plain, match: { path: /plain/** }, to: app }
+                  - { name: keyed, match: { path: /keyed }, policies: [downloads], request-headers: { remove: [X-Key, X-Other] }, to: app }
                   - { name: public, match: { path: /store/** }, respond: { status: 403 } }
                   - name: files
                     internal: true
@@ -242,5 +243,11 @@ final class AccelRedirectTest {
 
     private static String warnings(String text) {
         return Warnings.of(ConfigReader.read(text, "test.yaml").orThrow()).toString();
+    }
+
+    @Test
+    void aCredentialThatTheFirstRouteRemovesStaysRemoved() {
+        assertThat(get("/keyed?to=/store/a", "X-Key: k\r\nX-Other: o\r\n").body()).isEqualTo("stored");
+        assertThat(store.request().fields()).contains("X-Other: o").doesNotContain("X-Key: k");
     }
 }

@@ -1,5 +1,10 @@
 package io.weir.node.dataplane.exchange;
 
+import java.util.stream.Stream;
+import io.weir.config.parse.ConfigText;
+import io.weir.config.model.Upstream;
+import io.weir.node.state.KeyReader;
+import io.weir.node.state.UpstreamPlan;
 import io.weir.node.dataplane.exchange.RequestHeadWriter.CookieLines;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.state.RequestTrace;
@@ -93,6 +98,17 @@ final class RequestChanges implements UpstreamRequest {
         }
     }
 
+    /** The credentials that the first route has kept from its backend stay removed. */
+    void clearForInternalRoute() {
+        List<HeaderName> headers = Stream.concat(droppedHeaders.stream(), Stream.of(exchange.preparedRoute().requestRemoved()))
+                .filter(name -> ConfigText.suggestsCredential(name.toString()))
+                .toList();
+        List<String> cookies = List.copyOf(droppedCookies);
+        clear();
+        droppedHeaders.addAll(headers);
+        droppedCookies.addAll(cookies);
+    }
+
     /** See {@code FilterContext.current}. */
     RequestHead current() {
         if (current == null) {
@@ -133,6 +149,10 @@ final class RequestChanges implements UpstreamRequest {
         ownTarget = first.ownTarget;
         ownMethod = "GET";
         withheld = first.withheld;
+        UpstreamPlan chosen = first.exchange.context.chosenUpstream();
+        if (chosen != null) {
+            exchange.context.sendTo(chosen);
+        }
         droppedHeaders.addAll(first.droppedHeaders);
         requestLines.addAll(first.requestLines);
         setHeaders.addAll(first.setHeaders);
@@ -201,6 +221,22 @@ final class RequestChanges implements UpstreamRequest {
             }
         }
         return found;
+    }
+
+    @Override
+    public String chooseUpstream() {
+        UpstreamPlan[] upstreams = exchange.route().targets().upstreams();
+        for (int i = 0; upstreams.length > 1 && i < upstreams.length; i++) {
+            if (upstreams[i].model().sticky().orElse(null) instanceof Upstream.Sticky.Learned learned) {
+                KeyReader key = KeyReader.of(learned.key(), new byte[0]);
+                if (key.range(exchange.context, key.array(exchange.context)) != KeyReader.NONE) {
+                    return "";
+                }
+            }
+        }
+        String name = upstreams.length == 0 ? "" : exchange.context.upstream().name();
+        exchange.record.upstream = null; // the request may never get there
+        return name;
     }
 
     @Override

@@ -267,6 +267,7 @@ final class RequestDecision {
         }
         exchange.progress.onPoliciesPassed();
         UpstreamPlan upstream = exchange.context.upstream();
+        record.upstream = upstream.name();
         if (passes(upstream.admission().onRequest(exchange.context))) {
             return true;
         }
@@ -323,7 +324,7 @@ final class RequestDecision {
         exchange.response.endWatch();
         exchange.response.clear();
         exchange.held.drop();
-        exchange.changes.clear();
+        exchange.changes.clearForInternalRoute();
         exchange.changes.removeClientHeader(exchange.requestId.header().name());
         addClientCertificate();
         exchange.progress.onNewRoute();

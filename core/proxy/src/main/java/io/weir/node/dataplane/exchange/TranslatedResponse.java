@@ -93,6 +93,9 @@ final class TranslatedResponse implements ResponseSink, TranslationChain.Outlet 
         if (exchange.context.untranslatedHeadListener != null) {
             exchange.context.untranslatedHeadListener.accept(response);
         }
+        if (exchange.response.watched != null) {
+            exchange.response.watched.untranslatedHead(response);
+        }
         if (framing == BodyReader.Framing.CHUNKED) {
             chunks = BodyReader.unchunking(true);
         }

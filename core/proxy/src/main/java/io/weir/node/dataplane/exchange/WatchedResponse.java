@@ -18,6 +18,10 @@ final class WatchedResponse {
         this.watch = watch;
     }
 
+    void untranslatedHead(ParsedResponse head) {
+        watch.onUntranslatedHead(head);
+    }
+
     /** Returns whether another response is sent instead. */
     boolean head(ParsedResponse head, BodyReader.Framing framing, FilterContext exchange) {
         if (framing == BodyReader.Framing.CHUNKED) {

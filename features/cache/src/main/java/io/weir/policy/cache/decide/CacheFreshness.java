@@ -20,10 +20,11 @@ public final class CacheFreshness {
     /**
      * Policy defaults for responses without explicit freshness.
      *
+     * @param success the lifetime of successful responses; with 0, they get a heuristic one
      * @param maxHeuristic 0 disables heuristic freshness
      * @param negative the lifetime of error responses
      */
-    public record Defaults(long maxHeuristic, long negative) {}
+    public record Defaults(long success, long maxHeuristic, long negative) {}
 
     /** §4.2.1. {@code responseTime} replaces a missing date. */
     public static long lifetime(
@@ -45,6 +46,9 @@ public final class CacheFreshness {
         boolean heuristic = Storability.isHeuristic(status) || control.isPublic();
         if (heuristic && status >= 400 && defaults.negative() > 0) {
             return defaults.negative();
+        }
+        if (Storability.isHeuristic(status) && status < 300 && defaults.success() > 0) {
+            return defaults.success();
         }
         if (!heuristic || times.lastModified() == HttpDate.NONE) {
             return 0;

@@ -68,13 +68,9 @@ public final class Storability {
         if (control.isPrivate()) {
             return Verdict.PRIVATE;
         }
-        boolean forEveryone = isForEveryone(control, response.expires(), lifetime);
-        boolean namesSharedCaches = control.isPublic() || control.sMaxAge() >= 0;
-        if (response.authorized() && !namesSharedCaches && !(control.mustRevalidate() && forEveryone)) {
-            return Verdict.AUTHORIZATION;
-        }
-        if (response.personal() && !forEveryone) {
-            return Verdict.PERSONAL;
+        Verdict ofCredentials = ofCredentials(response, lifetime);
+        if (ofCredentials != Verdict.STORE) {
+            return ofCredentials;
         }
         if (response.setsCookie()) {
             return Verdict.SET_COOKIE;
@@ -82,9 +78,44 @@ public final class Storability {
         return response.variesByAnything() ? Verdict.VARY_ANYTHING : useful(response, lifetime);
     }
 
+    /**
+     * For a response that is storable after a policy has edited it. An edit can give a lifetime, but cannot undo a restriction of the
+     * backend or make an error last. Only with {@code public} or {@code s-maxage} does it share a response to credentials.
+     *
+     * @param own the backend's response, and {@code lifetime} its own
+     */
+    public static Verdict ofEdited(Response own, long lifetime, CacheControl edited) {
+        CacheControl control = own.control();
+        if (control.noStore() || control.noCache() && !edited.noCache()) {
+            return Verdict.NO_STORE;
+        }
+        if (control.isPrivate()
+                || !edited.privateFields().containsAll(control.privateFields())
+                || !edited.noCacheFields().containsAll(control.noCacheFields())) {
+            return Verdict.PRIVATE;
+        }
+        if (own.status() >= 400 && (lifetime == 0 || isAboutTheRequest(own.status()))) {
+            return Verdict.STATUS;
+        }
+        return namesSharedCaches(edited) ? Verdict.STORE : ofCredentials(own, lifetime);
+    }
+
+    private static Verdict ofCredentials(Response response, long lifetime) {
+        CacheControl control = response.control();
+        boolean forEveryone = isForEveryone(control, response.expires(), lifetime);
+        if (response.authorized() && !namesSharedCaches(control) && !(control.mustRevalidate() && forEveryone)) {
+            return Verdict.AUTHORIZATION;
+        }
+        return response.personal() && !forEveryone ? Verdict.PERSONAL : Verdict.STORE;
+    }
+
+    private static boolean namesSharedCaches(CacheControl control) {
+        return control.isPublic() || control.sMaxAge() >= 0;
+    }
+
     /** §3.5: directives that allow sharing a response to an authenticated request. */
     public static boolean isShareable(CacheControl control) {
-        return control.mustRevalidate() || control.isPublic() || control.sMaxAge() >= 0;
+        return control.mustRevalidate() || namesSharedCaches(control);
     }
 
     /**

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class CacheFreshnessTest {
     private static final long NOW = 1_700_000_000;
-    private static final CacheFreshness.Defaults DEFAULTS = new CacheFreshness.Defaults(600, 5);
+    private static final CacheFreshness.Defaults DEFAULTS = new CacheFreshness.Defaults(0, 600, 5);
 
     @ParameterizedTest(name = "{0}, expires {1}, changed {2}, status {3}: {4}; {5}")
     @CsvSource(delimiter = '|', textBlock = """

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 final class FreshnessModelTest {
     private static final long NOW = 1_700_000_000;
     private static final BigInteger MAX = BigInteger.ONE.shiftLeft(31);
-    private static final CacheFreshness.Defaults DEFAULTS = new CacheFreshness.Defaults(600, 5);
+    private static final CacheFreshness.Defaults DEFAULTS = new CacheFreshness.Defaults(0, 600, 5);
 
     private final long seed = Seeds.ofCommit();
     private final Random random = new Random(seed);
