@@ -77,6 +77,9 @@ public final class SecretRecipients {
             if (upstream != null) {
                 Optional<String> host = forward.host().or(upstream::host);
                 addCredentials(upstream, host);
+                if (forward.targets().stream().noneMatch(own -> own.upstream().equals(target))) {
+                    continue; // a mirror
+                }
                 Stream.concat(
                                 branch.requestEdits().stream(),
                                 branch.allPolicies().stream().map(SecretRecipients::edits))

@@ -41,4 +41,13 @@ public record FieldEdits(
         return !secrets.isEmpty()
                 || Stream.concat(set.keySet().stream(), add.keySet().stream()).anyMatch(Uses::isCredential);
     }
+
+    /** Without what {@link #setsCredential} finds. */
+    public FieldEdits withoutCredentials() {
+        Map<String, String> plainSet = new LinkedHashMap<>(set);
+        Map<String, String> plainAdd = new LinkedHashMap<>(add);
+        plainSet.keySet().removeIf(name -> secrets.containsKey(name) || Uses.isCredential(name));
+        plainAdd.keySet().removeIf(Uses::isCredential);
+        return new FieldEdits(plainSet, plainAdd, remove);
+    }
 }

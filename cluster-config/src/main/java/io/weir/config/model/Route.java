@@ -459,9 +459,7 @@ public record Route(
             if (rest.isEmpty()) {
                 return replacement.isEmpty() ? "/" : replacement;
             }
-            return rest.equals("/") && prefix.endsWith("/") && !replacement.isEmpty()
-                    ? replacement
-                    : bareReplacement() + rest;
+            return bareReplacement() + rest;
         }
     }
 }

@@ -585,8 +585,7 @@ final class RouteReader {
             Optional<String> prefix = prefix(fields.about("This prefix is replaced by `replacement`."), "prefix", path);
             Optional<String> replacement = fields.about(
                             "The path that takes the place of `prefix`. With the prefix `/`,"
-                                    + " the replacement `/base` turns `/x` into `/base/x` and `/` into"
-                                    + " `/base`, while `/base/` turns `/` into `/base/`.",
+                                    + " the replacement `/base` turns `/x` into `/base/x` and `/` into `/base/`.",
                             "required with `prefix`")
                     .value("replacement", ValueTypes.PATH);
             boolean maps = fields.about(

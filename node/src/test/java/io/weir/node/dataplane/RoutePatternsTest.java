@@ -167,7 +167,7 @@ class RoutePatternsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
     /x | Host: base | /base/x
-    / | Host: base | /base
+    / | Host: base | /base/
     /strip | Host: a | /
     """)
     void replacesWholeSegments(String target, String header, String expected) {

@@ -2,6 +2,8 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
+import io.weir.node.testkit.FakePorts;
 import io.weir.config.change.SecretRecipients;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.testkit.FrameClient;
@@ -168,7 +170,7 @@ final class MirrorTest {
     }
 
     @Test
-    void aMirrorIsCheckedAndReceivesSecretsLikeATarget() {
+    void aMirrorIsCheckedLikeATargetButReceivesNoSecrets() {
         String config = config(at("10.0.0.1:80"), at("10.0.0.2:80"), "share: 1%");
         assertThat(ConfigReader.read(config.replace("to: shadow", "to: nowhere"), "test.yaml")
                         .mistakes()
@@ -177,6 +179,25 @@ final class MirrorTest {
         String secret = config.replace("X-Edit: a", "X-Key: { from: \"env:KEY\" }");
         assertThat(SecretRecipients.of(ConfigReader.read(secret, "test.yaml").orThrow()))
                 .extracting(SecretRecipients.Recipient::upstream)
-                .containsExactly("main", "shadow");
+                .containsExactly("main");
+    }
+
+    @Test
+    void aMirrorGetsNoCredentialsThatTheRouteSets() {
+        try (TestBackend main = TestBackend.saying("main");
+                TestBackend shadow = TestBackend.saying("shadow");
+                TestGateway gateway = TestGateway.start(
+                        ports -> FakePorts.with(ports, ref -> "s3cret".getBytes(StandardCharsets.US_ASCII), ports.workers()),
+                        config(at(main.address()), at(shadow.address()), "share: 100%")
+                                .replace("X-Edit: a", "X-Edit: a, X-Api-Key: text, X-Pass: { from: 'env:KEY' }"));
+                WireClient client = gateway.client()) {
+            client.get("/x", "X-Pass: forged\r\n");
+            Await.until(() -> "a copy", () -> !shadow.requests().isEmpty());
+
+            assertThat(main.request().fields()).contains("X-Edit: a", "X-Api-Key: text", "X-Pass: s3cret");
+            assertThat(shadow.request().fields())
+                    .contains("X-Edit: a")
+                    .noneMatch(line -> line.startsWith("X-Pass") || line.startsWith("X-Api-Key"));
+        }
     }
 }

@@ -71,7 +71,7 @@ final class ModelListFilter implements Filter {
             CoreContext core = CoreContext.of(exchange);
             String path = provider.basePath().orElseThrow().replaceFirst("/$", "") + "/models";
             core.request().setTarget("GET", path, core.request().query());
-            core.sendTo(core.upstreamNamed(provider.upstream()));
+            ModelsFilter.sendTo(core, provider, false);
         });
         boolean isLaterPage = exchange.request().query().contains("after_id=");
         exchange.response().translate(() -> new FilteredList(caller, isLaterPage));

@@ -1,5 +1,8 @@
 package io.weir.node.models;
 
+import io.weir.protocol.http.RequestHead;
+import io.weir.config.model.Uses;
+import io.weir.node.state.UpstreamPlan;
 import io.weir.config.model.BackendCredentials;
 import io.weir.config.model.RouteDescription;
 import io.weir.node.state.CoreContext;
@@ -213,7 +216,7 @@ final class ModelsFilter implements CoreContext.UpstreamChooser {
                 String own = api.path(provider.basePath().orElse(api.basePath(path)), model);
                 exchange.request().setTarget("POST", own, exchange.request().query());
             }
-            exchange.sendTo(exchange.upstreamNamed(provider.upstream()));
+            sendTo(exchange, provider, !provider.upstream().equals(providers.get(0).upstream()));
             exchange.onUpstreamError(this);
             return Outcome.CONTINUE;
         }
@@ -233,5 +236,21 @@ final class ModelsFilter implements CoreContext.UpstreamChooser {
             }
             return !(once && exchange.timesSent() > 0) && advance();
         }
+    }
+
+    /** A client's credentials are for the first provider of its model, and only if the gateway has none for that. */
+    static void sendTo(CoreContext exchange, ModelsPolicy.Provider provider, boolean isFallback) {
+        UpstreamPlan upstream = exchange.upstreamNamed(provider.upstream());
+        if (isFallback || upstream.credentials() != null) {
+            RequestHead head = exchange.head();
+            for (int field = 0; field < head.headerCount(); field++) {
+                String name = head.text(head.nameStart(field), head.nameEnd(field));
+                if (Uses.isCredential(name)) {
+                    exchange.request().removeClientHeader(HeaderName.of(name));
+                }
+            }
+            exchange.request().removeQueryParameter("key"); // Gemini's
+        }
+        exchange.sendTo(upstream);
     }
 }

@@ -210,4 +210,25 @@ class ModelAccessTest {
             assertThat(backend.request().target()).isEqualTo("/openai/v1/models?limit=5");
         }
     }
+
+    @Test
+    void aClientsKeyReachesOnlyTheFirstProviderOfItsModel() {
+        try (TestBackend first = TestBackend.answering(request -> "HTTP/1.1 503 X\r\nContent-Length: 0\r\n\r\n");
+                TestBackend second = TestBackend.saying("{}");
+                TestGateway own = TestGateway.start("""
+                        weir: 1
+                        listeners: [{ name: public, address: "127.0.0.1:0" }]
+                        upstreams: [{ name: first, endpoints: ["%s"] }, { name: second, endpoints: ["%s"] }]
+                        policies: [{ name: m, models: { routes: [{ model: m, to: [{ upstream: first }, { upstream: second }] }] } }]
+                        routes: [{ name: r, policies: [m], to: first }]
+                        """.formatted(first.address(), second.address()));
+                WireClient client = own.client()) {
+            client.send("POST /v1/chat/completions?key=mine HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer mine\r\n"
+                            + "X-Goog-Api-Key: mine\r\nContent-Type: application/json\r\nContent-Length: 13\r\n\r\n{\"model\":\"m\"}")
+                    .answer();
+
+            assertThat(first.request().fields()).contains("Authorization: Bearer mine", "X-Goog-Api-Key: mine");
+            assertThat(second.request().target() + second.request().fields()).doesNotContain("mine");
+        }
+    }
 }

@@ -1,5 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
+import io.weir.node.dataplane.exchange.RequestHeadWriter.Recipient;
 import io.netty.buffer.ByteBuf;
 import io.weir.config.model.Route.Action.Mirror;
 import io.weir.config.model.Upstream.UpstreamProtocol;
@@ -61,7 +62,11 @@ final class MirroredRequest extends SideRequest {
 
         HeadBuffer lines = loop.headBytes();
         boolean http2 = endpoint.protocol() != UpstreamProtocol.HTTP_1_1;
-        RequestHeadWriter.write(lines, exchange, endpoint.origin(), false, http2, record.startNanos, true);
+        Recipient recipient = Recipient.MIRROR;
+        for (UpstreamPlan own : route.targets().upstreams()) {
+            recipient = own.name().equals(upstream.name()) ? Recipient.OF_ROUTE : recipient;
+        }
+        RequestHeadWriter.write(lines, exchange, endpoint.origin(), false, http2, record.startNanos, recipient);
         head = Arrays.copyOf(lines.bytes(), lines.length() - 2);
     }
 

@@ -12,7 +12,6 @@ import io.weir.protocol.http.Octets;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -52,9 +51,6 @@ final class PreparedRoute {
 
     /** Replaces a path that has nothing after the prefix. */
     final byte[] wholeReplacement;
-
-    /** The length of such a path: {@link #prefixLength}, and the slash if the prefix is written with one. */
-    final int wholeLength;
 
     /** Null unless the route redirects. */
     final @Nullable RedirectTemplate redirect;
@@ -98,11 +94,9 @@ final class PreparedRoute {
                         plan.edits().request().add(),
                         List.of()),
                 "");
-        Map<String, String> plain = new LinkedHashMap<>(plan.edits().request().set());
-        plain.keySet().removeAll(plan.edits().request().secrets().keySet());
-        requestLinesWithoutSecrets = plan.edits().request().secrets().isEmpty()
-                ? requestLines
-                : lines(new FieldEdits(plain, plan.edits().request().add(), List.of()), "");
+        requestLinesWithoutSecrets = plan.edits().request().setsCredential()
+                ? lines(plan.edits().request().withoutCredentials(), "")
+                : requestLines;
         responseRemoved = removed(plan.edits().response());
         withheld = Stream.of(requestRemoved).mapToInt(ForwardingHeaders::bit).reduce(0, (a, b) -> a | b);
         addsVia = Stream.of(responseRemoved).noneMatch(VIA::equals);
@@ -118,7 +112,7 @@ final class PreparedRoute {
         fixedBody = plan.action() instanceof Action.Respond fixed ? bytes(fixed.body()) : NO_BYTES;
         prefixLength = rewrite.map(rule -> bytes(rule.barePrefix()).length).orElse(0);
         replacement = rewrite.map(rule -> bytes(rule.bareReplacement())).orElse(NO_BYTES);
-        wholeLength = rewrite.map(rule -> rule.prefix().length()).orElse(0);
+        
         wholeReplacement =
                 bytes(rewrite.map(rule -> rule.apply(rule.barePrefix())).orElse(""));
         redirect = plan.action() instanceof Action.Redirect to ? new RedirectTemplate(to) : null;

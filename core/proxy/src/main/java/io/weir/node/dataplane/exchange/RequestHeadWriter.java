@@ -1,5 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
+import io.weir.config.model.Uses;
+import java.util.ArrayList;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.state.EndpointPlan;
 import io.weir.protocol.http.HeaderName;
@@ -26,6 +28,13 @@ final class RequestHeadWriter {
 
     private RequestHeadWriter() {}
 
+    /** Why an upstream gets a request. The credentials that a route and its policies set are only for the upstreams in its {@code to}. */
+    enum Recipient {
+        OF_ROUTE,
+        MIRROR,
+        OF_POLICY
+    }
+
     /**
      * @param chunked whether the body is sent chunked
      * @param http2 whether the endpoint gets HTTP/2, where response trailers are worth requesting
@@ -37,10 +46,11 @@ final class RequestHeadWriter {
             boolean chunked,
             boolean http2,
             long nowNanos) {
-        write(out, exchange, endpoint, chunked, http2, nowNanos, !exchange.context.elsewhere);
+        Recipient recipient = exchange.context.elsewhere ? Recipient.OF_POLICY : Recipient.OF_ROUTE;
+        write(out, exchange, endpoint, chunked, http2, nowNanos, recipient);
     }
 
-    /** @param ofRoute whether the route itself names the upstream */
+    
     static void write(
             HeadBuffer out,
             Exchange exchange,
@@ -48,7 +58,7 @@ final class RequestHeadWriter {
             boolean chunked,
             boolean http2,
             long nowNanos,
-            boolean ofRoute) {
+            Recipient recipient) {
         ParsedRequest request = exchange.request;
         PreparedRoute preparedRoute = exchange.preparedRoute();
         RequestChanges changes = exchange.changes;
@@ -56,7 +66,7 @@ final class RequestHeadWriter {
         byte[] buffer = request.buffer();
         target(out.clear(), exchange, preparedRoute);
         out.add(VERSION).add(HOST);
-        if (ofRoute && preparedRoute.host != null) {
+        if (recipient != Recipient.OF_POLICY && preparedRoute.host != null) {
             out.add(preparedRoute.host).line();
         } else if (endpoint.replacesHost() || !http2 && request.authorityStart() == request.authorityEnd()) {
             // HTTP/1.0 needs no Host, and nginx rejects an empty one. HTTP/2 leaves it out (RFC 9113 §8.3.1).
@@ -89,12 +99,27 @@ final class RequestHeadWriter {
             out.add(TRACEPARENT).add(changes.propagated.header()).line();
         }
         List<byte[]> lines = changes.requestLines;
+        List<RequestChanges.Header> set = changes.setHeaders;
+        if (recipient != Recipient.OF_ROUTE) {
+            lines = withoutCredentials(lines);
+            set = set.stream().filter(header -> !Uses.isCredential(header.name().toString())).toList();
+        }
         for (int i = 0; i < lines.size(); i++) {
             out.add(lines.get(i));
         }
-        ownFields(out, changes.setHeaders);
-        out.add(ofRoute ? preparedRoute.requestLines : preparedRoute.requestLinesWithoutSecrets)
+        ownFields(out, set);
+        out.add(recipient == Recipient.OF_ROUTE ? preparedRoute.requestLines : preparedRoute.requestLinesWithoutSecrets)
                 .line();
+    }
+
+    private static List<byte[]> withoutCredentials(List<byte[]> lines) {
+        List<byte[]> kept = new ArrayList<>(lines);
+        for (String name : AddedHeaderLines.names(lines)) {
+            if (Uses.isCredential(name)) {
+                AddedHeaderLines.drop(kept, HeaderName.of(name));
+            }
+        }
+        return kept;
     }
 
     static void ownFields(HeadBuffer out, List<RequestChanges.Header> fields) {
@@ -138,7 +163,7 @@ final class RequestHeadWriter {
         }
         int end = request.pathEnd();
         int rest = Math.min(request.pathStart() + preparedRoute.prefixLength, end);
-        if (preparedRoute.rewrite.isPresent() && end - request.pathStart() <= preparedRoute.wholeLength) {
+        if (preparedRoute.rewrite.isPresent() && rest == end) {
             out.add(preparedRoute.wholeReplacement);
             return;
         }
