@@ -1,5 +1,7 @@
 package io.weir.config.access;
 
+import java.util.function.Function;
+import io.weir.config.model.ShapeMap;
 import io.weir.config.access.RouteGuards.Guards;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
@@ -31,6 +33,7 @@ public final class Aliases {
     /** The routes with guards, by the prefix that the backend gets. */
     private final Map<Group, NavigableMap<String, List<BackendPaths>>> guarded = new HashMap<>();
 
+    private final ShapeMap<List<?>> fixedByShape = new ShapeMap<>();
     private final Map<List<?>, List<Guards>> alike = new HashMap<>();
     /** The searches that have found no route with further guards. Most routes repeat one of a few. */
     private final Set<List<?>> fruitless = new HashSet<>();
@@ -57,9 +60,7 @@ public final class Aliases {
     Aliases(Access access, RouteGuards guards) {
         this.access = access;
         this.guards = guards;
-        List<BackendPaths> all = access.routes().stream()
-                .flatMap(route -> BackendPaths.of(route).stream())
-                .toList();
+        List<BackendPaths> all = BackendPaths.of(access.routes());
         Set<String> shared = new HashSet<>();
         all.stream()
                 .filter(own -> own.isMapped() || !own.route().adaptations().isEmpty())
@@ -107,8 +108,7 @@ public final class Aliases {
                             own.pattern(),
                             route.match().methods(),
                             route.match().listeners(),
-                            guards.kinds(route),
-                            ownGuards.units()),
+                            ownGuards.kinds(), ownGuards.units()),
                     any -> new ArrayList<>(1));
             // The first with equal guards may be a neighbour of the route that is compared with it.
             if (others.size() < MAX_ALIKE && Collections.frequency(others, ownGuards) < 2) {
@@ -120,7 +120,7 @@ public final class Aliases {
         }
     }
 
-    private static List<Group> groupsOf(BackendPaths own) {
+    private List<Group> groupsOf(BackendPaths own) {
         if (!own.isMapped()) {
             return own.upstreams().stream().map(Group::unmapped).toList();
         }
@@ -135,7 +135,7 @@ public final class Aliases {
         return groups;
     }
 
-    private static List<Group> comparedWith(BackendPaths own) {
+    private List<Group> comparedWith(BackendPaths own) {
         List<Group> groups = new ArrayList<>();
         List<?> fixed = fixedParts(own.route());
         for (String upstream : own.upstreams()) {
@@ -156,34 +156,47 @@ public final class Aliases {
     }
 
     /**
-     * The routes that may have further guards, and whose requests the backend gets through this one.
+     * The first result for a route that may have further guards, and whose requests the backend gets through this one.
      *
      * @param exactly no number of other routes hides one
      */
-    Stream<BackendPaths> guardedBehind(BackendPaths own, boolean exactly) {
-        Guards ownGuards = guards.of(own.route());
-        List<BackendPaths> stricter = new ArrayList<>();
-        backendVersion(own).ifPresent(stricter::add);
+    <T> Optional<T> findBehind(BackendPaths own, boolean exactly, Function<BackendPaths, Optional<T>> judge) {
+        Function<BackendPaths, Optional<T>> ifReached = other -> reaches(own, other) ? judge.apply(other) : Optional.empty();
+        Optional<T> found = backendVersion(own).flatMap(ifReached);
         for (Group group : comparedWith(own)) {
-            NavigableMap<String, List<BackendPaths>> index = guarded.get(group);
-            if (index == null) {
-                continue;
-            }
-            List<?> search = List.of(group, own.received(), ownGuards);
-            if (!fruitless.contains(search)) {
-                List<BackendPaths> found =
-                        index.subMap(own.received(), own.received() + Character.MAX_VALUE).values().stream()
-                                .flatMap(List::stream)
-                                .limit(exactly ? Long.MAX_VALUE : MAX_COMPARED)
-                                .filter(other -> ownGuards.mayLack(guards.of(other.route())))
-                                .toList();
-                if (found.isEmpty()) {
-                    fruitless.add(search);
+            found = found.or(() -> findBelow(own, group, exactly, ifReached));
+        }
+        return found.or(() -> enclosing(own).map(ifReached).flatMap(Optional::stream).findFirst());
+    }
+
+    private <T> Optional<T> findBelow(BackendPaths own, Group group, boolean exactly, Function<BackendPaths, Optional<T>> judge) {
+        NavigableMap<String, List<BackendPaths>> index = guarded.get(group);
+        Guards ownGuards = guards.of(own.route());
+        List<?> search = List.of(group, own.received(), ownGuards);
+        if (index == null || fruitless.contains(search)) {
+            return Optional.empty();
+        }
+        boolean anyStricter = false;
+        int compared = 0;
+        for (List<BackendPaths> others : index.subMap(own.received(), own.received() + Character.MAX_VALUE).values()) {
+            for (BackendPaths other : others) {
+                if (ownGuards.mayLack(guards.of(other.route()))) {
+                    anyStricter = true;
+                    Optional<T> found = judge.apply(other);
+                    if (found.isPresent()) {
+                        return found;
+                    }
                 }
-                stricter.addAll(found);
+            }
+            compared += others.size();
+            if (!exactly && compared >= MAX_COMPARED) {
+                break;
             }
         }
-        return Stream.concat(stricter.stream(), enclosing(own)).filter(other -> reaches(own, other));
+        if (!anyStricter) {
+            fruitless.add(search);
+        }
+        return Optional.empty();
     }
 
     /** The other routes through which the backend of this one gets the same requests. */
@@ -247,7 +260,7 @@ public final class Aliases {
                 && !isTakenOver(own, other);
     }
 
-    private static boolean looksAlike(RouteDescription one, RouteDescription other) {
+    private boolean looksAlike(RouteDescription one, RouteDescription other) {
         return RoutePaths.haveCommonHosts(
                         one.match().possibleHosts(), other.match().possibleHosts())
                 && one.match().pathRegex().isEmpty()
@@ -258,7 +271,19 @@ public final class Aliases {
                 && fixedParts(one).equals(fixedParts(other));
     }
 
-    private static List<?> fixedParts(RouteDescription route) {
+    private List<?> fixedParts(RouteDescription route) {
+        Route own = route.route().orElse(null);
+        List<?> known = own == null ? null : fixedByShape.get(own);
+        if (known == null) {
+            known = findFixedParts(route);
+            if (own != null) {
+                fixedByShape.put(own, known);
+            }
+        }
+        return known;
+    }
+
+    private static List<?> findFixedParts(RouteDescription route) {
         return route.branches().stream()
                 .map(branch -> List.of(
                         branch.requestEdits().stream()

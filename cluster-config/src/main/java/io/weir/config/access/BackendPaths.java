@@ -1,5 +1,8 @@
 package io.weir.config.access;
 
+import io.weir.config.model.ShapeMap;
+import java.util.ArrayList;
+import java.util.List;
 import io.weir.config.model.Api;
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route;
@@ -13,8 +16,33 @@ import java.util.Set;
  *
  * @param pattern as in {@code match.path}. It may have more paths than that
  * @param upstreams with the root of its files. Of a route that blocks its paths, those from which it keeps them
+ * @param sent the prefix that clients send, with a slash at its end
+ * @param received the same, as the backend gets it
  */
-record BackendPaths(RouteDescription route, String pattern, Set<String> upstreams) {
+record BackendPaths(RouteDescription route, String pattern, Set<String> upstreams, String sent, String received) {
+    BackendPaths(RouteDescription route, String pattern, Set<String> upstreams) {
+        this(route, pattern, upstreams, RoutePaths.prefix(route.match()), RoutePaths.prefix(pattern));
+    }
+
+
+    /** Of those routes whose paths are known. Most keep their paths, and have one of a few shapes. */
+    static List<BackendPaths> of(List<RouteDescription> routes) {
+        ShapeMap<Set<String>> unchanged = new ShapeMap<>();
+        List<BackendPaths> all = new ArrayList<>(routes.size());
+        for (RouteDescription route : routes) {
+            Route own = route.route().orElse(null);
+            Set<String> upstreams = own == null ? null : unchanged.get(own);
+            if (upstreams != null) {
+                all.add(new BackendPaths(route, RoutePaths.pattern(route.match()), upstreams));
+                continue;
+            }
+            of(route).ifPresent(all::add);
+            if (own != null && own.branches().stream().allMatch(branch -> branch.rewrite().isEmpty()) && !route.has(RewritePolicy.class)) {
+                unchanged.put(own, backendsOf(route));
+            }
+        }
+        return all;
+    }
 
     /** Empty if the gateway or a table chooses a part of the path, so that nothing is known about it. */
     static Optional<BackendPaths> of(RouteDescription route) {
@@ -73,22 +101,22 @@ record BackendPaths(RouteDescription route, String pattern, Set<String> upstream
         return Optional.of(pattern.toString());
     }
 
-    /** The prefix that clients send, with a slash at its end. */
-    String sent() {
-        return RoutePaths.prefix(route.match());
-    }
-
-    /** The prefix that the backend gets, with a slash at its end. */
-    String received() {
-        return RoutePaths.prefix(pattern);
-    }
-
     /** The paths that clients send to this route to reach those of the other one. */
     String sentFor(BackendPaths other) {
         return sent()
                 + (other.pattern.startsWith(received())
                         ? other.pattern.substring(received().length())
                         : RoutePaths.REST);
+    }
+
+    /** Empty if the backend cannot get this path through the route. */
+    Optional<String> sentFor(String path) {
+        return path.startsWith(received) ? Optional.of(sent + path.substring(received.length())) : Optional.empty();
+    }
+
+    /** The reverse of {@link #sentFor(String)}. */
+    Optional<String> receivedFor(String path) {
+        return path.startsWith(sent) ? Optional.of(received + path.substring(sent.length())) : Optional.empty();
     }
 
     /** Whether the two turn the same path of a client into the same path of the backend. */

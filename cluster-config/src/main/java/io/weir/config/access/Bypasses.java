@@ -1,7 +1,5 @@
 package io.weir.config.access;
 
-import io.weir.config.expression.Variables;
-import io.weir.config.model.AccessRule;
 import io.weir.config.model.ClosedRoute;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
@@ -60,6 +58,9 @@ public final class Bypasses {
         boolean hasAliases = mayChangePaths(config);
         if (hasChoices || hasAliases) {
             Bypasses bypasses = new Bypasses(config, closes);
+            if (!bypasses.guards.mayDiffer()) {
+                return;
+            }
             if (hasChoices) {
                 bypasses.findChoices(found);
             }
@@ -121,11 +122,8 @@ public final class Bypasses {
         Aliases aliases = new Aliases(access, guards);
         undeclared()
                 .flatMap(route -> aliases.of(route).stream())
-                .forEach(own -> Stream.concat(
-                                ofPathRules(own),
-                        aliases.guardedBehind(own, closes).flatMap(other -> way(own, other).stream()))
-                        .findFirst()
-                        .ifPresent(way -> found.accept(own.route(), way)));
+                .forEach(own -> aliases.findBehind(own, closes, other -> ofPathRules(own, other).or(() -> way(own, other)))
+.ifPresent(way -> found.accept(own.route(), way)));
     }
 
     private Optional<ClosedRoute> way(BackendPaths own, BackendPaths other) {
@@ -152,27 +150,22 @@ public final class Bypasses {
                         part.map(paths -> "a route for " + paths + " with ").orElse("") + guards.needed(route, other, part.isEmpty())));
     }
 
-    /** The rules of an API that test the paths of the backend's version only. */
-    private static Stream<ClosedRoute> ofPathRules(BackendPaths own) {
-        RouteDescription route = own.route();
-        return route
-                .version()
-                .filter(version ->
-                        version.isAdapted() && version.backend().rewrite().isEmpty() && own.isMapped())
-                .stream()
-                .flatMap(version -> route.policies(Policy.Authorize.class)
-                        .filter(policy -> version.api().policies().contains(policy.name()) && readsOnly(policy, own)))
-                .map(policy -> new ClosedRoute(
-                        route.label() + ": \"" + policy.name() + "\" tests paths below " + own.received()
-                                + ", but reads the path that the client sends",
-                        "a rule that tests those below " + own.sent() + " too"));
-    }
-
-    private static boolean readsOnly(Policy.Authorize policy, BackendPaths own) {
-        return policy.rule()
-                .has(rule -> rule instanceof AccessRule.Cel cel
-                        && cel.variables().contains(Variables.PATH)
-                        && cel.text().contains(own.received())
-                        && !cel.text().contains(own.sent()));
+    /** A rule reads the path that the client sends. So it protects nothing on an alias, unless it has the paths of that too. */
+    private static Optional<ClosedRoute> ofPathRules(BackendPaths own, BackendPaths other) {
+        for (Policy.Authorize policy : other.route().policies(Policy.Authorize.class).filter(own.route().policies()::contains).toList()) {
+            List<String> tested = policy.rule().pathTexts().orElse(List.of()).stream()
+                    .map(text -> text.startsWith("^") ? text.substring(1) : text)
+                    .toList();
+            for (String path : tested) {
+                Optional<String> untested = other.receivedFor(path).flatMap(own::sentFor).filter(alias -> !tested.contains(alias));
+                if (untested.isPresent()) {
+                    return Optional.of(new ClosedRoute(
+                            own.route().label() + ": \"" + policy.name() + "\" tests paths below " + other.sent()
+                                    + ", but reads the path that the client sends",
+                            "a rule that tests " + untested.get() + " too"));
+                }
+            }
+        }
+        return Optional.empty();
     }
 }

@@ -1,6 +1,5 @@
 package io.weir.config.access;
 
-import io.weir.config.model.AccessRule;
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.BilledUnits;
 import io.weir.config.model.Credential;
@@ -20,6 +19,8 @@ import java.util.stream.Stream;
 
 /** Compares the guards of two routes that lead to the same resource. Not thread-safe. */
 final class RouteGuards {
+    private static final int FEW = 64;
+
     private final Access access;
     private final boolean closes;
     /** By the lists of a {@link RouteDescription.Describer}, which most routes share. */
@@ -28,19 +29,20 @@ final class RouteGuards {
     /**
      * What a way around a route can avoid.
      *
+     * @param kinds routes with the same ones can stand in for each other, by {@link #isReplaced}
      * @param addresses those of its match
      * @param blocks it rejects all requests itself
+     * @param readsPath it has a rule on the path, which an alias avoids even if it has that rule
      */
     record Guards(
-            Set<String> names, BilledUnits units, List<String> addresses, boolean blocks, boolean isDeclaredOpen) {
+            Set<String> names, Set<List<?>> kinds, BilledUnits units, List<String> addresses, boolean blocks, boolean readsPath, boolean isDeclaredOpen) {
         boolean isEmpty() {
             return names.isEmpty() && addresses.isEmpty() && !blocks;
         }
 
         /** A quick test before {@link #avoided}. */
         boolean mayLack(Guards other) {
-            return other.blocks
-                    || !names.containsAll(other.names)
+            return other.blocks || other.readsPath || !names.containsAll(other.names)
                     || units.mayBeBelow(other.units)
                     || !other.addresses.isEmpty() && !other.addresses.equals(addresses);
         }
@@ -61,10 +63,23 @@ final class RouteGuards {
     private Guards describe(RouteDescription route) {
         return new Guards(
                 applying(route).map(Policy::name).collect(Collectors.toSet()),
+                kinds(route),
                 route.plans().isEmpty() ? BilledUnits.ONE : route.units(),
                 route.match().extras().addresses(),
                 blocks(route),
-                route.policies().stream().anyMatch(Policy::declaresOpen));
+ route.policies(Policy.Authorize.class).anyMatch(policy -> policy.rule().pathTexts().isPresent()),
+ route.policies().stream().anyMatch(Policy::declaresOpen));
+    }
+
+    /** False if no route lacks a guard of another, which is quick to see while they have few different ones. */
+    boolean mayDiffer() {
+        Set<Guards> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (RouteDescription route : access.routes()) {
+            if (distinct.add(of(route)) && distinct.size() > FEW) {
+                return true;
+            }
+        }
+        return distinct.stream().anyMatch(one -> distinct.stream().anyMatch(one::mayLack));
     }
 
     /** The statuses with which operators hide the paths of a backend. */
@@ -74,8 +89,7 @@ final class RouteGuards {
                 && Access.isClosed(route);
     }
 
-    /** Routes with the same result can stand in for each other, by {@link #isReplaced}. */
-    Set<List<?>> kinds(RouteDescription route) {
+    private Set<List<?>> kinds(RouteDescription route) {
         return applying(route)
                 .<List<?>>map(policy -> List.of(
                         Policy.isImplied(policy.name()) ? policy.name() : policy.getClass(), namesCallers(policy)))

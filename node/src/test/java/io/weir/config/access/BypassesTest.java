@@ -102,6 +102,16 @@ class BypassesTest {
     }
 
     @Test
+    void aRuleOnThePathHasToTestTheAliasToo() {
+        String text = BASE.replace("{group: staff}}", "{cel: \"!request.path.startsWith('/shop/admin/')\"}}")
+                + SHOP.replace("[key]", "[key, staff]")
+                + "  - {name: way, match: {path: /v1/**}, policies: [key, staff], path-rewrite: {strip-prefix: /v1}, to: app}\n";
+
+        assertThat(stored(text).document().closed().toString()).contains("way=", "tests /v1/shop/admin/ too");
+        assertThat(stored(text.replace("/')", "/') && !request.path.startsWith('/v1/shop/admin/')")).document().closed()).isEmpty();
+    }
+
+    @Test
     void aStoredRevisionClosesOnlyThatRouteAndCanBeChangedButGetsNoNewWay() {
         GatewayConfig live = stored(BASE + SHOP + CANARY).document();
         Access access = new Access(live, false);

@@ -178,6 +178,7 @@ class ProcessKubernetesTest {
                 run("bad objects", this::badObjectsAffectOnlyThemselves);
                 run("Ingress", this::anIngressGetsItsUsersFromASecretAndItsEvents);
                 run("API keys", this::keysFromASecretAreLimitedOverAllNodesAndInNoFile);
+                run("guards", this::aPolicyOutlastsAWrongTarget);
                 run("probes", this::aPolicyOfAServiceStartsProbes);
                 // It starts engine processes on all nodes, which takes long on a busy machine.
                 if (Boolean.getBoolean("weir.long")) {
@@ -365,6 +366,23 @@ class ProcessKubernetesTest {
 
             api.delete("/api/v1/namespaces/shop/secrets/keys");
             awaitOnAll("/keyed", answer -> answer.status() == 500);
+        }
+
+        private void aPolicyOutlastsAWrongTarget() {
+            String office = "address: { allow: [192.0.2.0/24] }";
+            route("outer");
+            policy("office", "HTTPRoute", "outer", office);
+            awaitOnAll("/outer", answer -> answer.status() == 403);
+            Await.until(() -> "its status", () -> api.get(POLICIES + "office").path("status").toString().contains("outer"));
+
+            policy("office", "HTTPRoute", "typo", office);
+            Await.until(() -> "its status", () -> api.get(POLICIES + "office").path("status").toString().contains("FormerTarget"));
+            assertThat(get(EDGE, "/outer", "").status()).isEqualTo(403);
+
+            policy("office", "HTTPRoute", "outer, sectionName: typo", office);
+            awaitOnAll("/outer", answer -> answer.status() == 500);
+            api.delete(POLICIES + "office");
+            awaitOnAll("/outer", answer -> answer.status() == 200);
         }
 
         private void aPolicyOfAServiceStartsProbes() {
