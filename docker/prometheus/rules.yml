@@ -16,6 +16,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot reach a majority"
           description: Start the missing nodes or repair the network.
+      - alert: WeirCredentialsEndSoon
+        expr: weir_credentials_accepted_seconds < 2700 and weir_cluster_isolated == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} rejects all credentials in {{ $value | humanizeDuration }}"
+          description: It gets no revocations. Repair the cut, or run weir isolation extend on its machine.
       - alert: WeirNodeNotReady
         expr: weir_config_ready == 0
         for: 2m

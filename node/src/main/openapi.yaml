@@ -61,7 +61,7 @@ POST /v1/backup:
 
 POST /v1/restore:
   id: restore
-  query: {dry-run: 'true: list the effects, without a change', plan: of a dry run; 409 if it no longer holds}
+  query: {dry-run: 'true: list the effects, without a change', plan: of a dry run; 409 if it no longer holds, accept: 'a consumer or admin token that gets its access back, or *; may be repeated'}
   body: {description: 'the lines of a backup, without those of rows and usage', application/octet-stream: binary}
   responses:
     200: {description: 'what was changed, or would be', application/json: Restore}
@@ -147,6 +147,7 @@ POST /v1/restore/rows:
     dry-run:
       description: only count the effects
       schema: {type: boolean, default: false}
+    accept: a stored consumer that gets its access back, or *; may be repeated
   body: {description: rows lines of a backup, application/octet-stream: binary}
   responses:
     200: {description: in effect on all reachable nodes, application/json: RestoredRows}
@@ -234,3 +235,10 @@ POST /v1/cluster/authority/rotation/step:
   responses:
     200: {description: the step that the rotation has reached; none when it has ended, application/json: ClusterAuthority}
   problems: [409, 503]
+
+POST /v1/nodes/self/isolation:
+  id: extendIsolation
+  query: {for: 'how long from now on, such as 4h'}
+  responses:
+    200: {description: 'in force until the node has contact again, or restarts', application/json: Isolation}
+  problems: [400, 409]

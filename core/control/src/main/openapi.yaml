@@ -48,6 +48,7 @@ PUT /v1/config:
     dry-run:
       description: validates on every node without applying the change
       schema: {type: boolean}
+    accept: 'a name of toAccept of a dry run, or *; may be repeated'
     no-new-access:
       description: fails with 409 if anyone gains access to a route
       schema: {type: boolean}
@@ -177,6 +178,7 @@ PATCH /v1/config/parts:
   id: patchParts
   query:
     dry-run: 'true: check on all nodes, without a change'
+    accept: 'a name of toAccept of a dry run, or *; may be repeated'
     no-new-access:
       description: fails with 409 if anyone gains access to a route
       schema: {type: boolean}
@@ -197,6 +199,7 @@ PUT /v1/config/parts/{name}:
   id: putPart
   query:
     dry-run: 'true: check on all nodes, without a change'
+    accept: 'a name of toAccept of a dry run, or *; may be repeated'
     no-new-access:
       description: fails with 409 if anyone gains access to a route
       schema: {type: boolean}
@@ -211,6 +214,7 @@ DELETE /v1/config/parts/{name}:
   id: deletePart
   query:
     dry-run: 'true: check on all nodes, without a change'
+    accept: 'a name of toAccept of a dry run, or *; may be repeated'
     no-new-access:
       description: fails with 409 if anyone gains access to a route
       schema: {type: boolean}
@@ -231,6 +235,7 @@ POST /v1/config/revisions/{id}/restore:
   id: restoreRevision
   query:
     dry-run: 'true: check on all nodes, without a change'
+    accept: 'a name of toAccept of a dry run, or *; may be repeated'
     no-new-access:
       description: fails with 409 if anyone gains access to a route
       schema: {type: boolean}
@@ -245,6 +250,7 @@ POST /v1/config/reload:
   id: reloadConfig
   query:
     dry-run: 'true: check on all nodes, without a change'
+    accept: 'a name of toAccept of a dry run, or *; may be repeated'
     no-new-access:
       description: fails with 409 if anyone gains access to a route
       schema: {type: boolean}
@@ -309,6 +315,7 @@ PUT /v1/config/{section}/{name}:
   id: putObject
   query:
     dry-run: 'true: check on all nodes, without a change'
+    accept: 'a name of toAccept of a dry run, or *; may be repeated'
     no-new-access:
       description: fails with 409 if anyone gains access to a route
       schema: {type: boolean}
@@ -325,6 +332,7 @@ PATCH /v1/config/{section}/{name}:
   id: patchObject
   query:
     dry-run: 'true: check on all nodes, without a change'
+    accept: 'a name of toAccept of a dry run, or *; may be repeated'
     no-new-access:
       description: fails with 409 if anyone gains access to a route
       schema: {type: boolean}
@@ -340,6 +348,7 @@ DELETE /v1/config/{section}/{name}:
   id: deleteObject
   query:
     dry-run: 'true: check on all nodes, without a change'
+    accept: 'a name of toAccept of a dry run, or *; may be repeated'
     no-new-access:
       description: fails with 409 if anyone gains access to a route
       schema: {type: boolean}
@@ -360,6 +369,7 @@ PUT /v1/config/upstreams/{name}/endpoints/{endpoint}:
   id: putEndpoint
   query:
     dry-run: 'true: check on all nodes, without a change'
+    accept: 'a name of toAccept of a dry run, or *; may be repeated'
     no-new-access:
       description: fails with 409 if anyone gains access to a route
       schema: {type: boolean}
@@ -376,6 +386,7 @@ PATCH /v1/config/upstreams/{name}/endpoints/{endpoint}:
   id: patchEndpoint
   query:
     dry-run: 'true: check on all nodes, without a change'
+    accept: 'a name of toAccept of a dry run, or *; may be repeated'
     no-new-access:
       description: fails with 409 if anyone gains access to a route
       schema: {type: boolean}
@@ -391,6 +402,7 @@ DELETE /v1/config/upstreams/{name}/endpoints/{endpoint}:
   id: deleteEndpoint
   query:
     dry-run: 'true: check on all nodes, without a change'
+    accept: 'a name of toAccept of a dry run, or *; may be repeated'
     no-new-access:
       description: fails with 409 if anyone gains access to a route
       schema: {type: boolean}
@@ -414,6 +426,7 @@ POST /v1/config/revisions/{id}/revert:
   id: revertRevision
   query:
     dry-run: 'true: check on all nodes, without a change'
+    accept: 'a name of toAccept of a dry run, or *; may be repeated'
     no-new-access:
       description: fails with 409 if anyone gains access to a route
       schema: {type: boolean}
@@ -549,6 +562,7 @@ PUT /v1/config/sources/{name}:
   path: {name: 'the name under which the folder owns its parts, such as folder'}
   query:
     dry-run: 'true: check on all nodes, without a change'
+    accept: 'a name of toAccept of a dry run, or *; may be repeated'
     no-new-access:
       description: fails with 409 if anyone gains access to a route
       schema: {type: boolean}

@@ -50,8 +50,7 @@ final class BackupCommands {
                         BackupCommands::restore,
                         PASSPHRASE,
                         new Option("--dry-run", "check the file and list the effects, and change nothing"),
-                        AccessCommand.NO_NEW_ACCESS,
-                        Command.YES));
+                        AccessCommand.NO_NEW_ACCESS, Change.ACCEPT, Command.YES));
     }
 
     private static int backup(Invocation call) {
@@ -137,28 +136,30 @@ final class BackupCommands {
         String state = lines.toString();
         terminal.note(call.operand(0) + " has " + outline + ".");
         uploadFiles(call, file, digests);
-        JsonNode preview = send(api, "/v1/restore?dry-run=true", state);
+        JsonNode preview = send(api, call.withQuery("/v1/restore?dry-run=true", "accept"), state);
         list(
                 terminal,
                 "Changes of the configuration:",
                 preview.path("changes"),
                 call.has("dry-run") ? Integer.MAX_VALUE : SHOWN_CHANGES);
         ArrayNode undone = Json.array(Json.list(preview.path("undone")));
-        Upload rows = upload(api, file, "rows", "/v1/restore/rows?dry-run=true");
+        Upload rows = upload(api, file, "rows", call.withQuery("/v1/restore/rows?dry-run=true", "accept"));
         boolean regains = !rows.regaining.isEmpty();
         describe(rows, undone);
         list(terminal, "The restore would:", undone, Integer.MAX_VALUE);
         int status = call.warn(preview);
         AccessCommand.refuseIf(call, AccessCommand.noteEffects(call, preview) || regains);
-        if (call.has("dry-run")) {
-            terminal.note("Dry run: nothing was changed.");
+        Change.noteConsents(call, preview);
+ if (call.has("dry-run")) {
+ terminal.note("Dry run: nothing was changed.");
             return status;
         }
         call.approve("restore " + call.operand(0) + " into " + api.connection());
-        JsonNode result = send(api, Api.query("/v1/restore", "plan", Json.text(preview, "plan")), state);
+        String target = call.withQuery(Api.query("/v1/restore", "plan", Json.text(preview, "plan")), "accept");
+ JsonNode result = send(api, target, state);
         terminal.note("Revision " + Json.text(result, "revision") + " is live.");
         try {
-            upload(api, file, "rows", "/v1/restore/rows");
+            upload(api, file, "rows", call.withQuery("/v1/restore/rows", "accept"));
             upload(api, file, "usage", "/v1/restore/usage");
         } catch (CliException e) {
             throw new CliException("stored consumers, quotas or usage are not fully restored; repeat the restore", e);
@@ -212,8 +213,11 @@ final class BackupCommands {
                 name -> undone.add("give the stored consumer " + name + " earlier credentials or attributes back"));
         rows.merge("consumersRegaining", (long) -preview.regaining.size(), Long::sum);
         add.accept("consumersRegaining", "give %d more stored consumer%s earlier credentials or attributes back");
-        add.accept(
-                "countsLowered",
+        preview.withheld.forEach(name -> undone.add("leave the stored consumer " + name + " without the access that it has lost since, unless you give --accept " + name));
+ rows.merge("consumersWithheld", (long) -preview.withheld.size(), Long::sum);
+ add.accept("consumersWithheld", "leave %d more stored consumer%s without such access, unless you give --accept '*'");
+ add.accept(
+ "countsLowered",
                 "set back %d quota count%s, by " + requests + (requests == 1 ? " request" : " requests") + " in all");
         add.accept("countsRaised", "raise %d quota count%s");
     }
@@ -289,6 +293,7 @@ final class BackupCommands {
 
         final Map<String, Long> sums = new HashMap<>();
         final List<String> regaining = new ArrayList<>();
+ final List<String> withheld = new ArrayList<>();
         private final Api api;
         private final String kind;
         private final String target;
@@ -318,9 +323,9 @@ final class BackupCommands {
                 result.properties()
                         .forEach(field ->
                                 sums.merge(field.getKey(), field.getValue().asLong(), Long::sum));
-                Json.list(result.path("regaining")).stream()
-                        .limit(MAX_NAMES - regaining.size())
-                        .forEach(name -> regaining.add(name.asText()));
+                Map.of("regaining", regaining, "withheld", withheld).forEach((field, names) -> Json.list(result.path(field)).stream()
+ .limit(MAX_NAMES - names.size())
+ .forEach(name -> names.add(name.asText())));
             }
             batch.clear();
             characters = 0;

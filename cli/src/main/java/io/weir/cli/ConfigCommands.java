@@ -20,7 +20,7 @@ final class ConfigCommands {
     static final String MAIN = "main";
     static final String CONTROLLER = "kubernetes";
     static final String PARTS = "/v1/config/parts";
-    private static final String CONFIRM = "/v1/config/confirm";
+    static final String CONFIRM = "/v1/config/confirm";
     static final Option PART = new Option("--part NAME", "this part of the configuration");
     static final Option ENV = new Option("--env", "replace ${NAME} and ${NAME:-default} from the environment");
     private static final String FILES = """
@@ -73,7 +73,7 @@ final class ConfigCommands {
                                 new Option(
                                         "--if-changed",
                                         "only files that have changed since they were last in force from this node"),
-                                new Option("--take-over", "also a file that has never been in force from this node"),
+                                new Option("--take-over", "also replace what another source has applied"),
                                 LocalNode.SETTINGS,
                                 Command.YES,
                                 AccessCommand.NO_NEW_ACCESS)),
@@ -233,6 +233,7 @@ final class ConfigCommands {
         claims.forEach(preview.withArrayProperty("changes")::add);
         Change.printDiff(call, preview);
         change.warnOfRestoredAccess(preview);
+ Change.noteConsents(call, preview);
         boolean gained = AccessCommand.noteEffects(call, preview);
         return (call.has("no-new-access") ? gained : Change.differs(preview) || !claims.isEmpty()) ? 1 : 0;
     }

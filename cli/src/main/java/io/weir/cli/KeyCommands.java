@@ -27,7 +27,7 @@ final class KeyCommands {
                 new Command(
                         "key delete",
                         "CONSUMER KEY",
-                        "Removes a key. Revoke a leaked one of the configuration first, because a rollback brings it back.",
+                        "Removes a key. One of the configuration is also revoked, so that no rollback or old file brings it back.",
                         KeyCommands::delete,
                         Change.options(Command.YES)));
     }
@@ -97,6 +97,19 @@ final class KeyCommands {
                 Change.MERGE_PATCH,
                 "If-Match",
                 consumer.header("ETag").orElseThrow());
-        return new Change(call, "PATCH", path, headers, Json.write(patch)).reviewAndApply();
+        int status = new Change(call, "PATCH", path, headers, Json.write(patch)).reviewAndApply();
+ // A change that waits for confirmation is meant to be undone if it goes wrong.
+ if (call.has("dry-run") || call.has("confirm")) {
+ return status;
+ }
+ String revocation = Json.write(Json.object().put("kind", "api-key").put("value", Json.text(key, "sha256")));
+ try {
+ call.api().send("POST", "/v1/revocations", Map.of("Content-Type", Api.JSON), revocation);
+ } catch (CliException e) {
+ if (e.httpStatus() != 403) { // the token of a part may not revoke
+ throw new CliException("the key is deleted, but not revoked: " + e.getMessage());
+ }
+ }
+ return status;
     }
 }

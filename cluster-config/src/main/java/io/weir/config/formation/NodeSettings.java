@@ -23,6 +23,7 @@ import java.util.Set;
  * @param healthAddress a plaintext health endpoint in addition to the admin API; port 0 is ephemeral
  * @param shutdownDelay how long listeners keep accepting after SIGTERM while the node reports not ready
  * @param isolated the behaviour while no majority is reachable
+ * @param maxIsolation how long it accepts credentials while it gets no revocations
  * @param region empty if the node has none
  * @param maxLag of an event loop, above which it sheds load; 0 for never
  * @param kubernetes empty unless the controller is enabled
@@ -42,8 +43,7 @@ public record NodeSettings(
         Config pekko,
         Optional<HostPort> healthAddress,
         Duration shutdownDelay,
-        IsolationMode isolated,
-        String zone,
+        IsolationMode isolated, Duration maxIsolation, String zone,
         String region,
         Dns dns,
         OtlpSettings otlp,
@@ -82,8 +82,7 @@ public record NodeSettings(
                 pekko,
                 Optional.empty(),
                 Duration.ZERO,
-                IsolationMode.SERVE,
-                "",
+                IsolationMode.SERVE, Duration.ofHours(1), "",
                 "",
                 new Dns(List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(30)),
                 OtlpSettings.OFF,
@@ -135,9 +134,7 @@ public record NodeSettings(
                 shutdownGrace,
                 pekko,
                 healthAddress,
-                shutdownDelay,
-                isolated,
-                zone,
+                shutdownDelay, isolated, maxIsolation, zone,
                 region,
                 dns,
                 otlp,

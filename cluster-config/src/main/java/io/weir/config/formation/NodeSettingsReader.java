@@ -127,7 +127,10 @@ public final class NodeSettingsReader {
             .about(
                     "What the node does [without a majority](reference/cluster-failures.md#a-node-without-a-majority), while it gets no"
                             + " changes and no revocations.");
-    private static final Setting<HostPort> HEALTH = SETTINGS.value(
+    private static final Setting<Duration> MAX_ISOLATION = SETTINGS.value("max-isolation", DURATION)
+ .byDefault("1h")
+ .about("How long a node that gets no revocations [accepts credentials](reference/cluster-failures.md#credentials-in-a-long-cut)." + " It must be at least 30s.");
+ private static final Setting<HostPort> HEALTH = SETTINGS.value(
                     "health.address", ValueTypes.ADDRESS.expecting("host:port, e.g. 0.0.0.0:8181"))
             .about(
                     "An address that serves `/health/live` and `/health/ready` without TLS, and nothing else. It is meant for"
@@ -208,7 +211,7 @@ public final class NodeSettingsReader {
                 said.hasPath("pekko") ? said.withOnlyPath("pekko") : ConfigFactory.empty(),
                 reader.find(HEALTH),
                 reader.get(DELAY),
-                reader.get(ISOLATED),
+                reader.get(ISOLATED), reader.get(MAX_ISOLATION),
                 reader.find(ZONE).orElse(""),
                 reader.find(REGION).orElse(""),
                 dns(reader),
@@ -228,7 +231,10 @@ public final class NodeSettingsReader {
                     "is " + Units.duration(settings.maxLag())
                             + ", which is too short (expected 0, or a duration from 200ms)");
         }
-        if (settings.documentMode() == DocumentMode.ALWAYS
+        if (settings.maxIsolation().toSeconds() < 30) {
+ reader.problem(MAX_ISOLATION, "is " + Units.duration(settings.maxIsolation()) + ", which is too short (expected a duration from 30s; or weir.isolated = refuse-credentials)");
+ }
+ if (settings.documentMode() == DocumentMode.ALWAYS
                 && settings.document().isEmpty()) {
             reader.problem(DOCUMENT, "is missing (" + DOCUMENT_MODE.key() + " = always expects a file)");
         }

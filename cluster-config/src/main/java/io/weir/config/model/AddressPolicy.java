@@ -54,4 +54,17 @@ public record AddressPolicy(String name, List<String> allow, List<String> deny, 
                 ? Bundle.shown(entry)
                 : entry.substring(0, query) + "?#" + HexFormat.of().formatHex(Sha256.of(entry), 0, 3);
     }
+
+/** The files and URLs in all fields with networks, as often as they are named. */
+public static Stream<String> listsOf(GatewayConfig document) {
+        return Stream.of(
+                        document.policies().stream().flatMap(policy -> policy.networks().stream()),
+                        document.listeners().stream().flatMap(listener -> listener.trusted().stream()),
+                        document.routes().stream()
+                                .map(Route::match)
+                                .filter(Route.Match::mayHaveAddressLists)
+                                .flatMap(Route.Match::addressLists))
+                .flatMap(entries -> entries)
+                .filter(AddressPolicy::isList);
+}
 }

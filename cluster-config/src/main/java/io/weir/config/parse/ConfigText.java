@@ -42,14 +42,16 @@ public final class ConfigText {
     /** The fields that map names of headers, parameters or cookies to values. */
     private static final Set<String> LITERALS = Set.of("set", "add", "headers", "query", "cookies");
 
-    private static final Resolver RESOLVER = new Resolver();
+    private static final Set<String> EDITS = Set.of("set", "add", "remove", "rename");
+
+ private static final Resolver RESOLVER = new Resolver();
 
     private ConfigText() {}
 
     /** Whether secrets are redacted. */
     public enum Secrets {
         SHOWN,
-        /** Redacts password hashes, which allow offline guessing, and credentials in headers, queries and cookies. */
+        /** Redacts password hashes, which allow offline guessing, and the values of headers, queries and cookies, any of which may be a credential. */
         HIDDEN
     }
 
@@ -129,7 +131,7 @@ public final class ConfigText {
 
     /** The name and the condition, such as {@code X-Beta=1}. */
     public static String describe(Route.Match.FieldMatch match, Secrets secrets) {
-        boolean hide = secrets == Secrets.HIDDEN && suggestsCredential(match.name());
+        boolean hide = secrets == Secrets.HIDDEN;
         return match.name()
                 + match.condition().map(text -> hide ? "=" + HIDDEN : text).orElse("");
     }
@@ -152,16 +154,20 @@ public final class ConfigText {
         SyntaxNode.Entry at = mapping.entries().get(LITERALS.contains(field) ? "name" : "at");
         Map<String, SyntaxNode.Entry> entries = new LinkedHashMap<>(mapping.entries());
         entries.replaceAll((name, entry) -> {
-            boolean secret = at != null && (name.equals("value") || name.equals("regex"))
-                    ? suggestsCredential(SyntaxNodes.text(at.value()))
-                    : LITERALS.contains(field) && suggestsCredential(name) && !isReference(entry.value());
+            boolean secret = at != null ? name.equals("value") || name.equals("regex") : LITERALS.contains(field) && isLiteral(name, entry.value());
             return new SyntaxNode.Entry(
                     entry.keyAt(), secret ? hidden(entry.value()) : withoutCredentials(name, entry.value()));
         });
         return new SyntaxNode.Mapping(mapping.at(), entries);
     }
 
-    /** Whether it is {@code { from: "env:KEY" }}, which names a secret and does not contain it. */
+    /** The edits of a rewrite have {@code set} and {@code add} below {@code headers}, and list the names that they remove. */
+ private static boolean isLiteral(String name, SyntaxNode value) {
+ boolean isEdit = EDITS.contains(name) && !(value instanceof SyntaxNode.Scalar);
+ return !isEdit && !isReference(value);
+ }
+
+ /** Whether it is {@code { from: "env:KEY" }}, which names a secret and does not contain it. */
     private static boolean isReference(SyntaxNode value) {
         Map<String, SyntaxNode> fields = SyntaxNodes.fields(value);
         SyntaxNode from = fields.get("from");

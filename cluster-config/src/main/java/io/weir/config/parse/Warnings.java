@@ -267,7 +267,7 @@ public final class Warnings {
                                     "",
                                     owner + ": the value of " + name
                                             + " is sent literally; for a secret, write { from: \"env:NAME\", prefix: \"Bearer \" } under set"));
-                } else if (value.equals(ConfigText.HIDDEN) && ConfigText.suggestsCredential(name)) {
+                } else if (value.equals(ConfigText.HIDDEN)) {
                     found.add(new Warning(
                             "", owner + ": " + name + " is \"hidden\", as in a viewer's copy of the configuration"));
                 }

@@ -67,7 +67,7 @@ class AmbiguityWarningsTest {
     void warnsOfCredentialsThatAreOnlyPlaceholders() {
         assertThat(
                         warnings(
-                                "routes: [{ name: r, policies: [h], respond: { status: 200 } }]\npolicies: [{ name: h, headers: { request: { set: { Authorization: 'Bearer env:T' }, add: { X-Key: hidden, X-Mode: hidden } } } }]"))
+                                "routes: [{ name: r, policies: [h], respond: { status: 200 } }]\npolicies: [{ name: h, headers: { request: { set: { Authorization: 'Bearer env:T' }, add: { X-Key: hidden, X-Mode: plain } } } }]"))
                 .satisfiesExactly(
                         first -> assertThat(first).contains("Authorization is sent literally", "{ from: "),
                         second -> assertThat(second).contains("X-Key", "viewer's copy"));

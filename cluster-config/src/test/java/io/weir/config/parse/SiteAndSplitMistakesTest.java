@@ -49,12 +49,12 @@ class SiteAndSplitMistakesTest {
                 weir: 1
                 routes:
                   - name: r
-                    match: { not: { headers: [{ name: X-Token, value: s3cret, any: true }, { name: X-Beta, value: shown }] } }
+                    match: { not: { headers: [{ name: X-Token, value: s3cret, any: true }, { name: X-Beta, value: s3cret }] } }
                     to: [{ upstream: u, request-headers: { set: { Authorization: s3cret } } }]
                 """;
 
         assertThat(ConfigText.json(text, ConfigText.Secrets.HIDDEN))
-                .contains("shown")
+                .contains("X-Beta")
                 .doesNotContain("s3cret");
     }
 }

@@ -159,15 +159,14 @@ final class ControlWiring {
         node.provide(ConfigControl.class, config);
         node.provide(ConfigService.class, config);
         EdgeRoster.announce(system, () -> config.live().revision());
-        config.watchStartFile(settings, node.get(StartFiles.class));
+        Runnable followFile = config.watchStartFile(settings, node.get(StartFiles.class));
         membership
                 .life()
                 .watch(new PauseDetector(
                         snapshots.freshness(),
                         revocations.index().freshness(),
                         revocations.freshness(),
-                        refusesAlone,
-                        new ClusterResync(config),
+                        refusesAlone, snapshots.isolation(), new ClusterResync(config),
                         node.clock()));
         node.provide(
                 ExplainService.class,
@@ -182,11 +181,11 @@ final class ControlWiring {
                 node.get(AdminIssuer.class),
                 node.get(ClusterAudit.class),
                 node.get(Limiter.Limiters.class),
-                revocations.freshness(),
-                node::isReady,
+                revocations.freshness(), snapshots.isolation(), node::isReady,
                 process.telemetry()::metricsText,
                 AdminParts.of(node.services())));
-        process.telemetry().watchAdmin(admin::wrongCredentials);
+        followFile.run();
+ process.telemetry().watchAdmin(admin::wrongCredentials);
     }
 
     private NodeInfo facts(NodeSettings settings, DataPlane dataPlane) {

@@ -36,6 +36,7 @@ final class GatewayStager implements Stager {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayStager.class);
 
     private static final int POLLS_PER_RETRY = 10;
+ private static final String SECRET = "secret:";
 
     private final NodeCertificates certificates;
     private final InstantSource clock;
@@ -115,7 +116,7 @@ final class GatewayStager implements Stager {
 
     /** The next {@link #reloadFiles} uses the new value. Never blocks. */
     void onSecretChanged(String name) {
-        changedSecrets.add(Path.of("secret:" + name));
+        changedSecrets.add(Path.of(SECRET + name));
     }
 
     /** Compiles the live revision again if one of its files or a secret has changed. Blocks. Returns whether there are files to watch. */
@@ -140,20 +141,17 @@ final class GatewayStager implements Stager {
         List<Path> due =
                 Stream.concat(unused.stream(), changed.stream()).distinct().toList();
         Snapshot live = snapshots.current();
-        try {
-            // The new contents may name further files.
-            snapshots.replace(
-                    files.recording(() -> compiler.compile(live.revision(), live.documentHash(), live.document())));
-            LOG.info("files of revision {} were read again: {}", live.revision(), due);
-            unused = List.of();
-        } catch (RuntimeException e) {
-            unused = due;
-            if (!changed.isEmpty()) {
-                LOG.warn(
-                        "changed files {} cannot be used, and the previous contents stay in use: {}",
-                        changed,
-                        e.getMessage());
-            }
+        // The new contents may name further files.
+        WatchedFiles.Partial<Snapshot> read = files.recordingEach(
+                () -> compiler.compile(live.revision(), live.documentHash(), live.document()),
+                due.stream().anyMatch(path -> path.toString().startsWith(SECRET)));
+        unused = read.result().isPresent() ? read.rejected() : due;
+        read.result().ifPresent(snapshot -> {
+            snapshots.replace(snapshot);
+            LOG.info("files of revision {} were read again: {}", live.revision(), due.stream().filter(path -> !unused.contains(path)).toList());
+        });
+        if (!changed.isEmpty() && !unused.isEmpty()) {
+            LOG.warn("changed files {} cannot be used, and the previous contents stay in use: {}", unused, read.reason());
         }
     }
 

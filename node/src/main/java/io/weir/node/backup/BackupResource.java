@@ -1,5 +1,6 @@
 package io.weir.node.backup;
 
+import io.weir.node.admin.AcceptedNames;
 import io.weir.cli.BackupFile;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
@@ -114,7 +115,7 @@ public final class BackupResource implements AdminExtension {
     }
 
     private CompletionStage<HttpResponse> restoreRows(AdminRequest call) {
-        call.allowQuery("dry-run");
+        call.allowQuery("dry-run", "accept");
         boolean dryRun = call.flag("dry-run");
         requireAvailable();
         if (dryRun) {
@@ -133,7 +134,7 @@ public final class BackupResource implements AdminExtension {
                                     CompletableFuture.completedFuture(RestoreReport.Rows.NONE);
                             for (TablePage page : pages) {
                                 all = all.thenCompose(
-                                        sum -> backups.restore(page, dryRun).thenApply(sum::plus));
+                                        sum -> backups.restore(page, AcceptedNames.of(call), dryRun).thenApply(sum::plus));
                             }
                             return all;
                         },
@@ -142,12 +143,12 @@ public final class BackupResource implements AdminExtension {
     }
 
     private CompletionStage<HttpResponse> restore(AdminRequest call) {
-        call.allowQuery("dry-run", "plan");
+        call.allowQuery("dry-run", "plan", "accept");
         boolean dryRun = call.flag("dry-run");
         requireAvailable();
         return body(call)
                 .thenApplyAsync(BackupResource::parse, blocking)
-                .thenCompose(backup -> backups.restore(backup, call.caller(), dryRun, call.query("plan"))
+                .thenCompose(backup -> backups.restore(backup, call.caller(), AcceptedNames.of(call), dryRun, call.query("plan"))
                         .thenCompose(report -> usage.restoreCrashes(dryRun ? List.of() : backup.crashes())
                                 .thenApply(done -> report)))
                 .thenApply(report -> {

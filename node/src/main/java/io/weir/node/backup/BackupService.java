@@ -1,5 +1,6 @@
 package io.weir.node.backup;
 
+import io.weir.node.admin.AcceptedNames;
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.node.secrets.Sealer;
 import io.weir.protocol.admin.RestoreReport;
@@ -17,14 +18,14 @@ public interface BackupService {
     /** The text of the cluster secret, unless the operator has provided it and so has a copy. */
     Optional<String> generatedSecret();
 
-    CompletionStage<RestoreReport.Rows> restore(TablePage page, boolean dryRun);
+    CompletionStage<RestoreReport.Rows> restore(TablePage page, AcceptedNames accepted, boolean dryRun);
 
     /** A restore goes on, so no scheduled backup may begin for a while. */
     void pauseSchedules();
 
     /** @param approved the plan of a dry run, which must still hold */
     CompletionStage<RestoreReport> restore(
-            Backup backup, AdminCaller caller, boolean dryRun, Optional<String> approved);
+            Backup backup, AdminCaller caller, AcceptedNames accepted, boolean dryRun, Optional<String> approved);
 
     /** What belongs in a backup, at one index of the log. */
     interface State extends AutoCloseable {

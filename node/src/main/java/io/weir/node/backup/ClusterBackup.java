@@ -1,5 +1,9 @@
 package io.weir.node.backup;
 
+import io.weir.node.configuration.NewestLists;
+import io.weir.node.configuration.Consents;
+import io.weir.config.change.Consent;
+import io.weir.node.admin.AcceptedNames;
 import io.weir.config.change.ChangeEffects;
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
@@ -106,11 +110,11 @@ public final class ClusterBackup implements BackupService {
     }
 
     @Override
-    public CompletionStage<RestoreReport.Rows> restore(TablePage page, boolean dryRun) {
+    public CompletionStage<RestoreReport.Rows> restore(TablePage page, AcceptedNames accepted, boolean dryRun) {
         if (!dryRun) {
             pauseSchedules();
         }
-        return tables.restore(page, dryRun);
+        return tables.restore(page, () -> stored.withdrawnRows(accepted::has), dryRun);
     }
 
     @Override
@@ -123,11 +127,11 @@ public final class ClusterBackup implements BackupService {
 
     @Override
     public CompletionStage<RestoreReport> restore(
-            Backup backup, AdminCaller caller, boolean dryRun, Optional<String> approved) {
+            Backup backup, AdminCaller caller, AcceptedNames accepted, boolean dryRun, Optional<String> approved) {
         return readAll()
                 .thenCombineAsync(
                         log.tableNames(),
-                        (live, names) -> new Restore(live, backup, caller, dryRun).emptying(names, backup),
+                        (live, names) -> new Restore(live, backup, caller, accepted, dryRun).emptying(names, backup),
                         blocking)
                 .thenCompose(restore -> restore.run(approved));
     }
@@ -136,7 +140,9 @@ public final class ClusterBackup implements BackupService {
         private final Live base = config.newest();
         private final boolean dryRun;
         private final ConfigService.Origin origin;
-        private final RestorePlan plan;
+        private final AcceptedNames names;
+ private final List<Consent> consents = new ArrayList<>();
+ private final RestorePlan plan;
         private final String digest;
         /** Empty if the backup has no configuration. */
         private final Optional<Configuration> next;
@@ -147,11 +153,12 @@ public final class ClusterBackup implements BackupService {
         private ChangeEffects effects = ChangeEffects.NONE;
 
         /** Changes nothing. Blocks. */
-        Restore(Map<String, Map<String, String>> live, Backup backup, AdminCaller caller, boolean dryRun) {
-            this.dryRun = dryRun;
+        Restore(Map<String, Map<String, String>> live, Backup backup, AdminCaller caller, AcceptedNames accepted, boolean dryRun) {
+ this.dryRun = dryRun;
+ this.names = accepted;
             origin = ConfigService.Origin.ofRollback(
                     caller.name(), "restored revision " + backup.revision() + " from " + backup, false);
-            RestorePlan.Target target = new RestorePlan.Target(sealer, caller.name());
+            RestorePlan.Target target = new RestorePlan.Target(sealer, caller.name(), accepted);
             String text;
             try {
                 plan = new RestorePlan(live, backup.sets(), backup.secret(), target);
@@ -169,6 +176,7 @@ public final class ClusterBackup implements BackupService {
             undone.addAll(plan.undoneAccess);
             next.ifPresent(wanted -> compare(wanted.document(), backup));
             undone.addAll(plan.undoneOther);
+ undone.addAll(plan.withheld);
         }
 
         /** No page of the backup would set back the quotas of a period that it does not have. */
@@ -189,9 +197,8 @@ public final class ClusterBackup implements BackupService {
         private Configuration configuration(String saved) {
             Parts live = base.configuration().parts();
             Parts earlier = Parts.of(saved);
-            String text = (config.hasController() ? earlier.withControllersPartOf(live) : earlier)
-                    .restoredOver(live)
-                    .stored();
+            Parts restored = (config.hasController() ? earlier.withControllersPartOf(live) : earlier).restoredOver(live);
+ String text = new NewestLists(base.configuration(), restored, config.bundles()).kept().stored();
             return new Configuration(text, config.read(text, Parts.MAIN).orThrow());
         }
 
@@ -214,6 +221,8 @@ public final class ClusterBackup implements BackupService {
                         base.document(), wanted, revoked, log.clock().instant());
                 access.compareWith(wanted);
                 undone.addAll(access.actions());
+ // What this cluster has never had was not withdrawn here.
+ consents.addAll(Consents.withHistory(new RestoredAccess(base.document(), wanted, revoked, log.clock().instant()).ofCallers(), config).consents());
             }
             PlanChanges.warnings(base.document(), wanted).forEach(warning -> undone.add("change plans: " + warning));
             ConfigDiff.removedKeys(base.document(), wanted)
@@ -222,7 +231,10 @@ public final class ClusterBackup implements BackupService {
 
         private Predicate<String> revoked(Backup backup, Kind kind) {
             Map<String, String> saved = backup.sets().getOrDefault(RestorePlan.REVOCATIONS, Map.of());
-            return value -> saved.containsKey(revocations.idOf(kind, value));
+            return value -> {
+ String id = revocations.idOf(kind, value);
+ return saved.containsKey(id) || revocations.find(id).isPresent();
+ };
         }
 
         CompletionStage<RestoreReport> run(Optional<String> approved) {
@@ -236,7 +248,8 @@ public final class ClusterBackup implements BackupService {
             if (dryRun) {
                 return propose().thenApply(outcome -> report(accepted(outcome), List.of()));
             }
-            List<Change> first = new ArrayList<>(plan.beforeRevision);
+            names.require(consents);
+ List<Change> first = new ArrayList<>(plan.beforeRevision);
             if (next.filter(wanted -> !wanted.document().backups().isEmpty()).isPresent()) {
                 first.add(ScheduledBackups.pause(log.clock().instant()));
             }
@@ -247,18 +260,11 @@ public final class ClusterBackup implements BackupService {
                             : write(removalOf(plan.beforeRevision)).thenApply(done -> outcome))
                     .thenApply(this::accepted)
                     .thenCompose(accepted -> write(
-                                    new Command(List.of(), plan.afterRevision, drops).plus(ofEndingRevocations()))
+                                    new Command(List.of(), plan.afterRevision, drops))
                             // An empty command only collects the confirmations.
                             .thenCompose(done -> log.writeAndReport(Command.of(List.of())))
                             .thenApply(ReplicationResult::missing)
                             .thenApply(missing -> report(accepted, missing)));
-        }
-
-        private List<Rows> ofEndingRevocations() {
-            return plan.afterRevision.stream()
-                    .filter(change -> change.set().equals(RestorePlan.REVOCATIONS))
-                    .flatMap(change -> revocations.rowsWith(change).stream())
-                    .toList();
         }
 
         /** Nodes that have just started are slow. The repetition of a change that has become live is accepted. */
@@ -303,12 +309,7 @@ public final class ClusterBackup implements BackupService {
                     digest,
                     plan.warnings,
                     List.copyOf(all),
-                    Stream.concat(
-                                    effects.newAccess().stream(),
-                                    plan.unrevoked.stream()
-                                            .map(what -> AccessReport.Gain.ofAllRoutes(what, "its revocation ends")))
-                            .toList(),
-                    effects.lostCounts());
+                    effects.newAccess(), effects.lostCounts(), names.missing(consents));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.weir.node.backup;
 
+import io.weir.node.admin.AcceptedNames;
 import io.weir.node.admin.AdminTokens;
 import io.weir.node.auth.revocation.ClusterRevocations;
 import io.weir.node.bundle.ContentIndex;
@@ -52,8 +53,8 @@ final class RestorePlan {
     /** The start of the ids of the vault's records that have the key with which nodes are admitted. */
     private static final String AUTHORITY = "cluster-authority/";
 
-    /** Only missing entries are added: renewed certificates, issued cookies, current alerts and what has happened since stay. */
-    private static final Set<String> ONLY_ADDED = Set.of(VAULT, "alerts", "audit", "cookie-keys", "error-notes");
+    /** Only missing entries are added: revocations, bans, renewed certificates, issued cookies, current alerts and what has happened since stay. */
+    private static final Set<String> ONLY_ADDED = Set.of(VAULT, REVOCATIONS, "bans", "alerts", "audit", "cookie-keys", "error-notes");
 
     /** Additions that the configuration needs: its certificates, and the revocations of its keys. */
     final List<Change> beforeRevision = new ArrayList<>();
@@ -62,8 +63,8 @@ final class RestorePlan {
     /** What is undone of revocations and admin tokens. */
     final List<String> undoneAccess = new ArrayList<>();
 
-    /** The credentials that a revocation no longer ends. */
-    final List<String> unrevoked = new ArrayList<>();
+    /** Access that stays withdrawn, although the backup has it. */
+ final List<String> withheld = new ArrayList<>();
 
     final List<String> undoneOther = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
@@ -71,8 +72,11 @@ final class RestorePlan {
     private final Sealer savedSecret;
     private final Target target;
 
-    /** @param caller keeps its admin token */
-    record Target(Sealer sealer, String caller) {}
+    /**
+ * @param caller keeps its admin token
+ * @param accepted has the revoked admin tokens that become valid again
+ */
+    record Target(Sealer sealer, String caller, AcceptedNames accepted) {}
 
     /** @param savedSecret the cluster secret in the backup; unavailable if it has none */
     RestorePlan(
@@ -116,7 +120,7 @@ final class RestorePlan {
             }
             switch (set) {
                 case VAULT -> planRecord(change);
-                case REVOCATIONS -> planRevocation(change, before);
+                case REVOCATIONS -> planRevocation(change);
                 case TOKENS -> planToken(change, before);
                 default -> {
                     afterRevision.add(change);
@@ -146,26 +150,23 @@ final class RestorePlan {
         }
     }
 
-    private void planRevocation(Change change, String before) {
-        if (before.isEmpty()) {
-            beforeRevision.add(change);
-            undoneAccess.add("revoke " + ClusterRevocations.describe(change.id(), change.text()));
-        } else {
-            afterRevision.add(change);
-            unrevoked.add(ClusterRevocations.describe(change.id(), before));
-            undoneAccess.add((change.text().isEmpty() ? "delete" : "return to an earlier version of")
-                    + " the revocation of " + ClusterRevocations.describe(change.id(), before));
-        }
+    private void planRevocation(Change change) {
+        beforeRevision.add(change);
+        undoneAccess.add("revoke " + ClusterRevocations.describe(change.id(), change.text()));
     }
 
     /** The set also has the times of last use, which are not listed. */
     private void planToken(Change change, String before) {
-        Optional<String> deleted = ClusterTokens.nameOf(before);
+        Optional<String> returning = ClusterTokens.nameOf(change.text());
+ if (before.equals(ClusterTokens.REVOKED) && returning.filter(target.accepted::has).isEmpty()) {
+ returning.ifPresent(name -> withheld.add("leave the admin token " + name + " revoked"));
+ return;
+ }
+ Optional<String> deleted = ClusterTokens.nameOf(before);
         if (deleted.filter(target.caller::equals).isEmpty()) {
             afterRevision.add(change);
             deleted.ifPresent(name -> undoneAccess.add("delete the admin token " + name));
-            ClusterTokens.nameOf(change.text())
-                    .ifPresent(name -> undoneAccess.add("make the admin token " + name + " valid again"));
+            returning.ifPresent(name -> undoneAccess.add("make the admin token " + name + " valid again"));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.weir.node.backup;
 
+import io.weir.node.consumers.WithdrawnRows;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.admin.AdminException;
 import io.weir.node.audit.AuditRows;
@@ -34,7 +35,7 @@ final class TableBackup {
     }
 
     /** Writes only differences. Usage keeps the higher counts, and events and the state of policies lose nothing. */
-    CompletionStage<RestoreReport.Rows> restore(TablePage page, boolean dryRun) {
+    CompletionStage<RestoreReport.Rows> restore(TablePage page, Supplier<WithdrawnRows> withdrawn, boolean dryRun) {
         if (Table.expiry(page.table()) < log.clock().instant().getEpochSecond()) {
             return CompletableFuture.completedFuture(RestoreReport.Rows.NONE);
         }
@@ -49,7 +50,7 @@ final class TableBackup {
             return (dryRun ? CompletableFuture.completedFuture(null) : add(page.table(), Row.unpack(page.packed())))
                     .thenApply(done -> RestoreReport.Rows.NONE);
         }
-        return replace(page, page.from(), dryRun, RestoreReport.Rows.NONE);
+        return replace(page, page.from(), withdrawn, dryRun, RestoreReport.Rows.NONE);
     }
 
     private CompletionStage<?> add(String table, List<Row> rows) {
@@ -76,19 +77,19 @@ final class TableBackup {
     }
 
     private CompletionStage<RestoreReport.Rows> replace(
-            TablePage page, byte[] from, boolean dryRun, RestoreReport.Rows before) {
+            TablePage page, byte[] from, Supplier<WithdrawnRows> withdrawn, boolean dryRun, RestoreReport.Rows before) {
         return log.scan(page.table(), from, TablePage.size(page.table()))
                 .thenComposeAsync(
-                        live -> replace(page, TablePage.of(page.table(), from, live), dryRun, before), blocking);
+                        live -> replace(page, TablePage.of(page.table(), from, live), withdrawn, dryRun, before), blocking);
     }
 
     /** The table may have many more rows in the range than the backup. */
     private CompletionStage<RestoreReport.Rows> replace(
-            TablePage page, TablePage live, boolean dryRun, RestoreReport.Rows before) {
+            TablePage page, TablePage live, Supplier<WithdrawnRows> withdrawn, boolean dryRun, RestoreReport.Rows before) {
         boolean more = live.until().length > 0 && page.isBeforeEnd(live.until());
         byte[] end = more ? live.until() : page.until();
         TablePage.Difference difference = page.within(live.from(), end)
-                .compare(Row.unpack(live.within(live.from(), end).packed()));
+                .compare(Row.unpack(live.within(live.from(), end).packed()), withdrawn.get());
         RestoreReport.Rows sum = before.plus(difference.effects());
         CompletionStage<?> written = dryRun || difference.puts().isEmpty()
                 ? CompletableFuture.completedFuture(null)
@@ -98,7 +99,7 @@ final class TableBackup {
                                 List.of(Rows.of(page.table(), Rows.Op.PUT, difference.puts())))
                         .plus(alongWith(page.table(), difference.puts())));
         return written.thenCompose(
-                done -> more ? replace(page, end, dryRun, sum) : CompletableFuture.completedFuture(sum));
+                done -> more ? replace(page, end, withdrawn, dryRun, sum) : CompletableFuture.completedFuture(sum));
     }
 
     private List<Rows> alongWith(String table, List<Row> replaced) {

@@ -1,5 +1,7 @@
 package io.weir.node.backup;
 
+import io.weir.config.parse.ConsumerJson;
+import io.weir.node.consumers.WithdrawnRows;
 import io.weir.node.audit.AuditRows;
 import io.weir.node.consumers.PortalRows;
 import io.weir.node.consumers.StoredConsumers;
@@ -86,7 +88,7 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
     record Difference(List<Row> puts, RestoreReport.Rows effects) {}
 
     /** @param live the rows that the table has now in the range of this page */
-    Difference compare(List<Row> live) {
+    Difference compare(List<Row> live, WithdrawnRows withdrawn) {
         NavigableMap<byte[], byte[]> now = new TreeMap<>(Arrays::compareUnsigned);
         live.forEach(row -> now.put(row.key(), row.value()));
         NavigableMap<byte[], byte[]> wanted = new TreeMap<>(Arrays::compareUnsigned);
@@ -96,10 +98,18 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
         RestoreReport.Rows effects = RestoreReport.Rows.NONE;
         for (Map.Entry<byte[], byte[]> row : wanted.entrySet()) {
             byte[] before = now.getOrDefault(row.getKey(), Row.NONE);
-            if (!Arrays.equals(before, row.getValue())) {
-                puts.add(new Row(row.getKey(), row.getValue()));
-                effects = effects.plus(effect(row.getKey(), before, row.getValue()));
-            }
+            if (Arrays.equals(before, row.getValue())) {
+ continue;
+ }
+ byte[] after = table.equals(StoredConsumers.TABLE) ? withdrawn.restored(row.getKey(), before, row.getValue()) : row.getValue();
+ if (!Arrays.equals(after, row.getValue()) && StoredConsumers.isConsumer(row.getKey())) {
+ List<String> name = List.of(ConsumerJson.read(after).name());
+ effects = effects.plus(new RestoreReport.Rows(0, 0, 0, 0, 0, 0, 0, List.of(), 1, name));
+ }
+ if (!Arrays.equals(before, after)) {
+ puts.add(new Row(row.getKey(), after));
+ effects = effects.plus(effect(row.getKey(), before, after));
+ }
         }
         return new Difference(puts, effects);
     }
@@ -108,7 +118,7 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
         if (QuotaRows.isTable(table)) {
             long excess = Row.count(before) - Row.count(after);
             return new RestoreReport.Rows(
-                    0, 0, 0, excess > 0 ? 1 : 0, Math.max(0, excess), excess < 0 ? 1 : 0, 0, List.of());
+                    0, 0, 0, excess > 0 ? 1 : 0, Math.max(0, excess), excess < 0 ? 1 : 0, 0, List.of(), 0, List.of());
         }
         if (!table.equals(StoredConsumers.TABLE)) {
             return RestoreReport.Rows.NONE;
@@ -117,14 +127,14 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
             // An earlier team can have members, owners and invitations that were removed since.
             return PortalRows.ownerOfTeam(key)
                     .filter(any -> before.length > 0)
-                    .map(name -> new RestoreReport.Rows(0, 0, 0, 0, 0, 0, 1, List.of(name + " (its team)")))
+                    .map(name -> new RestoreReport.Rows(0, 0, 0, 0, 0, 0, 1, List.of(name + " (its team)"), 0, List.of()))
                     .orElse(RestoreReport.Rows.NONE);
         }
         int added = before.length == 0 ? 1 : 0;
         int deleted = after.length == 0 ? 1 : 0;
         List<String> regaining =
                 StoredConsumers.gainingAccess(before, after).stream().toList();
-        return new RestoreReport.Rows(added, 1 - added - deleted, deleted, 0, 0, 0, regaining.size(), regaining);
+        return new RestoreReport.Rows(added, 1 - added - deleted, deleted, 0, 0, 0, regaining.size(), regaining, 0, List.of());
     }
 
     /** The part of this page from one key up to another. */

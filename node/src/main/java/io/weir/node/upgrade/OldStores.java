@@ -1,5 +1,6 @@
 package io.weir.node.upgrade;
 
+import io.weir.node.isolation.IsolationModule;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.Members;
@@ -40,8 +41,7 @@ public final class OldStores {
     private static final String FOLDER = "durable";
     private static final String DATABASE = FOLDER + "/data.mdb";
     private static final String OUTDATED = "durable-outdated";
-    private static final String LAST_CONTACT = "last-contact";
-
+    
     /** A copy of {@link DurableDataAge#mergedMarker} beside the data that it describes. It outlasts the loss of the log's folder. */
     private static final String MERGED_COPY = FOLDER + "/merged";
 
@@ -69,7 +69,7 @@ public final class OldStores {
         if (!hasData(dataDir)) {
             return new DurableDataAge(now, Optional.empty());
         }
-        Path contact = dataDir.resolve(LAST_CONTACT);
+        Path contact = dataDir.resolve(IsolationModule.LAST_CONTACT);
         Path dated = Files.exists(contact) ? contact : dataDir.resolve(DATABASE);
         return new DurableDataAge(
                 now, Optional.of(Files.getLastModifiedTime(dated).toInstant()));
@@ -149,12 +149,12 @@ public final class OldStores {
         if (hasData(dataDir)) {
             Runnable record = () -> {
                 if (Members.of(system).isCore() && view.up() && !view.isolated()) {
-                    recordContact(dataDir, NodeScope.clock(system).instant());
+                    IsolationModule.recordContact(dataDir, NodeScope.clock(system).instant());
                 }
             };
             Periodic.start(
                     system,
-                    LAST_CONTACT,
+                    IsolationModule.LAST_CONTACT,
                     Duration.ZERO,
                     CONTACT_INTERVAL,
                     record,
@@ -162,16 +162,4 @@ public final class OldStores {
         }
     }
 
-    /** Records that the node is in a cluster and its data is in sync. */
-    static void recordContact(Path dataDir, Instant now) {
-        Path contact = dataDir.resolve(LAST_CONTACT);
-        try {
-            if (Files.notExists(contact)) {
-                Files.createFile(contact, PrivateFiles.attributes(contact));
-            }
-            Files.setLastModifiedTime(contact, FileTime.from(now));
-        } catch (IOException e) {
-            LOG.warn("{} cannot be written: {}", contact, e.getMessage());
-        }
-    }
 }

@@ -119,7 +119,7 @@ class CliEndToEndTest {
     @Test
     @Order(1)
     void addsAConsumer() {
-        key = weir("key new zoë").strip();
+        key = weir("key new zoë --part main").strip();
         String second = weir("key new zoë --name next --scope read --expires 30d --group gold")
                 .strip();
         assertThat(statuses("/private", key)).containsOnly(200);
@@ -459,7 +459,7 @@ class CliEndToEndTest {
 
     @Test
     void rotatesAKeyAndBillsItsConsumer() throws IOException {
-        String old = weir("key new rotating --name old").strip();
+        String old = weir("key new rotating --name old --part main").strip();
         String next = weir("key new rotating --name next").strip();
         assertThat(statuses("/private", old)).containsOnly(200);
         assertThat(weir("key list rotating"))
@@ -630,10 +630,10 @@ class CliEndToEndTest {
         assertThat(statuses("/t", "")).containsOnly(201);
 
         weir("apply team.yaml --confirm 5m");
-        weir("key new other");
+        weir("key new other --part others");
         weir("confirm");
         assertThat(run(2, "rollback").err).contains("came between");
-        weir("key new other");
+        weir("key new other --part others");
         assertThat(run(2, "rollback").err).contains("--yes to delete API keys");
         String withKey = json("get revisions").at("/0/id").asText();
         assertThat(run(0, "rollback --yes").err).contains("weir revoke api-key");

@@ -37,4 +37,22 @@ class FileCommandsTest {
                 .toArray(String[]::new);
         assertThat(new CommandLine(Main.class).execute(words) == 0).isEqualTo(succeeds);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            policies: [{name: a, address: {deny: ["bundle:files/x"]}}]  | 10.0.0.1 | true
+            policies: [{name: a, address: {deny: ["bundle:files/x"]}}]  | oops     | false
+            policies: [{name: a, address: {allow: ["file:files/x"]}}]   | oops     | false
+            policies: [{name: a, address: {allow: ["file:files/x"]}}]   | ''       | true
+            policies: [{name: a, address: {deny: ["file:files/x"]}}]    | ''       | false
+            policies: [{name: a, address: {deny: ["file:on-nodes"]}}]   | ''       | true
+            certificates: [{name: a, chain: "bundle:files/x", key: "secret:key"}] | oops | false
+            certificates: [{name: a, chain: "file:on-nodes", key: "secret:key"}]  | oops | true
+            upstreams: [{name: a, endpoints: ["a:1"], tls: {trust: "file:files/x"}}] | oops | false
+            """)
+    void checkReadsListsAndCertificates(String section, String content, boolean valid) throws IOException {
+        Files.writeString(folder.resolve("weir.yaml"), "weir: 1\n" + section + "\n");
+        Files.writeString(Files.createDirectory(folder.resolve("files")).resolve("x"), content);
+        assertThat(new CommandLine(Main.class).execute("check", folder.toString())).isEqualTo(valid ? 0 : 1);
+    }
 }

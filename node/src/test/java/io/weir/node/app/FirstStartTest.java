@@ -113,6 +113,31 @@ class FirstStartTest {
         }
     }
 
+    @Test
+    void anOldFileReplacesNothingThatAnotherSourceHasApplied() throws IOException {
+        Path file = Files.writeString(folder.resolve("weir.yaml"), main("file"));
+        Files.writeString(Files.createDirectory(folder.resolve("conf")).resolve("weir.yaml"), main("git"));
+        try (EmbeddedNode node = start(file.toString())) {
+            awaitSettled("file");
+            assertThat(cli("apply conf")).contains("Revision 2 is live.");
+            assertThat(cli("reload --yes")).contains("comes from the source folder", "--take-over");
+            assertThat(node.terminate()).isZero();
+        }
+        Files.writeString(file, main("edited"));
+        try (EmbeddedNode node = start(file.toString())) {
+            awaitBody("/", "git");
+            Await.until(node::output, () -> cli("status").contains("comes from the source folder"));
+            assertThat(body("/")).isEqualTo("git");
+            assertThat(cli("reload --yes --take-over")).contains("Revision 3 is live.");
+
+            Files.writeString(file, main("mistake"));
+            assertThat(cli("reload")).contains("Revision 4 is live.");
+            assertThat(cli("rollback --yes")).contains("Revision 5 is live.");
+            Files.writeString(file, main("mended"));
+            assertThat(cli("reload")).as("a rollback is no other source").contains("Revision 6 is live.");
+        }
+    }
+
     /** Runs the unit's {@code ExecReload}, which has to find the node by its settings. */
     private String reloadService() throws IOException {
         Files.writeString(folder.resolve("node.conf"), "weir { node.data-dir = \"" + folder.resolve("data") + "\" }\n");
@@ -142,7 +167,8 @@ class FirstStartTest {
             assertThat(body("/")).isEqualTo("real");
             assertThat(node.output()).doesNotContain("weir reload");
 
-            assertThat(cli("reload --yes")).contains("Revision 3 is live.");
+            assertThat(cli("reload --yes")).contains("was changed in another way", "--take-over");
+ assertThat(cli("reload --yes --take-over")).contains("Revision 3 is live.");
             assertThat(body("/")).isEqualTo("sample");
             assertThat(cli("history")).contains("reload of " + file + " on ");
 
@@ -168,7 +194,7 @@ class FirstStartTest {
             awaitSettled("real");
             assertThat(reloadService()).contains(file + " may be an old copy");
             assertThat(cli("reload --yes")).contains(file + " may be an old copy");
-            assertThat(cli("key new acme")).contains("revision 2").doesNotContain("warning: the file");
+            assertThat(cli("key new acme --part main")).contains("revision 2");
             assertThat(body("/")).isEqualTo("real");
             assertThat(node.output() + cli("status")).doesNotContain("weir reload", "--take-over");
 
@@ -211,16 +237,18 @@ class FirstStartTest {
     }
 
     @Test
-    void aNewKeyHasAWarningIfTheFileWouldDeleteIt() throws IOException {
+    void anEditOfTheFileDeletesNoNewKey() throws IOException {
         Path file = Files.writeString(folder.resolve("weir.yaml"), main("first"));
         try (EmbeddedNode node = start(file.toString(), "--watch")) {
             awaitSettled("first");
-            assertThat(cli("key new acme")).contains("warning: the file " + file + " on ", "--stored");
-            assertThat(cli("key new lasting --stored")).doesNotContain("warning: the file");
-
+            assertThat(cli("key new lasting")).contains("Created the stored consumer");
             Files.move(Files.writeString(folder.resolve("next"), main("second")), file, StandardCopyOption.ATOMIC_MOVE);
-            Await.until(node::output, () -> node.output().contains("which has deleted consumers/acme"));
-            assertThat(cli("get consumers")).contains("lasting");
+            awaitSettled("second");
+            assertThat(cli("key new acme --part main")).contains("revision 3");
+            Files.move(Files.writeString(folder.resolve("next"), main("third")), file, StandardCopyOption.ATOMIC_MOVE);
+            Await.until(node::output, () -> node.output().contains("was changed in another way"));
+            assertThat(body("/")).isEqualTo("second");
+            assertThat(cli("get consumers")).contains("lasting", "acme");
         }
     }
 
@@ -244,7 +272,7 @@ class FirstStartTest {
                     () -> cli("rollback --dry-run").contains("route blog: added"));
             assertThat(cli("rollback --yes")).contains("Revision 5 is live.");
             assertThat(body("/blog")).isEqualTo("blog");
-            assertThat(cli("reload --yes")).contains("route blog: removed");
+            assertThat(cli("reload --yes --take-over")).contains("route blog: removed");
             assertThat(cli("reload")).contains("No changes.");
             assertThat(node.terminate()).isZero();
         }

@@ -208,8 +208,8 @@ class BackupEndToEndTest {
     private void fill(EmbeddedCluster cluster) throws IOException {
         uploadCertificate(cluster);
         cluster.configure(DOCUMENT + "certificates: [{ name: shop, uploaded: true }]\n");
-        acme = firstLine(weir(cluster, 0, "key new acme --name ci"));
-        banned = firstLine(weir(cluster, 0, "key new banned"));
+        acme = firstLine(weir(cluster, 0, "key new acme --name ci --part main"));
+        banned = firstLine(weir(cluster, 0, "key new banned --part main"));
         token = firstLine(weir(cluster, 0, "token new deploy --role admin"));
         weir(cluster, 0, "revoke consumer banned");
         assertThat(status("/counted", "")).isEqualTo(200);
@@ -226,15 +226,12 @@ class BackupEndToEndTest {
 
         assertThat(weir(cluster, 2, "restore saved"))
                 .contains(
-                        "delete the revocation of consumer acme",
-                        "make the API key \"ci\" of acme valid again",
-                        "make the admin token deploy valid again",
-                        "set back 1 quota count, by 1 request",
-                        "add --yes");
+                        "leave the admin token deploy revoked", "set back 1 quota count, by 1 request", "add --yes")
+                .doesNotContain("valid again");
         assertThat(weir(cluster, 2, "restore saved --yes --no-new-access"))
                 .contains(
                         "the consumer acme with an API key",
-                        "consumer acme (its revocation ends)",
+                        
                         "nothing was changed");
         assertThat(status("/private", acme)).isEqualTo(401);
         String state =
@@ -245,6 +242,9 @@ class BackupEndToEndTest {
 
         weir(cluster, 0, "restore saved --yes");
         assertThat(revision(cluster)).isEqualTo(before + 1);
+        assertThat(status("/private", acme)).as("stays withdrawn").isEqualTo(401);
+        assertThat(cluster.get(0, "/v1/tokens")).doesNotContain("deploy");
+        weir(cluster, 0, "restore saved --yes --accept deploy");
         assertRestored(cluster, 2);
         assertThat(cluster.get(0, "/v1/audit")).contains("/v1/backup");
     }
@@ -258,6 +258,7 @@ class BackupEndToEndTest {
         }
         weir(cluster, 0, "restore saved --yes");
         assertRestored(cluster, 1);
+        assertThat(status("/private", acme)).isEqualTo(200);
         assertThat(json(cluster, "/v1/usage/consumers").path("crashes")).hasSize(1);
         assertThat(cluster.get(0, "/v1/certificates")).contains("shop.example.com");
         assertThat(status("/counted", "")).isEqualTo(200);
@@ -266,7 +267,6 @@ class BackupEndToEndTest {
     }
 
     private void assertRestored(EmbeddedCluster cluster, int usage) {
-        assertThat(status("/private", acme)).isEqualTo(200);
         assertThat(status("/private", banned)).isEqualTo(401);
         assertThat(cluster.get(0, "/v1/whoami", token)).contains("deploy");
         assertThat(spent(cluster)).isOne();

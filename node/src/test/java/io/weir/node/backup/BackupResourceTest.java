@@ -1,5 +1,6 @@
 package io.weir.node.backup;
 
+import io.weir.node.admin.AcceptedNames;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.cli.BackupFile;
@@ -69,7 +70,7 @@ class BackupResourceTest {
 
         BackupService.Backup backup = node.get(FakeBackups.class).restored.get(0);
         RestorePlan plan =
-                new RestorePlan(Map.of(), backup.sets(), backup.secret(), new RestorePlan.Target(Secret.of(2), "me"));
+                new RestorePlan(Map.of(), backup.sets(), backup.secret(), new RestorePlan.Target(Secret.of(2), "me", AcceptedNames.NONE));
         byte[] restored = Base64.getDecoder().decode(plan.beforeRevision.get(0).text());
         assertThat(Secret.of(2).open("kind", "name", restored)).asString().isEqualTo("a key");
 

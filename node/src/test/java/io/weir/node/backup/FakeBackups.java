@@ -1,5 +1,6 @@
 package io.weir.node.backup;
 
+import io.weir.node.admin.AcceptedNames;
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.node.auth.decide.CredentialRequirement.State;
 import io.weir.node.testkit.Secret;
@@ -51,14 +52,14 @@ public final class FakeBackups implements BackupService {
 
     @Override
     public CompletionStage<RestoreReport> restore(
-            Backup backup, AdminCaller caller, boolean dryRun, Optional<String> approved) {
+            Backup backup, AdminCaller caller, AcceptedNames accepted, boolean dryRun, Optional<String> approved) {
         restored.add(backup);
         return CompletableFuture.completedFuture(
-                new RestoreReport(1, dryRun, List.of(), List.of(), "", List.of(), List.of(), List.of(), List.of()));
+                new RestoreReport(1, dryRun, List.of(), List.of(), "", List.of(), List.of(), List.of(), List.of(), List.of()));
     }
 
     @Override
-    public CompletionStage<RestoreReport.Rows> restore(TablePage page, boolean dryRun) {
+    public CompletionStage<RestoreReport.Rows> restore(TablePage page, AcceptedNames accepted, boolean dryRun) {
         return CompletableFuture.completedFuture(RestoreReport.Rows.NONE);
     }
 }

@@ -1,5 +1,6 @@
 package io.weir.node.backup;
 
+import io.weir.node.consumers.StoredConsumers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.GatewayConfig;
@@ -93,11 +94,11 @@ class PolicyBackupTest {
             ClusterState.Reservation running =
                     result(state.reserve("sum", 1, 10, end)).orElseThrow();
             result(log.writeRows(put(spend, Row.counts(2, 3)), ClusterLog.TIMEOUT));
-            pages.forEach(page -> result(backup.restore(page, true)));
+            pages.forEach(page -> result(backup.restore(page, () -> StoredConsumers.NONE.withdrawnRows(name -> false), true)));
             assertThat(result(records.get("o", "saved-1"))).isEmpty();
 
             for (int repeated = 0; repeated < 2; repeated++) {
-                pages.forEach(page -> result(backup.restore(page, false)));
+                pages.forEach(page -> result(backup.restore(page, () -> StoredConsumers.NONE.withdrawnRows(name -> false), false)));
             }
 
             assertThat(result(records.get("o", "later"))).isPresent();

@@ -1,5 +1,8 @@
 package io.weir.node.backup;
 
+import java.util.Set;
+import io.weir.node.tokens.ClusterTokens;
+import io.weir.node.admin.AcceptedNames;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.log.Change;
@@ -16,7 +19,7 @@ class RestorePlanTest {
 
     private static RestorePlan plan(String set, Map<String, String> live, Map<String, String> saved) {
         return new RestorePlan(
-                Map.of(set, live), Map.of(set, saved), Sealer.UNAVAILABLE, new RestorePlan.Target(Secret.of(1), "me"));
+                Map.of(set, live), Map.of(set, saved), Sealer.UNAVAILABLE, new RestorePlan.Target(Secret.of(1), "me", AcceptedNames.NONE));
     }
 
     @Test
@@ -90,7 +93,7 @@ class RestorePlanTest {
                 "kind/current", sealed(2, "current"),
                 "kind/former", sealed(3, "former"),
                 "kind/foreign", sealed(4, "foreign"));
-        return new RestorePlan(Map.of(), Map.of("vault", saved), Secret.of(2, 3), new RestorePlan.Target(target, "me"));
+        return new RestorePlan(Map.of(), Map.of("vault", saved), Secret.of(2, 3), new RestorePlan.Target(target, "me", AcceptedNames.NONE));
     }
 
     @ParameterizedTest
@@ -112,5 +115,24 @@ class RestorePlanTest {
     void listsWhatItTakesAway() {
         assertThat(plan("revocations", Map.of(), Map.of("id", "text")).undoneAccess)
                 .containsExactly("revoke id");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"revocations", "bans"})
+    void keepsWhatWasWithdrawnSinceTheBackup(String set) {
+        RestorePlan plan = plan(set, Map.of("later", "1", "renewed", "2"), Map.of("renewed", "1"));
+        assertThat(plan.beforeRevision).isEmpty();
+        assertThat(plan.afterRevision).isEmpty();
+    }
+
+    @Test
+    void aRevokedTokenReturnsOnlyByItsName() {
+        RestorePlan plan = new RestorePlan(
+                Map.of("admin-tokens", Map.of("1", ClusterTokens.REVOKED, "2", ClusterTokens.REVOKED, "3", ClusterTokens.REVOKED)),
+                Map.of("admin-tokens", Map.of("1", token("leaked"), "2", token("wanted"))),
+                Sealer.UNAVAILABLE,
+                new RestorePlan.Target(Secret.of(1), "me", new AcceptedNames(Set.of("wanted"))));
+        assertThat(plan.afterRevision).extracting(Change::id).containsExactly("2");
+        assertThat(plan.withheld).containsExactly("leave the admin token leaked revoked");
     }
 }

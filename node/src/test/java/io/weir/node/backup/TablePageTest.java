@@ -1,5 +1,6 @@
 package io.weir.node.backup;
 
+import io.weir.node.consumers.WithdrawnRows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.consumers.StoredConsumers;
@@ -17,8 +18,9 @@ class TablePageTest {
     void aRestoreNamesTheTeamsThatItSetsBack() {
         TablePage saved = TablePage.of(StoredConsumers.TABLE, Row.NONE, team("owner and member"));
 
-        assertThat(saved.compare(team("owner")).effects().regaining()).containsExactly("portal-1 (its team)");
-        assertThat(saved.compare(team("owner and member")).effects().regaining())
-                .isEmpty();
+        WithdrawnRows accepted = new WithdrawnRows(key -> new byte[1], name -> true);
+ assertThat(saved.compare(team("owner"), accepted).effects().regaining()).containsExactly("portal-1 (its team)");
+ assertThat(saved.compare(team("owner and member"), accepted).effects().regaining()).isEmpty();
+ assertThat(saved.compare(team("owner"), new WithdrawnRows(key -> new byte[1], name -> false)).puts()).as("a removed member stays out").isEmpty();
     }
 }

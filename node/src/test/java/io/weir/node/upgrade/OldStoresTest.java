@@ -1,5 +1,6 @@
 package io.weir.node.upgrade;
 
+import io.weir.node.isolation.IsolationModule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.cluster.DurableDataAge;
@@ -67,7 +68,7 @@ class OldStoresTest {
         assertThat(OldStores.age(data, NOW).lastContact())
                 .as("of a node of release 0.1.0")
                 .contains(NOW.minusSeconds(100));
-        OldStores.recordContact(data, NOW.minusSeconds(50));
+        IsolationModule.recordContact(data, NOW.minusSeconds(50));
         assertThat(OldStores.age(data, NOW).lastContact()).contains(NOW.minusSeconds(50));
     }
 

@@ -1,5 +1,7 @@
 package io.weir.policy.api;
 
+import io.weir.config.model.SecretRef;
+import java.util.Optional;
 import io.weir.config.parse.NamedFiles;
 import io.weir.protocol.bundle.Bundle;
 import java.io.IOException;
@@ -68,7 +70,20 @@ public record ConfigFiles(
         }
     }
 
-    /** Resolves a reference to a path. */
+    /** For {@code weir check}. Empty unless it is a file that this machine can read, because only the nodes may have it. */
+ public Optional<byte[]> ifPresent(SecretRef source, int maxBytes) {
+ if (source.kind() != SecretRef.Kind.FILE && source.kind() != SecretRef.Kind.BUNDLE) {
+ return Optional.empty();
+ }
+ String reference = source.kind() == SecretRef.Kind.FILE ? SCHEME + source.name() : source.name();
+ try {
+ return Files.isRegularFile(path(reference)) ? Optional.of(read(reference, maxBytes)) : Optional.empty();
+ } catch (StagingException unreadable) {
+ return Optional.empty();
+ }
+ }
+
+ /** Resolves a reference to a path. */
     public Path path(String reference) {
         if (Bundle.isResolved(reference)) {
             return bundled.apply(reference);

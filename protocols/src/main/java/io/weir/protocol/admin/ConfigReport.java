@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param hiddenValues only in a dry run: the fields that it sets to the placeholder of a viewer's copy
  * @param newAccess only in a dry run: who gains access to which routes
  * @param lostCounts only in a dry run: the counts and balances that it leaves behind or starts anew, one sentence each
+ * @param toAccept only in a dry run: the effects for which the change needs the parameter accept, and lacks it
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @Schema(name = "ConfigChange")
@@ -38,7 +39,7 @@ public record ConfigReport(
         @Nullable List<String> unknownNames,
         @Nullable List<String> hiddenValues,
         @Nullable List<AccessReport.Gain> newAccess,
-        @Nullable List<String> lostCounts) {
+        @Nullable List<String> lostCounts, @Nullable List<Consent> toAccept) {
     public ConfigReport {
         missing = List.copyOf(missing);
         warnings = List.copyOf(warnings);
@@ -49,7 +50,7 @@ public record ConfigReport(
     public static ConfigReport unchanged(long revision, String hash, boolean dryRun) {
         List<String> none = List.of();
         return new ConfigReport(
-                revision, hash, dryRun, none, none, none, List.of(), "", null, List.of(), null, null, null, null, null);
+                revision, hash, dryRun, none, none, none, List.of(), "", null, List.of(), null, null, null, null, null, null);
     }
 
     /**
@@ -59,7 +60,10 @@ public record ConfigReport(
      */
     public record RemovedKey(String consumer, String key, String sha256) {}
 
-    /** @param change "added", "changed" or "removed" */
+    /** @param name the value of the parameter accept */
+ public record Consent(String name, String effect) {}
+
+ /** @param change "added", "changed" or "removed" */
     public record ObjectChange(String section, String name, String change) {}
 
     /**

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * @param missing nodes that have not confirmed it; they catch up later
  * @param newAccess with {@code lostCounts}, as in a {@link ConfigReport}
  * @param lostCounts the counts and balances that it leaves behind or starts anew
+ * @param toAccept the withdrawn access of configured consumers, for which the restore needs the parameter accept
  */
 public record RestoreReport(
         long revision,
@@ -24,13 +25,15 @@ public record RestoreReport(
         List<String> warnings,
         List<String> missing,
         List<AccessReport.Gain> newAccess,
-        List<String> lostCounts) {
+        List<String> lostCounts, List<ConfigReport.Consent> toAccept) {
 
     /**
      * {@code POST /v1/restore/rows}: what happens to stored consumers and to the counts of quotas.
      *
      * @param consumersRegaining get a credential or attributes back, or are enabled again
      * @param regaining the first of their names
+ * @param consumersWithheld do not get back the access that was withdrawn since the backup
+ * @param withheld the first of their names
      */
     @Schema(name = "RestoredRows")
     public record Rows(
@@ -41,9 +44,9 @@ public record RestoreReport(
             long requestsLowered,
             long countsRaised,
             long consumersRegaining,
-            List<String> regaining) {
+            List<String> regaining, long consumersWithheld, List<String> withheld) {
         public static final int MAX_NAMES = 100;
-        public static final Rows NONE = new Rows(0, 0, 0, 0, 0, 0, 0, List.of());
+        public static final Rows NONE = new Rows(0, 0, 0, 0, 0, 0, 0, List.of(), 0, List.of());
 
         public Rows plus(Rows other) {
             return new Rows(
@@ -54,12 +57,12 @@ public record RestoreReport(
                     requestsLowered + other.requestsLowered,
                     countsRaised + other.countsRaised,
                     consumersRegaining + other.consumersRegaining,
-                    regaining.size() == MAX_NAMES
-                            ? regaining
-                            : Stream.concat(regaining.stream(), other.regaining.stream())
-                                    .limit(MAX_NAMES)
-                                    .toList());
-        }
+                    first(regaining, other.regaining), consumersWithheld + other.consumersWithheld, first(withheld, other.withheld));
+ }
+
+ private static List<String> first(List<String> names, List<String> more) {
+ return names.size() == MAX_NAMES || more.isEmpty() ? names : Stream.concat(names.stream(), more.stream()).limit(MAX_NAMES).toList();
+ }
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.weir.node.membership;
 
+import io.weir.node.state.IsolationLimit;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.support.NodeClock;
 import java.time.Duration;
@@ -33,7 +34,8 @@ public final class PauseDetector {
     private final StalenessGuard credentials;
     private final StalenessGuard operators;
     private final boolean rejectsWhenIsolated;
-    private final Resync cluster;
+    private final IsolationLimit limit;
+ private final Resync cluster;
     private boolean begun;
     private long lastNanos;
     private long lastMillis;
@@ -83,15 +85,15 @@ public final class PauseDetector {
             StalenessGuard configuration,
             StalenessGuard credentials,
             StalenessGuard operators,
-            boolean refusesAlone,
-            Resync cluster,
+            boolean refusesAlone, IsolationLimit limit, Resync cluster,
             NodeClock clock) {
         this.clock = clock;
         this.configuration = configuration;
         this.credentials = credentials;
         this.operators = operators;
         this.rejectsWhenIsolated = refusesAlone;
-        this.cluster = cluster;
+        this.limit = limit;
+ this.cluster = cluster;
     }
 
     /**
@@ -111,7 +113,8 @@ public final class PauseDetector {
             logAbsence(passed, slept);
             cluster.wasAway(Duration.ofNanos(passed + Math.max(0, slept)));
         }
-        wokeNanos = begun ? wokeNanos : nowNanos;
+        Duration sinceTick = Duration.ofNanos(begun ? passed + (slept > AWAY_NANOS ? slept : 0) : 0);
+ wokeNanos = begun ? wokeNanos : nowNanos;
         wasCutOff |= !begun && rejectsWhenIsolated && !cluster.areEntriesSynced(); // a region can start alone
         begun = true;
         lastNanos = nowNanos;
@@ -139,11 +142,19 @@ public final class PauseDetector {
         apply(configuration, configurationSynced || presumed, nowNanos);
         apply(operators, entriesSynced || presumed, nowNanos);
         wasCutOff = (alone || isolated && connects) && rejectsWhenIsolated || wasCutOff && !cluster.areEntriesSynced();
-        if (alone && rejectsWhenIsolated) {
-            credentials.timeOut(nowNanos); // requests would wait too long
-        } else {
-            apply(credentials, (entriesSynced || presumed) && !wasCutOff, nowNanos);
-        }
+        boolean wasEnforced = limit.isEnforced();
+ limit.pass(sinceTick, !isolated && cluster.areEntriesSynced(), !entriesSynced);
+ if (limit.isEnforced() && !wasEnforced) {
+ LOG.warn("this node has had no revocations for {} s, so it rejects credentials", limit.cutOff().toSeconds());
+ }
+ if (alone && rejectsWhenIsolated) {
+ credentials.timeOut(nowNanos); // requests would wait too long
+ } else if (limit.isEnforced()) {
+ credentials.expire(nowNanos);
+ credentials.timeOut(nowNanos);
+ } else {
+ apply(credentials, (entriesSynced || presumed) && !wasCutOff && !limit.hasPassed(), nowNanos);
+ }
     }
 
     private void holdFrom(long nowNanos) {

@@ -1,5 +1,6 @@
 package io.weir.node.membership;
 
+import io.weir.node.state.IsolationLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.state.StalenessGuard;
@@ -15,7 +16,8 @@ final class PauseDetectorTest {
     private final StalenessGuard configuration = new StalenessGuard();
     private final StalenessGuard credentials = new StalenessGuard();
     private final StalenessGuard operators = new StalenessGuard();
-    private final List<String> goneOn = new ArrayList<>();
+    private final IsolationLimit limit = new IsolationLimit();
+ private final List<String> goneOn = new ArrayList<>();
     private long nowMillis = 5_000;
     private int absences;
     private boolean configurationKnown;
@@ -31,8 +33,7 @@ final class PauseDetectorTest {
                 configuration,
                 credentials,
                 operators,
-                refusesAlone,
-                new PauseDetector.Resync() {
+                refusesAlone, limit, new PauseDetector.Resync() {
                     @Override
                     public void wasAway(Duration length) {
                         lastAbsence = length;
@@ -310,5 +311,42 @@ final class PauseDetectorTest {
         configuration.await(now(), Runnable::run, current -> goneOn.add("after"));
         assertThat(goneOn).containsExactly("before", "after");
         assertThat(isStale(configuration)).isTrue();
+    }
+
+    @Test
+    void anIsolatedNodeRejectsCredentialsAfterItsTimeUntilItHasAllRevocations() {
+        limit.set(Duration.ofMinutes(10));
+        entriesKnown = true;
+        pass(3_600_000);
+        isolated = true;
+        entriesKnown = false;
+        pass(530_000);
+        assertThat(isStale(credentials)).isFalse();
+        pass(11_000);
+        assertThat(isStale(credentials)).isTrue();
+        assertThat(isStale(configuration)).isFalse();
+
+        limit.extend(Duration.ofMinutes(1));
+        pass(59_000);
+        assertThat(isStale(credentials)).isFalse();
+        pass(2_000);
+        isolated = false;
+        pass(1_000);
+        assertThat(isStale(credentials)).isTrue();
+        entriesKnown = true;
+        pass(100);
+        assertThat(isStale(credentials)).isFalse();
+    }
+
+    @Test
+    void aSleepCountsOnlyIfTheNodeWakesAlone() {
+        limit.set(Duration.ofHours(1));
+        nowMillis += 7_200_000;
+        pass(100);
+        assertThat(limit.isEnforced()).as("requests wait").isFalse();
+        isolated = true;
+        pass(5_000);
+        assertThat(isStale(configuration)).isFalse();
+        assertThat(isStale(credentials)).isTrue();
     }
 }

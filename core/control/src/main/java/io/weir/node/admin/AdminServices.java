@@ -1,5 +1,6 @@
 package io.weir.node.admin;
 
+import io.weir.node.state.IsolationLimit;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.StalenessGuard;
@@ -23,7 +24,7 @@ public record AdminServices(
         AdminIssuer issuer,
         AuditLog audit,
         Limiters limiters,
-        StalenessGuard tokenFreshness,
+        StalenessGuard tokenFreshness, IsolationLimit isolation,
         BooleanSupplier caughtUp,
         Metrics metrics,
         AdminExtension resources) {

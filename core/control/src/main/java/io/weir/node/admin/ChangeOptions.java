@@ -24,8 +24,7 @@ import java.util.regex.Pattern;
 public record ChangeOptions(
         AdminCaller caller,
         boolean dryRun,
-        boolean noNewAccess,
-        Optional<Duration> confirm,
+        boolean noNewAccess, AcceptedNames accepted, Optional<Duration> confirm,
         String message,
         OptionalLong revision,
         String ifMatch,
@@ -56,7 +55,7 @@ public record ChangeOptions(
         return new ChangeOptions(
                 call.caller(),
                 call.flag("dry-run"),
-                call.flag("no-new-access"),
+                call.flag("no-new-access"), AcceptedNames.of(call),
                 call.query("confirm").map(ChangeOptions::readConfirm),
                 call.header("X-Weir-Message").map(ChangeOptions::readMessage).orElse(defaultMessage),
                 revision,
@@ -107,7 +106,11 @@ public record ChangeOptions(
         }
     }
 
-    /** For changes that are not about one part or object. */
+    public ChangeOptions acceptingAll() {
+ return new ChangeOptions(caller, dryRun, noNewAccess, AcceptedNames.ALL, confirm, message, revision, ifMatch, mustBeNew);
+ }
+
+ /** For changes that are not about one part or object. */
     public ChangeOptions ofRevision() {
         if (mustBeNew || ifMatch.length() > 1) {
             throw AdminException.badRequest(

@@ -75,7 +75,7 @@ record ConfigChange(
     private boolean isPlain() {
         return target.isPresent()
                 && !options.dryRun()
-                && !options.noNewAccess()
+                && !options.noNewAccess() && options.accepted().names().isEmpty()
                 && options.confirm().isEmpty()
                 && options.revision().isEmpty();
     }

@@ -1,5 +1,7 @@
 package io.weir.node.configuration;
 
+import io.weir.node.admin.AcceptedNames;
+import io.weir.config.change.Consent;
 import io.weir.config.change.AffectedRoutes;
 import io.weir.config.change.ChangeEffects;
 import io.weir.config.change.ConfigDiff;
@@ -72,6 +74,8 @@ public final class ConfigChanges {
     private final PartIndex index;
     private final Executor blocking;
     private final ChangeQueue<Waiting> queue;
+ private final InheritedState inherited;
+ private final Consents consents;
 
     /** @param usage by route before the change, if it is to be confirmed */
     private record Waiting(
@@ -99,7 +103,10 @@ public final class ConfigChanges {
         this.config = config;
         this.index = index;
         this.blocking = blocking;
-        queue = new ChangeQueue<>(
+        inherited = new InheritedState(ports.checks(), ports.usage(), ports.consumers().consumers(), clock);
+ consents = new Consents(config, inherited);
+ ports.startFiles().checkWith(consents);
+ queue = new ChangeQueue<>(
                 clock, blocking, (one, other) -> one.change.canShareRevisionWith(other.change), this::apply);
     }
 
@@ -111,30 +118,9 @@ public final class ConfigChanges {
                 .thenCompose(usage -> enqueue(new Waiting(change, usage, clock.nanos(), new CompletableFuture<>())))
                 .thenCompose(applied -> missing(applied.accepted())
                         .thenCombineAsync(
-                                change.target().isPresent() ? ofKeysInFiles(applied) : afterRollback(change, applied),
-                                (missing, notes) -> response(call, change.options(), applied, missing, notes),
+                                afterRollback(change, applied),
+                                (missing, notes) -> response(call, change, applied, missing, notes),
                                 blocking));
-    }
-
-    /** Warns of new API keys in a part that a node's file replaces. */
-    private CompletionStage<List<String>> ofKeysInFiles(Applied applied) {
-        Set<String> consumers = applied.consumers();
-        if (consumers.isEmpty()
-                || ConfigDiff.removedKeys(
-                                applied.after().document(), applied.before().document())
-                        .stream()
-                        .noneMatch(added -> consumers.contains(added.consumer()))) {
-            return CompletableFuture.completedFuture(List.of());
-        }
-        return ports.startFiles()
-                .having(Set.copyOf(
-                        applied.after().parts().changedSince(applied.before().parts())))
-                .thenApply(files -> files.stream()
-                        .limit(1)
-                        .map(
-                                file -> "the file " + file + " lacks this key, and deletes it when it is next applied."
-                                        + " To keep the key, add its hash to the file, or make a new consumer with weir key new --stored")
-                        .toList());
     }
 
     /** What the features report about a rollback; empty after any other change. */
@@ -353,7 +339,10 @@ public final class ConfigChanges {
         if (expected < base.revision() && !after.equals(before)) {
             throw ConfigProblems.stale(base.revision(), options.revision());
         }
-        Configuration next = validate(options.caller(), base, after);
+        if (first.change.restores()) {
+ after = new NewestLists(base.configuration(), after, config.bundles()).kept();
+ }
+ Configuration next = validate(options.caller(), base, after);
         if (!first.change.restores()) {
             StoredMistakes.requireNoNew(base.document(), next, Parts.MAIN);
             ConsumerMove.requireNoConflict(ports.consumers().consumers(), base.document(), next.document());
@@ -362,11 +351,14 @@ public final class ConfigChanges {
             requireNoNewAccess(effects(
                             base.configuration(),
                             next,
-                            withHistory(restored(base.configuration(), next).ofCredentials()))
+                            Consents.withHistory(restored(base.configuration(), next).ofCredentials(), config))
                     .newAccess());
         }
-        if (after.pending().isPresent()) {
-            requireValidRollback(after.pending().get(), after.rolledBack());
+        if (!options.dryRun()) {
+ options.accepted().require(consents(first.change, base.configuration(), next));
+ }
+ if (after.pending().isPresent()) {
+ requireValidRollback(after.pending().get(), after.rolledBack());
         }
         if (options.confirm().isEmpty() || after.equals(before)) {
             return Optional.of(next);
@@ -502,22 +494,12 @@ public final class ConfigChanges {
                 before.document(), after.document(), ports.checks().revoked(), clock.instant());
     }
 
-    /** Reads the earlier manual revisions, if the change grants anything. Blocks. */
-    private RestoredAccess withHistory(RestoredAccess access) {
-        if (access.needsHistory()) {
-            for (ConfigService.Revision earlier :
-                    config.history().toCompletableFuture().join()) {
-                if (access.needsHistory() && !earlier.byController()) {
-                    config.revision(earlier.id())
-                            .toCompletableFuture()
-                            .join()
-                            .filter(access::mayBeIn)
-                            .flatMap(text -> config.read(text, Parts.MAIN).document())
-                            .ifPresent(access::compareWith);
-                }
-            }
+    /** Blocks. */
+    private List<Consent> consents(ConfigChange change, Configuration before, Configuration after) {
+        if (change.options().accepted().equals(AcceptedNames.ALL)) {
+            return List.of();
         }
-        return access;
+        return change.restores() ? consents.ofRollback(before, after, restored(before, after)) : consents.ofChange(before, after);
     }
 
     /** Blocks in a dry run. */
@@ -525,24 +507,20 @@ public final class ConfigChanges {
         if (!options.dryRun()) {
             return applied.warnings();
         }
-        List<String> inherited = new InheritedState(
-                        ports.checks().counts(),
-                        ports.usage(),
-                        ports.consumers().consumers(),
-                        clock)
-                .warnings(applied.before().document(), applied.after().document())
+        List<String> more = inherited.warnings(applied.before().document(), applied.after().document())
                 .join();
-        return Stream.concat(applied.warnings().stream(), inherited.stream()).toList();
+        return Stream.concat(applied.warnings().stream(), more.stream()).toList();
     }
 
     private HttpResponse response(
-            AdminRequest call, ChangeOptions options, Applied applied, List<String> missing, List<String> notes) {
+            AdminRequest call, ConfigChange change, Applied applied, List<String> missing, List<String> notes) {
+ ChangeOptions options = change.options();
         List<String> lines =
                 applied.changes().stream().map(ResourceChange::toString).toList();
         call.attempt().changed(lines);
         long revision = applied.accepted().revision();
         Set<String> own = applied.consumers();
-        RestoredAccess restored = options.dryRun() ? withHistory(restored(applied.before(), applied.after())) : null;
+        RestoredAccess restored = options.dryRun() ? Consents.withHistory(restored(applied.before(), applied.after()), config) : null;
         ChangeEffects effects = restored == null ? null : effects(applied.before(), applied.after(), restored);
         HttpResponse response = AdminResponses.json(
                 200,
@@ -578,7 +556,8 @@ public final class ConfigChanges {
                                         applied.after().parts())
                                 : null,
                         effects == null ? null : effects.newAccess(),
-                        effects == null ? null : effects.lostCounts()));
+                        effects == null ? null : effects.lostCounts(),
+ options.dryRun() ? options.accepted().missing(consents(change, applied.before(), applied.after())) : null));
         return options.dryRun()
                 ? response
                 : response.addHeader(AdminResponses.header("ETag", ChangeOptions.entityTag(revision)));

@@ -230,15 +230,16 @@ public final class ConfigControl implements ConfigService {
         liveState.onActivate(listener);
     }
 
-    /** Follows {@code weir.node.document}, if it is set. */
-    public void watchStartFile(NodeSettings settings, StartFiles all) {
-        if (settings.document().isPresent()) {
+    /** Returns what begins to follow {@code weir.node.document}, if it is set. */
+    public Runnable watchStartFile(NodeSettings settings, StartFiles all) {
+ if (settings.document().isEmpty()) {
+ return () -> {};
+ }
             StartFile file = new StartFile(settings, appliedParts, this, NodeScope.clock(system));
-            FileFollower following = new FileFollower(file, settings.documentMode(), initialHashes, this);
+            FileFollower following = new FileFollower(file, settings.documentMode(), initialHashes, this, all::consents);
             all.setOwn(following);
             system.getWhenTerminated().thenRun(file::close);
-            Periodic.startBlocking(system, "start-file", WatchedFiles.INTERVAL, following::poll);
-        }
+            return () -> Periodic.startBlocking(system, "start-file", WatchedFiles.INTERVAL, following::poll);
     }
 
     /**

@@ -172,16 +172,7 @@ final class ConfigProposer {
     }
 
     private static Stream<String> sources(GatewayConfig document) {
-        Stream<String> lists = Stream.of(
-                        document.policies().stream().flatMap(policy -> policy.networks().stream()),
-                        document.listeners().stream().flatMap(listener -> listener.trusted().stream()),
-                        document.routes().stream()
-                                .map(Route::match)
-                                .filter(Route.Match::mayHaveAddressLists)
-                                .flatMap(Route.Match::addressLists))
-                .flatMap(entries -> entries)
-                .filter(AddressPolicy::isList);
-        return Stream.concat(lists, document.defaults().geo().databases().stream());
+        return Stream.concat(AddressPolicy.listsOf(document), document.defaults().geo().databases().stream());
     }
 
     private synchronized void dequeue() {

@@ -188,7 +188,7 @@ public final class ConfigResource implements AdminExtension {
     }
 
     private CompletionStage<HttpResponse> put(AdminRequest call) {
-        call.allowQuery("dry-run", "no-new-access", "confirm");
+        call.allowQuery("dry-run", "no-new-access", "accept", "confirm");
         ChangeOptions options = ChangeOptions.of(call);
         String part = part(call);
         return body(call, part)
@@ -255,7 +255,7 @@ public final class ConfigResource implements AdminExtension {
     }
 
     private CompletionStage<HttpResponse> mirror(AdminRequest call) {
-        call.allowQuery("dry-run", "no-new-access", "confirm", "take-over");
+        call.allowQuery("dry-run", "no-new-access", "accept", "confirm", "take-over");
         ChangeOptions options = ChangeOptions.of(call).ofRevision();
         return mirrored(call, call.segment("name"))
                 .thenCompose(edit -> changes.submit(call, ConfigChange.mirroring(options, parts -> {
@@ -298,7 +298,7 @@ public final class ConfigResource implements AdminExtension {
     }
 
     private CompletionStage<HttpResponse> delete(AdminRequest call) {
-        call.allowQuery("dry-run", "no-new-access", "confirm");
+        call.allowQuery("dry-run", "no-new-access", "accept", "confirm");
         ChangeOptions options = ChangeOptions.of(call);
         String part = part(call);
         PartAccess.require(call.caller(), part);
@@ -318,7 +318,7 @@ public final class ConfigResource implements AdminExtension {
     }
 
     private CompletionStage<HttpResponse> patch(AdminRequest call) {
-        call.allowQuery("dry-run", "no-new-access", "confirm");
+        call.allowQuery("dry-run", "no-new-access", "accept", "confirm");
         ChangeOptions options = ChangeOptions.of(call).ofRevision();
         return ObjectResource.body(call, system, TextBody.MAX_BYTES, blocking)
                 .thenCompose(body -> changes.submit(

@@ -21,7 +21,7 @@ public final class ConfigurationModule implements NodeModule {
     @Override
     public void start(NodeContext node) {
         node.provide(Rollbacks.class, new Rollbacks());
-        node.provide(StartFiles.class, new StartFiles(node.calls()));
+        node.provide(StartFiles.class, new StartFiles());
     }
 
     @Override

@@ -1,5 +1,10 @@
 package io.weir.node.configuration;
 
+import io.weir.node.networks.ListCheck;
+import java.util.List;
+import io.weir.policy.api.ConfigFiles;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.ConfigChecker;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
@@ -18,7 +23,12 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 /** Keeps the address lists and databases of the live revision current, and reports those that fail. */
 public final class DataSourcesModule implements NodeModule {
     @Override
-    public void start(NodeContext node) {
+ public ConfigChecker.Findings checkFiles(GatewayConfig configuration, ConfigFiles files) {
+ return new ConfigChecker.Findings(ListCheck.mistakes(configuration, files), List.of());
+ }
+
+ @Override
+ public void start(NodeContext node) {
         DataSources sources = node.provide(
                 DataSources.class, new DataSources(node.settings().dataDir().resolve("sources")));
         sources.shareOver(node.get(NodeCalls.class), node.system().dispatchers().lookup(DispatcherSelector.blocking()));
@@ -32,7 +42,8 @@ public final class DataSourcesModule implements NodeModule {
                 "data-sources",
                 WatchedFiles.INTERVAL,
                 () -> sources.poll(node.clock().instant()));
-        AtomicBoolean reported = new AtomicBoolean();
+        node.readyWhen(sources::isComplete);
+ AtomicBoolean reported = new AtomicBoolean();
         node.snapshots().onActivate(snapshot -> {
             if (snapshot.revision() > 0) {
                 sources.activate(snapshot);

@@ -1,5 +1,7 @@
 package io.weir.node.configuration;
 
+import io.weir.config.change.Consent;
+import java.util.function.BiFunction;
 import io.weir.config.formation.NodeSettings.DocumentMode;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.Parts;
@@ -37,6 +39,7 @@ final class FileFollower {
     private final Path path;
     private final DocumentMode mode;
     private final ConfigService config;
+ private final BiFunction<Configuration, Configuration, List<Consent>> consents;
 
     /** The hashes of the files when this node started. Empty until it has read them. */
     private Map<String, String> atStart;
@@ -65,7 +68,8 @@ final class FileFollower {
     private volatile String warning = "";
 
     /** @param atStart the hashes of the {@linkplain StartFile#initial first configuration}, if there was one */
-    FileFollower(StartFile file, DocumentMode mode, Map<String, String> atStart, ConfigService config) {
+    FileFollower(StartFile file, DocumentMode mode, Map<String, String> atStart, ConfigService config, BiFunction<Configuration, Configuration, List<Consent>> consents) {
+ this.consents = consents;
         this.file = file;
         path = file.path;
         this.mode = mode;
@@ -155,7 +159,12 @@ final class FileFollower {
                             + live.revision());
             return;
         }
-        Map<String, String> replaced =
+        Optional<String> overtaken = reading.overtaken(awaited.keySet());
+ if (overtaken.isPresent()) {
+ holdBack(overtaken.get() + ". Bring that into the file, and run: weir reload --take-over");
+ return;
+ }
+ Map<String, String> replaced =
                 awaited.keySet().stream().collect(Collectors.toMap(part -> part, parts::content));
         base = Optional.of(base.orElse(replaced));
         Configuration wanted = file.edited(reading, live);
@@ -163,9 +172,15 @@ final class FileFollower {
                 live.revision() == 0 || mode == DocumentMode.ALWAYS || mode == DocumentMode.RESTART && isUntouched;
         if (isAutomatic && base.get().equals(replaced)) {
             StoredMistakes.requireNoNew(live.document(), wanted, path.toString());
-            if (!waitsForWriter(reading, live, wanted)) {
-                apply(reading, live, wanted);
-            }
+            if (waitsForWriter(reading, live, wanted)) {
+ return;
+ }
+ List<Consent> needed = consents.apply(live.configuration(), wanted);
+ if (needed.isEmpty()) {
+ apply(reading, live, wanted);
+ } else {
+ holdBack(needed.get(0).effect() + ". If that is meant: weir reload --accept " + needed.get(0).name());
+ }
         } else if (wanted.document().equals(live.document())) {
             warning = "";
         } else {
@@ -174,7 +189,12 @@ final class FileFollower {
         }
     }
 
-    private boolean waitsForWriter(Reading reading, ConfigService.Live live, Configuration wanted) {
+    private void holdBack(String reason) {
+ warning = path + " has changed, and is not in force, because " + reason;
+ log(Level.WARN, warning);
+ }
+
+ private boolean waitsForWriter(Reading reading, ConfigService.Live live, Configuration wanted) {
         Optional<Path> unfinished = live.revision() == 0 ? Optional.empty() : file.unfinished(awaited.keySet());
         Optional<String> risk = unfinished.flatMap(any -> file.risk(reading, live, wanted));
         if (risk.isPresent()) {

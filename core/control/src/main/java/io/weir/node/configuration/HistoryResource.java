@@ -160,7 +160,7 @@ final class HistoryResource {
     }
 
     private CompletionStage<HttpResponse> revert(AdminRequest call) {
-        call.allowQuery("dry-run", "no-new-access", "confirm");
+        call.allowQuery("dry-run", "no-new-access", "accept", "confirm");
         String id = call.segment("id");
         ChangeOptions options =
                 ChangeOptions.of(call, "reverted revision " + id).ofRevision();
@@ -221,7 +221,7 @@ final class HistoryResource {
     }
 
     private CompletionStage<HttpResponse> restore(AdminRequest call) {
-        call.allowQuery("dry-run", "no-new-access", "confirm", "part");
+        call.allowQuery("dry-run", "no-new-access", "accept", "confirm", "part");
         Optional<String> part = PartAccess.named(call);
         part.ifPresent(name -> PartAccess.require(call.caller(), name));
         String id = call.segment("id");
@@ -277,8 +277,7 @@ final class HistoryResource {
         return changes.submit(
                 call,
                 ConfigChange.restoring(
-                        ChangeOptions.of(call, verb + " the change after revision " + shown)
-                                .ofRevision(),
+                        ChangeOptions.of(call, verb + " the change after revision " + shown).ofRevision().acceptingAll(),
                         OptionalLong.of(shown),
                         parts -> {
                             Pending pending = parts.pending()

@@ -196,7 +196,7 @@ final class ObjectResource {
     }
 
     private ChangeOptions options(AdminRequest call) {
-        call.allowQuery("dry-run", "no-new-access", "confirm", "part");
+        call.allowQuery("dry-run", "no-new-access", "accept", "confirm", "part");
         section(call);
         ConfigProblems.requireLive(config);
         return ChangeOptions.of(call);

@@ -1,5 +1,8 @@
 package io.weir.node.configuration;
 
+import io.weir.config.parse.Parts;
+import java.util.HashMap;
+import java.util.Set;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminRequest;
 import io.weir.node.admin.AdminResponses;
@@ -55,7 +58,7 @@ final class ReloadResource {
     }
 
     private CompletionStage<HttpResponse> post(AdminRequest call) {
-        call.allowQuery("dry-run", "no-new-access", "confirm", "if-changed", "take-over");
+        call.allowQuery("dry-run", "no-new-access", "accept", "confirm", "if-changed", "take-over");
         StartFile file = startFiles
                 .own()
                 .orElseThrow(() -> AdminException.of(
@@ -64,7 +67,7 @@ final class ReloadResource {
                         "The node has no configuration file",
                         "It was started without weir.node.document. Send a file with weir apply FILE."));
         ChangeOptions options =
-                ChangeOptions.of(call, "reload of " + file.name()).ofRevision();
+                ChangeOptions.of(call, StartFile.RELOAD + file.name()).ofRevision();
         return attempt(call, options, file, 0, blocking);
     }
 
@@ -127,7 +130,12 @@ final class ReloadResource {
                             + " configuration of the whole cluster with it. To compare them: weir reload --take-over --dry-run");
         }
         Map<String, String> texts = call.flag("if-changed") ? comparison.edited() : reading.texts();
-        if (texts.isEmpty()) { // needs no other node
+        boolean takesOver = call.flag("take-over");
+ reading.overtaken(texts.keySet()).filter(any -> !takesOver).ifPresent(reason -> {
+ throw AdminException.of(409, "other-source", "Another source has changed the part",
+ "Nothing was changed, because " + reason + ". Only --take-over replaces that with " + file.name() + ". To compare them: weir reload --take-over --dry-run");
+ });
+ if (texts.isEmpty()) { // needs no other node
             return CompletableFuture.completedFuture(
                     AdminResponses.json(200, ConfigReport.unchanged(live.revision(), live.hash(), options.dryRun()))
                             .addHeader(AdminResponses.header("ETag", ChangeOptions.entityTag(live.revision()))));
@@ -137,7 +145,10 @@ final class ReloadResource {
         });
         return changes.submit(call, new ConfigChange(options, Optional.empty(), parts -> {
                     texts.keySet().forEach(part -> ConfigChanges.requireSettled(call, parts, part));
-                    return parts.with(texts);
+                    if (!takesOver && parts.changedSince(live.configuration().parts()).stream().anyMatch(texts::containsKey)) {
+ throw ConfigProblems.stale(config.newest().revision(), options.revision());
+ }
+ return (takesOver ? withoutSources(parts, texts.keySet()) : parts).with(texts);
                 }))
                 .handleAsync(
                         (response, failure) -> {
@@ -152,7 +163,13 @@ final class ReloadResource {
                         blocking);
     }
 
-    private static RuntimeException withFileNames(Throwable failure, StartFile.Reading reading) {
+    private static Parts withoutSources(Parts parts, Set<String> names) {
+ Map<String, String> sources = new HashMap<>(parts.sources());
+ sources.keySet().removeAll(names);
+ return new Parts(parts.texts(), parts.pending(), parts.fallback(), parts.rollouts(), parts.files(), parts.fallbackFiles(), sources);
+ }
+
+ private static RuntimeException withFileNames(Throwable failure, StartFile.Reading reading) {
         Throwable cause = ConfigProblems.translate(Failures.unwrap(failure));
         if (cause instanceof AdminException problem
                 && !problem.report().errors().isEmpty()) {

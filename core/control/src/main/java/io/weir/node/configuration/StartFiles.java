@@ -1,35 +1,14 @@
 package io.weir.node.configuration;
 
-import io.weir.node.state.NodeCalls;
-import java.time.Duration;
+import io.weir.config.change.Consent;
+import io.weir.config.parse.Configuration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
-/** The configuration files of all nodes. Thread-safe; never blocks. */
+/** Connects the configuration file of this node with the admin API, which starts at another time. Thread-safe. */
 public final class StartFiles {
-    private static final NodeCalls.Topic<Query, Reply> TOPIC =
-            new NodeCalls.Topic<>("start-file", Query.class, Reply.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
-
-    private final NodeCalls calls;
     private volatile Optional<FileFollower> own = Optional.empty();
-
-    record Query(Set<String> parts) {}
-
-    /** @param file empty unless one of the parts has been in force from the node's file */
-    record Reply(String file) {}
-
-    public StartFiles(NodeCalls calls) {
-        this.calls = calls;
-        calls.serve(
-                TOPIC,
-                query -> CompletableFuture.completedFuture(new Reply(own().filter(file -> file.hasAny(query.parts()))
-                        .map(StartFile::name)
-                        .orElse(""))));
-    }
+    private volatile Optional<Consents> consents = Optional.empty();
 
     void setOwn(FileFollower follower) {
         own = Optional.of(follower);
@@ -45,12 +24,12 @@ public final class StartFiles {
         return own.flatMap(FileFollower::warning);
     }
 
-    /** The files that replace one of these parts when they are next applied, each with its node. Nodes that do not reply are left out. */
-    CompletionStage<List<String>> having(Set<String> parts) {
-        return calls.callAll(TOPIC, new Query(parts), TIMEOUT)
-                .thenApply(replies -> replies.byNode().values().stream()
-                        .map(Reply::file)
-                        .filter(file -> !file.isEmpty())
-                        .toList());
+    void checkWith(Consents ofAdminApi) {
+        consents = Optional.of(ofAdminApi);
+    }
+
+    /** Call it only once the admin API is open. Blocks. */
+    List<Consent> consents(Configuration before, Configuration after) {
+        return consents.orElseThrow().ofChange(before, after);
     }
 }

@@ -219,7 +219,7 @@ public final class ConsumerEdits {
         if (Consumer.hasSignedUp(name)) {
             putTeam(name, Row.NONE);
         }
-        set(DeletedIds.byName(name), deleted.id().isEmpty() ? Row.NONE : DeletedIds.value(deleted.id()));
+        set(DeletedIds.byName(name), DeletedIds.value(deleted.id()));
         if (!Consumer.hasSignedUp(name)) {
             DeletedIds.byExternalId(deleted).ifPresent(former -> set(former, DeletedIds.value(deleted.id())));
         }

@@ -14,7 +14,7 @@ final class DeletedIds {
 
     private DeletedIds() {}
 
-    /** The key of the row for the last deleted consumer of this name, whose usage keeps the plain name. */
+    /** The key of the row for the last deleted consumer of this name, whose usage keeps the plain name, and which a restore does not enable. */
     static byte[] byName(String name) {
         return key('n', RowNames.bounded(name));
     }

@@ -104,7 +104,11 @@ public final class StoredConsumers {
         return inUse() ? table().get(key(name)) : Row.NONE;
     }
 
-    public PortalRows portalRows() {
+    public WithdrawnRows withdrawnRows(Predicate<String> accepted) {
+ return new WithdrawnRows(table()::get, accepted);
+ }
+
+ public PortalRows portalRows() {
         return new PortalRows(table()::get);
     }
 

@@ -40,7 +40,10 @@ public final class ClusterTokens implements AdminTokens {
     private static final int SECRET_BYTES = 32;
     private static final int SALT_BYTES = 16;
     private static final int MAX_LENGTH = 100;
-    private static final String USED = "/used";
+    /** Takes the place of a revoked token, so that no restore brings it back. Part of the stored format. */
+ public static final String REVOKED = "revoked";
+
+ private static final String USED = "/used";
     private static final Duration USE_TOLD_EVERY = Duration.ofMinutes(5);
 
     private final SecureRandom random = new SecureRandom();
@@ -128,7 +131,7 @@ public final class ClusterTokens implements AdminTokens {
 
     @Override
     public CompletionStage<ReplicationResult> revoke(String id) {
-        return entries.remove(id).thenApply(spread -> {
+        return (NodeTokens.isId(id) ? entries.remove(id) : entries.put(id, REVOKED)).thenApply(spread -> {
             entries.forget(List.of(id + USED));
             return spread;
         });

@@ -1,5 +1,6 @@
 package io.weir.node.admin;
 
+import io.weir.node.state.IsolationLimit;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.ConfigReader;
@@ -104,13 +105,14 @@ public final class FakeNode implements ClusterView, ConfigService {
 
     /** Holds the callers of the admin API back. */
     public volatile StalenessGuard freshness = new StalenessGuard();
+ public final IsolationLimit isolation = new IsolationLimit();
 
     private final List<BooleanSupplier> readiness = new ArrayList<>(List.of(tokens::caughtUp));
     private NodeServices services = NodeServices.NONE
             .with(ConsumerStore.KeyCheck.class, key -> Optional.empty())
             .with(Rollbacks.class, new Rollbacks())
             .with(NamedSecrets.class, new NamedSecrets(new MemoryVault()))
-            .with(StartFiles.class, new StartFiles(logCalls));
+            .with(StartFiles.class, new StartFiles());
 
     /** Stands in for the services behind a feature's admin resources. It is found as {@link FakeServices} is. */
     public interface Feature {
@@ -168,8 +170,7 @@ public final class FakeNode implements ClusterView, ConfigService {
                 tokens,
                 token -> issuer.holder(token),
                 audit,
-                policy -> guessLimit,
-                freshness,
+                policy -> guessLimit, freshness, isolation,
                 () -> readiness.stream().allMatch(BooleanSupplier::getAsBoolean),
                 openMetrics -> "weir_requests_total 1\n",
                 AdminParts.of(all));

@@ -141,8 +141,7 @@ final class RouteCompiler {
         addRoutes();
         document.apis().forEach(this::add);
         sideRoutes.values().forEach(this::add);
-        chain.service(ListOpener.class)
-                .open(specs.stream()
+        chain.service(ListOpener.class).openMatched(specs.stream()
                         .map(RouteSpec::match)
                         .filter(Match::mayHaveAddressLists)
                         .flatMap(Match::addressLists)

@@ -47,10 +47,10 @@ final class AddressListParser {
     private boolean mayBeEmpty;
 
     /** @param quotes whether errors show the line. An error page of a server may repeat the key of its URL */
-    AddressListParser(String name, boolean quotes, boolean mayBeEmpty) {
+    AddressListParser(String name, boolean quotes) {
         this.name = name;
         this.quotes = quotes;
-        this.mayBeEmpty = mayBeEmpty;
+        
     }
 
     /** @throws StagingException if it is no valid list */
@@ -64,13 +64,21 @@ final class AddressListParser {
             throw new StagingException(name + ": " + e.reason());
         }
         if (networks.size() == 0 && !mayBeEmpty) {
-            throw new StagingException(
-                    name + ": has no networks (expected at least one, or the line \"" + EMPTY + "\")");
+            throw new BlankException(name);
         }
         return networks.build();
     }
 
-    private static byte[] peek(InputStream in) throws IOException {
+    /** The list has no networks, and does not say that this is meant. Its writer may have failed, or removed the last network. */
+ static final class BlankException extends IOException {
+ private static final long serialVersionUID = 1L;
+
+ BlankException(String name) {
+ super(name + ": has no networks (expected at least one, or the line \"" + EMPTY + "\")");
+ }
+ }
+
+ private static byte[] peek(InputStream in) throws IOException {
         in.mark(2);
         byte[] start = in.readNBytes(2);
         in.reset();

@@ -41,7 +41,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A list at a URL. It is downloaded, or taken from another node, into a file, which becomes the last good copy once it has been parsed. */
-final class DownloadedList implements AddressList {
+final class DownloadedList extends AddressList {
     /** A revision waits for the first download. */
     private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(10);
 
@@ -53,14 +53,14 @@ final class DownloadedList implements AddressList {
     private static final int MAX_REDIRECTS = 5;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
-    private final Status status;
+    
     private final InstantSource clock;
     private final URI url;
     private final Path copy;
     private final Path partial;
     private final HttpCalls.Downloads calls;
     private final SourceCopies others;
-    private volatile AddressSet networks = new AddressSet(List.of());
+    
 
     /** The headers that make a request conditional on the contents in use. */
     private volatile Map<String, String> conditions = Map.of();
@@ -84,9 +84,9 @@ final class DownloadedList implements AddressList {
 
     DownloadedList(
             String name, URI url, Path copy, HttpCalls.Downloads calls, SourceCopies others, InstantSource clock) {
-        this.others = others;
-        this.clock = clock;
-        status = new Status(name);
+        super(name);
+ this.others = others;
+ this.clock = clock;
         this.url = url;
         this.copy = copy;
         partial = Path.of(copy + ".part");
@@ -94,14 +94,9 @@ final class DownloadedList implements AddressList {
     }
 
     @Override
-    public AddressSet networks() {
-        return networks;
-    }
-
-    @Override
-    public Status status() {
-        return status;
-    }
+ public boolean isComplete() {
+ return isKnown();
+ }
 
     @Override
     public synchronized void open(Purpose purpose) {
@@ -125,10 +120,10 @@ final class DownloadedList implements AddressList {
 
     private boolean readCopy() {
         try {
-            networks = parse(copy);
-            sha256 = digest(copy);
-            attempted = Files.getLastModifiedTime(copy).toInstant();
-            status.succeeded(networks.size(), attempted);
+            AddressSet read = parse(copy);
+ sha256 = digest(copy);
+ attempted = Files.getLastModifiedTime(copy).toInstant();
+ use(read, attempted);
             return true;
         } catch (IOException | StagingException missingOrDamaged) {
             return false;
@@ -201,7 +196,9 @@ final class DownloadedList implements AddressList {
 
     private void failed(StagingException cause) {
         failures++;
-        status.failed(cause.getMessage());
+ if (!isBlank()) {
+ status.failed(cause.getMessage());
+ }
     }
 
     private CompletableFuture<HttpCalls.Reply> download(URI from, Duration timeout, int redirects) {
@@ -258,7 +255,13 @@ final class DownloadedList implements AddressList {
         try {
             fetched.join().use(now);
             failures = 0;
-        } catch (IOException | CompletionException e) {
+ } catch (AddressListParser.BlankException e) {
+ // The next download must bring the whole list, also if it is the earlier one again.
+ conditions = Map.of();
+ sha256 = "";
+ becomeBlank(e);
+ throw new StagingException(String.valueOf(e.getMessage()));
+ } catch (IOException | CompletionException e) {
             throw new StagingException(status.name() + ": cannot be downloaded: "
                     + reason(e instanceof CompletionException ? Objects.requireNonNullElse(e.getCause(), e) : e));
         } finally {
@@ -348,8 +351,7 @@ final class DownloadedList implements AddressList {
         }
         Files.move(partial, copy, StandardCopyOption.ATOMIC_MOVE);
         sha256 = digest;
-        status.succeeded(read.size(), date);
-        networks = read;
+        use(read, date);
     }
 
     private static String digest(Path file) throws IOException {
@@ -378,6 +380,6 @@ final class DownloadedList implements AddressList {
     }
 
     private AddressSet parse(Path file) throws IOException {
-        return new AddressListParser(status.name(), false, false).read(file);
+        return new AddressListParser(status.name(), false).read(file);
     }
 }

@@ -17,9 +17,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
-/** A list in a file. Unless it is bundled, it may be empty when it is first read, so that another program can fill it later. */
-final class FileList implements AddressList {
-    private final Status status;
+/** A list in a file. */
+final class FileList extends AddressList {
+    
     private final InstantSource clock;
     private final Path path;
     private final FileSource file;
@@ -27,25 +27,37 @@ final class FileList implements AddressList {
     /** The last good contents, for a restart. There is none of an empty list. */
     private final Path copy;
 
-    private volatile AddressSet networks = new AddressSet(List.of());
+    /** Exists while the copy is older than a blank file, and so must grant nothing. */
+    private final Path blankMark;
+
+    
 
     FileList(String name, Path path, Path copy, InstantSource clock) {
-        this.clock = clock;
-        status = new Status(name);
+        super(name);
+ this.clock = clock;
         this.path = path;
         this.copy = copy;
-        file = new FileSource(path, status, (same, replaces) -> load(replaces));
+        blankMark = Path.of(copy + ".blank");
+        file = new FileSource(path, status, (same, replaces) -> load());
     }
 
-    private Runnable load(boolean replaces) throws IOException {
+    private Runnable load() throws IOException {
         Optional<Path> partial = copyOf();
-        boolean hadNetworks = replaces && (networks.size() > 0 || Files.exists(copy));
-        AddressSet read =
-                new AddressListParser(status.name(), true, !hadNetworks && !isBundled()).read(partial.orElse(path));
-        return () -> {
-            use(read);
-            keep(partial.filter(any -> read.size() > 0));
-        };
+        try {
+            AddressSet read = new AddressListParser(status.name(), true).read(partial.orElse(path));
+            return () -> {
+                use(read, clock.instant());
+                keep(partial.filter(any -> read.size() > 0));
+            };
+        } catch (AddressListParser.BlankException e) {
+            if (isBundled()) {
+                throw new StagingException(String.valueOf(e.getMessage()));
+            }
+            return () -> {
+                becomeBlank(e);
+                markBlank();
+            };
+        }
     }
 
     private boolean isBundled() {
@@ -73,19 +85,20 @@ final class FileList implements AddressList {
             } else {
                 Files.deleteIfExists(copy);
             }
+            Files.deleteIfExists(blankMark);
         } catch (IOException e) {
             status.warn(status.name() + ": cannot be copied to the data directory: " + e.getMessage());
         }
     }
 
-    private void use(AddressSet read) {
-        networks = read;
-        status.succeeded(read.size(), clock.instant());
-    }
-
-    @Override
-    public AddressSet networks() {
-        return networks;
+    private void markBlank() {
+        try {
+            if (Files.exists(copy)) {
+                Files.write(blankMark, new byte[0]);
+            }
+        } catch (IOException e) {
+            keep(Optional.empty());
+        }
     }
 
     @Override
@@ -99,8 +112,11 @@ final class FileList implements AddressList {
             return;
         }
         try {
-            file.load(true);
-        } catch (StagingException broken) {
+ file.load(true);
+ if (!isKnown()) {
+ useCopy();
+ }
+ } catch (StagingException broken) {
             if (!useCopy()) {
                 throw broken;
             }
@@ -121,9 +137,14 @@ final class FileList implements AddressList {
         }
     }
 
-    private boolean useCopy() {
+    
+
+ private boolean useCopy() {
         try {
-            use(new AddressListParser(status.name(), true, true).read(copy));
+            use(new AddressListParser(status.name(), true).read(copy), clock.instant());
+            if (Files.exists(blankMark)) {
+                becomeBlank(new AddressListParser.BlankException(status.name()));
+            }
             return true;
         } catch (IOException e) {
             return false;
@@ -140,8 +161,5 @@ final class FileList implements AddressList {
         file.poll();
     }
 
-    @Override
-    public Status status() {
-        return status;
-    }
+    
 }

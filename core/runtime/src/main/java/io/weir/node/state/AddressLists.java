@@ -24,7 +24,12 @@ public record AddressLists(Map<String, Source> byEntry) implements ParsedRequest
     public interface Source {
         /** The last good contents. Does not block. */
         AddressSet networks();
-    }
+
+ /** False while it has never had good contents. */
+ default boolean isKnown() {
+ return true;
+ }
+ }
 
     @Override
     public boolean contains(String entry, byte[] address) {
@@ -56,7 +61,17 @@ public record AddressLists(Map<String, Source> byEntry) implements ParsedRequest
             return lists.length > 0;
         }
 
-        /** Leaves out countries and autonomous systems. */
+        /** Whether all lists have had good contents. */
+ public boolean isKnown() {
+ for (Source list : lists) {
+ if (!list.isKnown()) {
+ return false;
+ }
+ }
+ return true;
+ }
+
+ /** Leaves out countries and autonomous systems. */
         public boolean contains(byte[] address) {
             return inline.networks().contains(address) || isListed(address);
         }

@@ -39,6 +39,11 @@ public interface DataSource {
 
     Status status();
 
+ /** A node is not ready while this is false. */
+ default boolean isComplete() {
+ return true;
+ }
+
     /** What other nodes can take from this one, after a download that is under way. Does not block. */
     default CompletionStage<SourceCopies.Offer> offer() {
         return CompletableFuture.completedFuture(SourceCopies.Offer.NONE);
@@ -76,7 +81,7 @@ public interface DataSource {
         /** @param reason begins with the name */
         public void failed(@Nullable String reason) {
             warn(reason
-                    + (loaded ? "; the last good contents stay in use" : "; it counts as empty until it can be read"));
+                    + (loaded ? "; the last good contents stay in use" : "; this node has no earlier contents"));
         }
 
         public void warn(String text) {

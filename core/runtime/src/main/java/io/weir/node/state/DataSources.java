@@ -124,7 +124,12 @@ public final class DataSources {
             return source;
         }
 
-        public SourceCopies copies() {
+        /** Whether a change begins to use the source, and can still be rejected. */
+ public boolean isNew(DataSource source) {
+ return !isDecided && !replays && live.values().stream().noneMatch(one -> one.source.equals(source));
+ }
+
+ public SourceCopies copies() {
             return copies;
         }
 
@@ -154,7 +159,11 @@ public final class DataSources {
         return !live.isEmpty();
     }
 
-    public Stream<DataSource.Status> statuses() {
+    public boolean isComplete() {
+ return live.values().stream().allMatch(used -> used.source.isComplete());
+ }
+
+ public Stream<DataSource.Status> statuses() {
         return live.values().stream().map(used -> used.source.status());
     }
 

@@ -1,5 +1,7 @@
 package io.weir.node.state;
 
+import io.weir.config.parse.ValueParsers;
+import io.weir.config.model.Credential;
 import java.net.URI;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.GatewayConfig;
@@ -140,7 +142,9 @@ public final class UnservedFiles {
                     paths.add(folder.resolve(secret.name()));
                 } else if (value instanceof SecretRef secret && Bundle.isResolved(secret.name())) {
                     paths.add(folder.resolve(Bundle.path(secret.name())));
-                } else if (value instanceof PrivateFolder kept) {
+                } else if (value instanceof Credential.Basic basic) {
+ basic.users().flatMap(ValueParsers::secretRef).ifPresent(users -> paths.add(folder.resolve(users.name())));
+ } else if (value instanceof PrivateFolder kept) {
                     paths.add(dataDir.resolve(kept.path()));
                 }
             } catch (InvalidPathException e) {

@@ -34,15 +34,18 @@ class WatchedFilesTest {
     }
 
     private List<String> read() {
-        return files.recording(() -> Stream.of(users, token)
+        return files.recording(this::contents);
+ }
+
+ private List<String> contents() {
+ return Stream.of(users, token)
                 .map(file -> {
                     try {
                         return new String(WatchedFiles.read(file, () -> Files.readAllBytes(file)), UTF_8);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
-                })
-                .toList());
+                }).toList();
     }
 
     @Test
@@ -83,5 +86,18 @@ class WatchedFilesTest {
             Files.writeString(users, " more", StandardOpenOption.APPEND);
             assertThat(files.poll()).hasSize(poll == WatchedFiles.QUIET_POLLS ? 2 : 0);
         }
+    }
+
+    @Test
+    void aBrokenFileHoldsBackNoOther() throws IOException {
+        Files.writeString(users, "ann");
+        Files.delete(token);
+        WatchedFiles.Partial<List<String>> read = files.recordingEach(this::contents, false);
+        assertThat(read.result()).hasValue(List.of("ann", "first"));
+        assertThat(read.rejected()).containsExactly(token);
+        assertThat(files.recordingEach(this::contents, false).result()).as("nothing else has changed").isEmpty();
+        assertThat(files.recordingEach(this::contents, true).result()).hasValue(List.of("ann", "first"));
+        Files.writeString(token, "second");
+        assertThat(files.recordingEach(this::contents, false).result()).hasValue(List.of("ann", "second"));
     }
 }

@@ -1,5 +1,9 @@
 package io.weir.node.certificates;
 
+import java.util.List;
+import io.weir.policy.api.ConfigFiles;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.ConfigChecker;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
@@ -10,7 +14,12 @@ import io.weir.node.x509.UsedCertificates;
 /** Renews and manages certificates. The data plane needs them earlier, so the node starts their {@link CertificateWiring}. */
 public final class CertificatesModule implements NodeModule {
     @Override
-    public void open(NodeContext node) {
+ public ConfigChecker.Findings checkFiles(GatewayConfig configuration, ConfigFiles files) {
+ return new ConfigChecker.Findings(CertificateCheck.mistakes(configuration, files), List.of());
+ }
+
+ @Override
+ public void open(NodeContext node) {
         CertificateWiring wiring = node.get(CertificateWiring.class);
         UsedCertificates used = node.get(UsedCertificates.class);
         used.add(wiring.trustFiles(node.settings()));

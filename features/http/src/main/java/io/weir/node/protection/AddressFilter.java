@@ -29,13 +29,15 @@ public final class AddressFilter implements Filter {
 
     private static final Problem DENIED = Problem.of(403, "address-denied", "Address not allowed");
 
-    private final Networks deny;
+    private static final Problem UNKNOWN = Problem.of(503, "list-unavailable", "This node lacks a list of denied addresses");
+
+ private final Networks deny;
     private final Networks except;
     private final Networks allow;
     private final boolean everybody;
 
     public AddressFilter(AddressPolicy policy, CoreModule.CoreGateway gateway) {
-        deny = open(policy.deny(), policy.refresh(), gateway);
+        deny = gateway.service(ListOpener.class).openDenied(valid(policy.deny()), policy.refresh());
         allow = open(policy.allow(), policy.refresh(), gateway);
         except = open(policy.except(), policy.refresh(), gateway);
         everybody = policy.allow().isEmpty();
@@ -54,12 +56,19 @@ public final class AddressFilter implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         RequestHead head = exchange.head();
-        return (!deny.contains(head) || except.contains(head)) && (everybody || allow.contains(head))
+ if (!deny.isKnown() && !except.contains(head)) {
+ return exchange.deny(UNKNOWN);
+ }
+ return (!deny.contains(head) || except.contains(head)) && (everybody || allow.contains(head))
                 ? Outcome.CONTINUE
                 : exchange.deny(DENIED);
     }
 
     private static Networks open(List<String> entries, Duration refresh, CoreModule.CoreGateway gateway) {
+ return gateway.service(ListOpener.class).open(valid(entries), refresh);
+ }
+
+ private static List<String> valid(List<String> entries) {
         for (String entry : entries) {
             // The reader accepts a prefix that cuts through the IPv4-mapped range.
             if (ValueParsers.network(entry).isPresent()
@@ -67,7 +76,7 @@ public final class AddressFilter implements Filter {
                 throw new StagingException("\"" + entry + "\" is not an address or network");
             }
         }
-        return gateway.service(ListOpener.class).open(entries, refresh);
+        return entries;
     }
 
     /** While its policy is on, responds with 503 to all addresses but the allowed ones. */

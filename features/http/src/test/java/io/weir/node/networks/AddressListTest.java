@@ -169,7 +169,7 @@ final class AddressListTest {
     }
 
     @Test
-    void aFileMayStartEmptyButIsEmptiedOnlyOnPurpose() throws IOException {
+    void aBlankFileGrantsNothingAndGoesOnDenying() throws IOException {
         AddressList list = inFile(new byte[0]);
         List<String> states = new ArrayList<>();
         for (String text : List.of("10.0.0.1\n", "", "192.0.2.0/2", "11.0.0.1\noops\n", "# empty\n")) {
@@ -178,6 +178,7 @@ final class AddressListTest {
             AddressList restarted = restartAfter(Duration.ofMinutes(1));
             assertThat(has(restarted, "10.0.0.1")).isEqualTo(has(list, "10.0.0.1"));
             assertThat(restarted.status().problem()).isEqualTo(list.status().problem());
+ assertThat(restarted.granting().networks().size()).isEqualTo(list.granting().networks().size()).isEqualTo(text.equals("10.0.0.1\n") ? 1 : 0);
             states.add((has(list, "10.0.0.1") ? "listed" : "free")
                     + (list.status().problem().isPresent() ? ", failing" : ""));
         }
@@ -226,13 +227,17 @@ final class AddressListTest {
     }
 
     @Test
-    void aFailingServerRejectsAChangeButDoesNotStopANewNode() {
+    void aFailingServerRejectsAChangeAndKeepsANewNodeUnready() {
         response = "HTTP/1.1 404 Not Found\r\n\r\n";
         download("/", DataSource.Purpose.REPLAY);
         assertThat(server.requests()).isEmpty();
         assertThatThrownBy(() -> download("/", DataSource.Purpose.CHANGE)).hasMessageContaining("status 404");
-        assertThat(download("/", DataSource.Purpose.DECIDED).status().problem().orElseThrow())
-                .contains("counts as empty");
+        DownloadedList lacking = download("/", DataSource.Purpose.DECIDED);
+ assertThat(lacking.status().problem().orElseThrow()).contains("no earlier contents");
+ assertThat(lacking.isComplete()).as("the node is ready").isFalse();
+ response = TestBackend.ok("10.0.0.1\n");
+ lacking.poll(Instant.now().plus(HOUR), HOUR);
+ assertThat(lacking.isComplete()).isTrue();
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.weir.node.budget;
 
+import io.weir.node.feature.ChangeChecks;
+import java.util.function.Function;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
@@ -186,7 +188,12 @@ public final class BudgetModule implements NodeModule {
                 directory, budgets, admin.get(BudgetCounters.class).notices, admin.get(NodeCalls.class));
         admin.add(new BudgetResource(directory, budgets, status, admin.get(SpendReports.class), admin.blocking()));
         admin.status().add("budgets", status::findings);
-        admin.changes().addCounts((consumer, config) -> {
+admin.changes().addCounts(kept(budgets, view -> Stream.concat(spending(view).stream(), topUp(view).stream()).toList()));
+ admin.changes().addBalances(kept(budgets, BudgetModule::topUp));
+ }
+
+ private static ChangeChecks.Counts kept(Budgets budgets, Function<SpendReport.Budget, List<String>> phrases) {
+        return (consumer, config) -> {
             String plan = consumer.plan().orElse("");
             byte[] key = consumer.key().getBytes(StandardCharsets.UTF_8);
             return Stream.concat(
@@ -196,18 +203,15 @@ public final class BudgetModule implements NodeModule {
                                     .map(BudgetPolicy.class::cast))
                     .filter(budget -> budget.keys().equals(RequestKey.BY_CONSUMER))
                     .map(budget ->
-                            budgets.view(budget, key, consumer.name(), plan).thenApply(BudgetModule::ofBudget));
-        });
+                            budgets.view(budget, key, consumer.name(), plan).thenApply(phrases));
+        };
     }
 
-    private static List<String> ofBudget(SpendReport.Budget view) {
-        List<String> found = new ArrayList<>();
-        if (new BigDecimal(view.spent()).signum() > 0) {
-            found.add("spending of the budget " + view.policy());
-        }
-        if (new BigDecimal(view.added()).signum() > 0) {
-            found.add("a top-up of the budget " + view.policy());
-        }
-        return found;
+    private static List<String> spending(SpendReport.Budget view) {
+        return new BigDecimal(view.spent()).signum() > 0 ? List.of("spending of the budget " + view.policy()) : List.of();
+    }
+
+    private static List<String> topUp(SpendReport.Budget view) {
+        return new BigDecimal(view.added()).signum() > 0 ? List.of("a top-up of the budget " + view.policy()) : List.of();
     }
 }

@@ -43,7 +43,7 @@ record Seat(Account account, Team team, Team.Member me, boolean exists, boolean 
 
     /** Exists if only an invitation can bring the login back into the account. It has the ids of those that were open then, which cannot. */
     static String removedLink(String login, String consumer) {
-        return login + '/' + consumer;
+        return PortalRows.removedLink(login, consumer);
     }
 
     private static Optional<Seat> joined(Login login, String name, PortalRows rows) {

@@ -123,7 +123,7 @@ public final class LoopExchanges {
     boolean isRevoked(CredentialLifetime credential) {
         Snapshots snapshots = loop.snapshots();
         try {
-            return snapshots.current().routing().isRevoked(credential);
+            return snapshots.isolation().isEnforced() || snapshots.current().routing().isRevoked(credential);
         } catch (UnreadableTableException e) {
             return !snapshots.freshness().isStale(System.nanoTime());
         }
@@ -321,7 +321,7 @@ public final class LoopExchanges {
             long known = credentialLifetime == null ? version : credentialLifetime.version();
             long live = traffic.loop().snapshots().current().revision();
             lookLater();
-            if (known != version || live != revision || now >= nextMillis) {
+            if (known != version || live != revision || now >= nextMillis || traffic.loop().snapshots().isolation().isEnforced()) {
                 version = known;
                 revision = live;
                 nextMillis = now + LOOK_ANYWAY_MILLIS;

@@ -112,10 +112,7 @@ public final class ClusterRevocations implements RevocationService {
         return index.list(kind, after, max);
     }
 
-    @Override
-    public List<Rows> rowsWith(Change change) {
-        return index.rowsWith(change);
-    }
+    
 
     @Override
     public int count() {

@@ -46,11 +46,6 @@ public interface RevocationService {
     /** Whether this node has everything that a majority of the members has. */
     boolean caughtUp();
 
-    /** What must be written in one command with this change of a revocation's entry. */
-    default List<Rows> rowsWith(Change change) {
-        return List.of();
-    }
-
     /** @param by the author */
     record Revocation(String id, Kind kind, String value, Instant at, Optional<Instant> expires, String by) {}
 }

@@ -3,7 +3,7 @@ import { useLayoutEffect, useState } from '../vendor/preact.js';
 
 /** Leaves out null and undefined. An empty text is a value. */
 export function search(query = {}) {
-  const text = new URLSearchParams(Object.entries(query).filter(([, value]) => value != null)).toString();
+  const text = new URLSearchParams(Object.entries(query).flatMap(([name, value]) => [value ?? []].flat().map((one) => [name, one]))).toString();
   return text && `?${text}`;
 }
 

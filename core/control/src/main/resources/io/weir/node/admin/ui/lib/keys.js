@@ -41,11 +41,11 @@ export function Change({ title, button, consumer, stored = consumer?.stored, pre
     const change = (query) => (consumer
       ? send('PATCH', target, { query, json, headers: { 'If-Match': consumer.etag } })
       : send('PUT', target, { query, json, headers: { 'If-None-Match': '*' } }));
-    const { unknownNames = [], restoredAccess = [] } = stored ? await checkPlan(json.plan) : await change({ 'dry-run': true });
-    const found = [...unknownNames, ...restoredAccess.map((action) => `this will ${action}`)];
+    const { unknownNames = [], restoredAccess = [], toAccept = [] } = stored ? await checkPlan(json.plan) : await change({ 'dry-run': true });
+    const found = [...unknownNames, ...restoredAccess.map((action) => `this will ${action}`), ...toAccept.map(({ effect }) => effect)];
     setDoubts(found);
     if (found.some((text) => !doubts.includes(text))) return;
-    await change({});
+    await change({ accept: toAccept.map(({ name }) => name) });
     if (made) setSecret(made);
     else onClose();
   };

@@ -60,6 +60,7 @@ function describeRows(results) {
     phrase('consumersChanged', 'return', 'stored consumer', ' to earlier keys and fields'),
     phrase('consumersAdded', 'add', 'stored consumer'),
     phrase('consumersRegaining', 'give', 'stored consumer', ` earlier credentials or attributes back: ${names.join(', ')}${sum('consumersRegaining') > names.length ? ', …' : ''}`),
+    phrase('consumersWithheld', 'leave', 'stored consumer', ` without the access that was withdrawn since the backup: ${results.flatMap(({ withheld }) => withheld).slice(0, MAX_NAMES).join(', ')}`),
     phrase('countsLowered', 'set back', 'quota count', `, by ${plural(sum('requestsLowered'), 'request')} in all`),
     phrase('countsRaised', 'raise', 'quota count'),
   ].filter(Boolean);
@@ -73,8 +74,8 @@ export async function preview(packed) {
   return { packed, head, state, report, undone: [...report.undone, ...describeRows(await upload(packed, 'rows', { 'dry-run': true }))] };
 }
 
-export async function restore({ packed, state, report }) {
-  const result = await post('restore', state, { plan: report.plan });
+export async function restore({ packed, state, report }, accept) {
+  const result = await post('restore', state, { plan: report.plan, accept });
   const keepOpen = (event) => event.preventDefault();
   addEventListener('beforeunload', keepOpen);
   try {

@@ -34,14 +34,26 @@ const RestoredAccess = ({ report: { restoredAccess = [] } }) => restoredAccess.l
   <p class="notice warning">This change will ${restoredAccess.slice(0, 20).join('; ')}${restoredAccess.length > 20 ? '; …' : '.'}</p>
   <label class="check"><input type="checkbox" name="access" required />Give this access back</label>`;
 
+/** The same for the other effects that a change has to name. */
+export const ToAccept = ({ report: { toAccept = [] } }) => toAccept.length > 0 && html`
+  ${[...new Set(toAccept.map(({ effect }) => effect))].slice(0, 20).map((text) => html`<p class="notice warning">${format.capital(text)}.</p>`)}
+  <label class="check"><input type="checkbox" name="accept" required />Accept this for ${[...new Set(toAccept.map(({ name }) => name))].slice(0, 20).join(', ')}</label>`;
+
+/** The value of the parameter `accept` for what a dry run has shown. */
+export function accepted({ toAccept = [] }) {
+  const names = [...new Set(toAccept.map(({ name }) => name))];
+  return names.length > 20 ? '*' : names;
+}
+
 /** Shows the result of a dry run. `apply` makes the same request with the options that it is given. */
 export function Review({ title, report, apply, onClose, children }) {
-  const submit = ({ message, confirm }) => apply({ confirm: confirm || null }, message ? { 'X-Weir-Message': encodeURIComponent(message) } : {}).then(onClose);
+  const submit = ({ message, confirm }) => apply({ confirm: confirm || null, accept: accepted(report) }, message ? { 'X-Weir-Message': encodeURIComponent(message) } : {}).then(onClose);
   return html`<${Dialog} ...${{ title, onClose }}>
     ${children}
     <${Changes} report=${report} />
     <${Form} button="Apply on all nodes" onSubmit=${submit}>
       <${RestoredAccess} report=${report} />
+      <${ToAccept} report=${{ toAccept: report.toAccept?.filter(({ effect }) => !report.restoredAccess?.some((action) => effect.endsWith(action))) }} />
       <${Input} label="Reason, for the history" name="message" maxlength="500" />
       <label>Afterwards<select name="confirm">${Object.entries(CONFIRM).map(([value, text]) => html`<option value=${value}>${text}</option>`)}</select></label>
     <//>

@@ -5,7 +5,7 @@ import { MIN_PASSPHRASE, seal, unseal } from '../lib/backup-file.js';
 import { Badge, Card, Check, Dialog, Failure, Form, Heading, Input, Loaded, Table, Time, useDialog, Warnings } from '../lib/components.js';
 import * as format from '../lib/format.js';
 import { outline, preview, restore } from '../lib/restore.js';
-import { Changes } from '../lib/review.js';
+import { accepted, Changes, ToAccept } from '../lib/review.js';
 
 const describe = (head) => `the state of ${format.time(head.created, 'medium')}, with revision ${head.revision}`;
 
@@ -41,7 +41,7 @@ function Restore({ onRestore, onClose }) {
       <h3>Changes of the configuration</h3>
       <${Changes} report=${checked.report} />
       ${checked.undone.length > 0 && html`<h3>The restore would</h3><ul class="lines">${checked.undone.map((text) => html`<li>${text}</li>`)}</ul>`}
-      <${Form} key="restore" button="Restore on all nodes" onSubmit=${begin}><${Check} label="Return the cluster to this state" name="agreed" required /><//>`
+      <${Form} key="restore" button="Restore on all nodes" onSubmit=${begin}><${ToAccept} report=${checked.report} /><${Check} label="Return the cluster to this state" name="agreed" required /><//>`
     : html`<${Form} key="check" button="Verify and preview" onSubmit=${check}>
       <${Input} label="Backup file" name="file" type="file" required />
       <${Input} label="Passphrase" name="passphrase" type="password" required />
@@ -70,7 +70,7 @@ function View({ status, user }) {
   const [{ running, report, error }, setRestore] = useState({});
   const onRestore = (checked) => {
     setRestore({ running: true });
-    restore(checked).then((done) => setRestore({ report: done }), (failure) => setRestore({ error: failure }));
+    restore(checked, accepted(checked.report)).then((done) => setRestore({ report: done }), (failure) => setRestore({ error: failure }));
   };
   return html`
     <${Heading} title="Backups" note="Encrypted files with the configuration, the state and the usage of the cluster.">${may(user, 'admin') && html`
