@@ -96,7 +96,7 @@ public final class PlanChanges {
         return consumer.plan().orElse("");
     }
 
-    /** Warnings for a change that alters what customers owe for the days before it. */
+    /** Warnings for a change that ends the bills, or alters what customers owe for the days before it. */
     public static List<String> repriced(GatewayConfig live, GatewayConfig next) {
         Map<String, Plan.Price> before = Plan.prices(live.plans());
         Map<String, Plan.Price> after = Plan.prices(next.plans());
@@ -108,13 +108,6 @@ public final class PlanChanges {
             return List.of(
                     "the new currency and its prices apply to the whole bill of this month; no amount is converted");
         }
-        return after.entrySet().stream()
-                .filter(plan ->
-                        !before.getOrDefault(plan.getKey(), plan.getValue()).equals(plan.getValue()))
-                .map(
-                        plan -> "the new price of plan " + plan.getKey()
-                                + " applies to the whole of this month. To keep the old price for its customers, add another plan")
-                .sorted()
-                .toList();
+        return List.of();
     }
 }

@@ -1,5 +1,9 @@
 package io.weir.node.usage;
 
+import io.weir.config.model.Plan;
+import io.weir.config.model.GatewayConfig;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.weir.config.model.Consumer;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.consumers.ConsumerKeys;
@@ -37,10 +41,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The exact counts of each consumer and key for each UTC day, in tables of the log. The tables of {@link UsageStore} merge rare
- * consumers; these do not, and have no other dimension. Consumers are given by their keys. Thread-safe, never blocks.
+ * consumers; these do not, and have no other dimension. Consumers are given by their keys. Thread-safe, and blocks only where noted.
  */
 public final class DailyUsage {
-    /** Two whole months, and time to write the bills. */
+    private static final Logger LOG = LoggerFactory.getLogger(DailyUsage.class);
+
+/** Two whole months, and time to write the bills. */
     static final int KEPT_DAYS = 70;
 
     private static final String KIND = "usage";
@@ -74,10 +80,20 @@ public final class DailyUsage {
     private final ClusterLog log;
     private final InstantSource clock;
     private final UnsentCounts unsent;
+ private final Path folder;
+ private final BillJournal journal;
+
+ /** See {@link PlanCounts#withPrices}. */
+ private volatile Map<String, String> prices = Map.of();
+
     private Map<Subject, long[]> pending = new HashMap<>();
     private CompletableFuture<Boolean> written = CompletableFuture.completedFuture(true);
     private @Nullable Command underWay;
-    private boolean closed;
+    /** Whether a file has the batch that is under way. */
+ private boolean isSaved;
+
+ private boolean savingFails;
+ private boolean closed;
     private boolean queued;
     private long lastDay;
     private long dropped;
@@ -96,12 +112,69 @@ public final class DailyUsage {
 
     /** Reads the counts that the last stop has left in the folder. Blocks. */
     public DailyUsage(Path folder, ClusterLog log, InstantSource clock) throws IOException {
-        unsent = new UnsentCounts(folder, log);
+ this(folder, log, clock, BillJournal.USUAL_SIZE);
+ }
+
+ DailyUsage(Path folder, ClusterLog log, InstantSource clock, int journalSize) throws IOException {
+ this.folder = folder;
+ unsent = new UnsentCounts(folder, log);
+ journal = new BillJournal(folder, unsent.process, journalSize);
         this.log = log;
         this.clock = clock;
     }
 
-    public static boolean isTable(String name) {
+    /** Call it before a revision becomes live. Blocks. */
+ void prepare(GatewayConfig config) {
+ try {
+ if (Plan.areBilled(config.plans())) {
+ journal.open();
+ }
+ } catch (IOException e) {
+ LOG.warn("a crash of this node would lose its last billed requests, because {} cannot be written: {}", folder, e.toString());
+ }
+ }
+
+ void activate(GatewayConfig config) {
+ prices = PlanCounts.withPrices(config);
+ }
+
+ /** For one event loop. */
+ Billing newBilling() {
+ return new Billing(journal.newRing());
+ }
+
+ /** What an event loop does for a billed request. It takes no lock, and allocates nothing. */
+ final class Billing {
+ private final BillJournal.Ring ring;
+
+ private Billing(BillJournal.Ring ring) {
+ this.ring = ring;
+ }
+
+ String withPrice(String plan) {
+ return prices.getOrDefault(plan, plan);
+ }
+
+ /** Returns the position for {@link #add}. */
+ long record(String consumer, String plan, long units) {
+ return ring.append(clock.millis() / 1000 / DAY_SECONDS, consumer, plan, units);
+ }
+
+ /** On the thread that counts. If the log takes nothing for long, it moves the counts to a file, which blocks. */
+ void add(UsageTable.Key key, String plan, long units, long bytesIn, long bytesOut, long cost, long nowSeconds, long position) {
+ synchronized (DailyUsage.this) {
+ DailyUsage.this.add(key, plan, units, bytesIn, bytesOut, cost, nowSeconds);
+ int quarters = position == 0 ? 0 : ring.counted(position);
+ if (quarters >= 2 && !savingFails) {
+ savingFails = !save();
+ } else if (quarters >= 1 && written.getNow(false)) {
+ flush();
+ }
+ }
+ }
+ }
+
+ public static boolean isTable(String name) {
         return name.startsWith(Change.UNFOLLOWED + KIND + '@');
     }
 
@@ -156,7 +229,8 @@ public final class DailyUsage {
             CompletableFuture<Boolean> before = written;
             CompletableFuture<Boolean> next = new CompletableFuture<>();
             written = next;
-            before.thenCompose(done -> write())
+            before.thenCompose(done -> unsent.hasOwn() ? unsent.send().exceptionally(failure -> false) : CompletableFuture.completedFuture(true))
+.thenCompose(done -> write())
                     .thenCompose(done -> done ? unsent.send() : CompletableFuture.completedFuture(false))
                     .whenComplete((done, failure) -> next.complete(failure == null && done));
         }
@@ -165,7 +239,7 @@ public final class DailyUsage {
 
     private synchronized CompletionStage<Boolean> write() {
         queued = false;
-        if (closed || !log.position().history().exists()) {
+        if (closed || unsent.hasOwn() || !log.position().history().exists()) {
             return CompletableFuture.completedFuture(false);
         }
         if (pending.isEmpty()) {
@@ -178,17 +252,17 @@ public final class DailyUsage {
             lastDay = today;
             log.dropExpired(clock.instant());
         }
-        Command command = command(batch);
-        underWay = command;
+        Command command = begin(batch);
+ underWay = command;
         // An isolated node has not sent it. Otherwise the log repeats it without counting twice, however long that
         // takes.
         return log.writeRows(command, ClusterLog.UNTIL_WRITTEN).handle((done, failure) -> {
-            endWrite(failure == null ? Map.of() : batch);
+            endWrite(batch, failure == null);
             return failure == null;
         });
     }
 
-    private Command command(Map<Subject, long[]> batch) {
+    private Command begin(Map<Subject, long[]> batch) {
         Map<Long, List<Row>> byDay = new TreeMap<>();
         batch.forEach((subject, counts) -> byDay.computeIfAbsent(subject.day, day -> new ArrayList<>())
                 .add(new Row(key(subject.consumer, subject.key), Row.counts(Arrays.copyOf(counts, WIDTH)))));
@@ -197,19 +271,42 @@ public final class DailyUsage {
         Rows[] parts = byDay.entrySet().stream()
                 .map(day -> Rows.add(table(day.getKey()), day.getValue(), SUMS, WIDTH))
                 .toArray(Rows[]::new);
-        return unsent.withReceipt(Command.of(parts).plus(billed(batch)));
+        Command command = unsent.withReceipt(Command.of(parts).plus(billed(batch)));
+ if (UnsentCounts.hasReceipt(command)) {
+ journal.sending(UnsentCounts.numberOf(command), UnsentCounts.monthOf(command));
+ }
+ return command;
     }
 
     /** Saves what the log may lack for the next start, and writes nothing more. Blocks. */
     synchronized void close() {
         closed = true;
-        if (underWay != null) {
-            unsent.save(underWay);
+        try {
+            if (save()) {
+                BillJournal.delete(folder);
+            }
+        } catch (IOException e) {
+            LOG.warn("the journal in {} cannot be deleted: {}", folder, e.toString());
         }
-        if (!pending.isEmpty()) {
-            unsent.save(command(pending));
-            pending.clear();
+    }
+
+    /** Moves the billed counts that the log may lack to files. Returns false if that fails. */
+    private boolean save() {
+        if (underWay != null && !isSaved && UnsentCounts.hasReceipt(underWay)) {
+            if (!unsent.save(underWay)) {
+                return false;
+            }
+            isSaved = true;
+            journal.stored();
         }
+        if (pending.keySet().stream().anyMatch(subject -> !subject.plan.isEmpty())) {
+            if (!unsent.save(begin(pending))) {
+                return false;
+            }
+            pending = new HashMap<>();
+            journal.stored();
+        }
+        return true;
     }
 
     private static List<Rows> billed(Map<Subject, long[]> batch) {
@@ -227,9 +324,15 @@ public final class DailyUsage {
         return billed.rows();
     }
 
-    private synchronized void endWrite(Map<Subject, long[]> unwritten) {
+    private synchronized void endWrite(Map<Subject, long[]> batch, boolean arrived) {
+        if (!isSaved && arrived && UnsentCounts.hasReceipt(Objects.requireNonNull(underWay))) {
+            journal.stored();
+        } else if (!isSaved && !arrived) {
+            batch.forEach((subject, counts) -> pending.merge(subject, counts, DailyUsage::sum));
+        }
         underWay = null;
-        unwritten.forEach((subject, counts) -> pending.merge(subject, counts, DailyUsage::sum));
+        isSaved = false;
+        savingFails &= !arrived;
     }
 
     private static long[] sum(long[] into, long[] more) {

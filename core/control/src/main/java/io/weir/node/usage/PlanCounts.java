@@ -1,5 +1,9 @@
 package io.weir.node.usage;
 
+import java.util.Optional;
+import java.util.HashMap;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Plan;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.log.Change;
 import io.weir.node.log.Row;
@@ -69,7 +73,36 @@ public final class PlanCounts {
         return columns[LEFT + day - 1];
     }
 
-    /** A table that is kept as long as the counts of that month. */
+    /** For a row under {@link #atPrice}. They are in a column that bills nothing by itself, since such a plan is never offered. */
+ public long unitsAtPrice() {
+ return columns[USED];
+ }
+
+ /** Part of the stored format: the plan under which the units of a plan are counted once more, by the price that they had. */
+ public static String atPrice(String plan, Plan.Price price, String currency) {
+ return '@' + plan + '/' + price.unit() + '/' + price.per() + '/' + currency;
+ }
+
+ /** The reverse of {@link #atPrice}. Empty for the rows of other plans and currencies. */
+ public static Optional<Plan.Price> priceOf(String row, String plan, String currency) {
+ String[] parts = row.split("/", 4);
+ return parts.length == 4 && parts[0].equals('@' + plan) && parts[3].equals(currency)
+ ? Optional.of(new Plan.Price(0, 0, Long.parseLong(parts[1]), Long.parseLong(parts[2])))
+ : Optional.empty();
+ }
+
+ /** What {@link Additions#use} takes for each plan of a revision, so that units keep their price. */
+ static Map<String, String> withPrices(GatewayConfig config) {
+ Map<String, String> plans = new HashMap<>();
+ Plan.prices(config.plans()).forEach((plan, price) -> plans.put(plan, plan + '\0' + atPrice(plan, price, config.defaults().currency())));
+ return plans;
+ }
+
+ static String table(YearMonth month) {
+ return table(KIND, month);
+ }
+
+ /** A table that is kept as long as the counts of that month. */
     public static String table(String kind, YearMonth month) {
         return Table.expiring(
                 kind, month.plusMonths(KEPT_MONTHS).atDay(1).atStartOfDay().toEpochSecond(ZoneOffset.UTC));
@@ -94,11 +127,16 @@ public final class PlanCounts {
     public static final class Additions {
         private final Map<YearMonth, List<Row>> byMonth = new TreeMap<>();
 
-        public void use(LocalDate day, String consumer, String plan, long requests, long units) {
+        /** @param plan its name, which may be followed by a zero byte and {@link #atPrice} */
+ public void use(LocalDate day, String consumer, String plan, long requests, long units) {
+ int end = plan.indexOf('\0');
+ if (end >= 0) {
+ add(day, consumer, plan.substring(end + 1), new long[] {0, 0, units});
+ }
             long[] columns = onDay(USED, day, requests);
             columns[REQUESTS] = requests;
             columns[UNITS] = units;
-            add(day, consumer, plan, columns);
+ add(day, consumer, end < 0 ? plan : plan.substring(0, end), columns);
         }
 
         public void enter(LocalDate day, String consumer, String plan) {
@@ -125,7 +163,7 @@ public final class PlanCounts {
         public List<Rows> rows() {
             byMonth.values().forEach(rows -> rows.sort(Comparator.comparing(Row::key, Arrays::compareUnsigned)));
             return byMonth.entrySet().stream()
-                    .map(month -> Rows.add(table(KIND, month.getKey()), month.getValue(), WIDTH, WIDTH))
+                    .map(month -> Rows.add(table(month.getKey()), month.getValue(), WIDTH, WIDTH))
                     .toList();
         }
     }

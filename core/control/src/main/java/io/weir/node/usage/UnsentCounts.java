@@ -1,5 +1,8 @@
 package io.weir.node.usage;
 
+import java.io.UncheckedIOException;
+import java.time.YearMonth;
+import java.nio.file.Files;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.log.Command;
@@ -27,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the counts for bills that a node could not write before it stopped, and writes them after its next start. The last write before the
+ * Keeps the counts for bills that a node could not write before it stopped or its {@link BillJournal} filled up, and writes them later. The last write before the
  * stop may have taken effect without a reply. So each batch also stores its number in a row of its process, its <b>receipt</b>, and is repeated only
  * if that has a lower one. Thread-safe.
  */
@@ -39,20 +42,22 @@ final class UnsentCounts {
 
     private final Path folder;
     private final ClusterLog log;
-    private final String process = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
+    final long process = new SecureRandom().nextLong();
     private final AtomicLong batches = new AtomicLong();
     private final Queue<Saved> saved = new ConcurrentLinkedQueue<>();
 
-    private record Saved(Path file, Command batch) {}
+    /** @param own whether this process has made it, so that no later batch may overtake it */
+ private record Saved(SealedFile file, boolean own) {}
 
     /** Reads what earlier processes have left. Blocks. */
     UnsentCounts(Path folder, ClusterLog log) throws IOException {
         this.folder = folder;
         this.log = log;
-        for (SealedFile file : files(folder)) {
-            try {
-                saved.add(new Saved(
-                        file.path(), new ObjectMapper().readValue(file.read().orElseThrow(), Command.class)));
+        recoverJournal();
+ for (SealedFile file : files(folder)) {
+ try {
+ file.read();
+ saved.add(new Saved(file, false));
             } catch (DamagedException e) {
                 Quarantine.beside(folder)
                         .setAside(file.path(), e.getMessage() + ", so bills lack the requests before the last stop");
@@ -60,7 +65,30 @@ final class UnsentCounts {
         }
     }
 
-    /** Those of one process are in the order of their numbers. */
+    /** The file of a batch that exists already is the more complete one. */
+ private void recoverJournal() throws IOException {
+ Optional<BillJournal.Left> left = BillJournal.read(folder);
+ for (BillJournal.Batch batch : left.map(BillJournal.Left::batches).orElse(List.of())) {
+ List<Rows> rows = batch.counts().rows();
+ SealedFile file = file(left.orElseThrow().process(), batch.number());
+ if (!rows.isEmpty() && Files.notExists(file.path())) {
+ YearMonth month = batch.month();
+ String table = month == null ? rows.get(rows.size() - 1).table() : PlanCounts.table(month);
+ write(file, Command.of(rows.toArray(Rows[]::new)).plus(receipt(table, left.get().process(), batch.number())));
+ }
+ }
+ BillJournal.delete(folder);
+ }
+
+ private SealedFile file(long ofProcess, long batch) {
+ return file(folder, PREFIX + HexFormat.of().toHexDigits(ofProcess) + HexFormat.of().toHexDigits(batch));
+ }
+
+ private static void write(SealedFile file, Command batch) throws IOException {
+ file.write(new ObjectMapper().writeValueAsBytes(batch));
+ }
+
+ /** Those of one process are in the order of their numbers. */
     private static List<SealedFile> files(Path folder) {
         return Stream.of(Objects.requireNonNullElse(folder.toFile().list(), new String[0]))
                 .filter(name -> name.startsWith(PREFIX) && !name.contains("."))
@@ -85,9 +113,24 @@ final class UnsentCounts {
         if (!PlanCounts.isTable(table)) {
             return batch;
         }
-        Row receipt = new Row(
-                ('\1' + process + '\0').getBytes(StandardCharsets.US_ASCII), Row.counts(batches.incrementAndGet()));
-        return batch.plus(List.of(Rows.of(table, Rows.Op.PUT, List.of(receipt))));
+        return batch.plus(receipt(table, process, batches.incrementAndGet()));
+    }
+
+    private static List<Rows> receipt(String table, long ofProcess, long number) {
+        byte[] key = ('\1' + HexFormat.of().toHexDigits(ofProcess) + '\0').getBytes(StandardCharsets.US_ASCII);
+        return List.of(Rows.of(table, Rows.Op.PUT, List.of(new Row(key, Row.counts(number)))));
+    }
+
+    static boolean hasReceipt(Command batch) {
+        return lastOf(batch).op() == Rows.Op.PUT;
+    }
+
+    static long numberOf(Command batch) {
+        return Row.count(receiptOf(batch).value());
+    }
+
+    static YearMonth monthOf(Command batch) {
+        return PlanCounts.monthOf(lastOf(batch).table());
     }
 
     private static Rows lastOf(Command batch) {
@@ -98,22 +141,22 @@ final class UnsentCounts {
         return Row.unpack(lastOf(batch).packed()).get(0);
     }
 
-    /** Ignores a batch without a receipt. Blocks. */
-    void save(Command batch) {
-        if (lastOf(batch).op() != Rows.Op.PUT) {
-            return;
-        }
-        SealedFile file = file(
-                folder,
-                PREFIX
-                        + process
-                        + HexFormat.of().toHexDigits(Row.count(receiptOf(batch).value())));
+    /** Keeps a batch with a receipt in a file until {@link #send} has written it. Returns false if that fails. Blocks. */
+    boolean save(Command batch) {
+        SealedFile file = file(process, numberOf(batch));
         try {
-            file.write(new ObjectMapper().writeValueAsBytes(batch));
-            LOG.warn("the last requests are on no bill until this node starts again with {}", file.path());
+            write(file, batch);
+            saved.add(new Saved(file, true));
+            LOG.warn("the last requests are on no bill until this node can write {} to the log", file.path());
+            return true;
         } catch (IOException e) {
-            LOG.error("{} cannot be written, so the last requests will be on no bill: {}", file.path(), e.toString());
+            LOG.error("{} cannot be written, so the last requests may be on no bill: {}", file.path(), e.toString());
+            return false;
         }
+    }
+
+    boolean hasOwn() {
+        return saved.stream().anyMatch(Saved::own);
     }
 
     boolean isEmpty() {
@@ -126,21 +169,39 @@ final class UnsentCounts {
         if (next == null) {
             return CompletableFuture.completedFuture(true);
         }
-        String table = lastOf(next.batch).table();
-        Row receipt = receiptOf(next.batch);
-        return log.get(table, List.of(receipt.key()))
-                .thenCompose(found -> Row.count(found.rows().get(0).value()) >= Row.count(receipt.value())
-                        ? CompletableFuture.completedFuture(true)
-                        : log.writeRows(
-                                        next.batch.plus(List.of(Rows.of(table, Rows.Op.EXPECT, found.rows()))),
-                                        ClusterLog.PATIENCE)
-                                .thenApply(Optional::isPresent))
+        return CompletableFuture.supplyAsync(() -> read(next.file))
+                .thenCompose(batch -> batch.map(this::sendOnce).orElseGet(() -> CompletableFuture.completedFuture(true)))
                 .thenComposeAsync(stored -> {
                     if (stored) {
-                        next.file.toFile().delete();
+                        next.file.path().toFile().delete();
                         saved.remove();
                     }
                     return send();
                 });
+    }
+
+    /** A long cut leaves many files, so they are not kept in memory. Empty if it is gone or has been damaged since the start. */
+    private static Optional<Command> read(SealedFile file) {
+        try {
+            Optional<byte[]> json = file.read();
+            return json.isEmpty() ? Optional.empty() : Optional.of(new ObjectMapper().readValue(json.get(), Command.class));
+        } catch (DamagedException e) {
+            LOG.error("{}, so bills lack its requests", e.getMessage());
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private CompletionStage<Boolean> sendOnce(Command batch) {
+        String table = lastOf(batch).table();
+        Row receipt = receiptOf(batch);
+        return log.get(table, List.of(receipt.key()))
+                .thenCompose(found -> Row.count(found.rows().get(0).value()) >= Row.count(receipt.value())
+                        ? CompletableFuture.completedFuture(true)
+                        : log.writeRows(
+                                        batch.plus(List.of(Rows.of(table, Rows.Op.EXPECT, found.rows()))),
+                                        ClusterLog.PATIENCE)
+                                .thenApply(Optional::isPresent));
     }
 }

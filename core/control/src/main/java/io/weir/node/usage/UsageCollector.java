@@ -50,7 +50,7 @@ final class UsageCollector {
     }
 
     UsageQueue forLoop(Runnable onWork) {
-        UsageQueue queue = new UsageQueue(onWork);
+        UsageQueue queue = new UsageQueue(onWork, daily == null ? null : daily.newBilling());
         queues.add(queue);
         return queue;
     }
@@ -65,7 +65,14 @@ final class UsageCollector {
             current = current.nextMinute();
             encodedRequests = 0;
         }
-        queues.forEach(queue -> queue.drain(this::add));
+        for (UsageQueue queue : queues) {
+ queue.drain((key, plan, units, bytesIn, bytesOut, micros, cost) -> {
+ if (queue.billing != null && !key.consumer().isEmpty()) {
+ queue.billing.add(key, plan, units, bytesIn, bytesOut, cost, second, queue.recorded);
+ }
+ add(key, bytesIn, bytesOut, micros, cost);
+ });
+ }
     }
 
     /** Drains, and returns whether a request was counted since the last call. */
@@ -76,11 +83,8 @@ final class UsageCollector {
         return before;
     }
 
-    private void add(UsageTable.Key key, String plan, long units, long bytesIn, long bytesOut, long micros, long cost) {
-        counted = true;
-        if (daily != null && !key.consumer().isEmpty()) {
-            daily.add(key, plan, units, bytesIn, bytesOut, cost, second);
-        }
+    private void add(UsageTable.Key key, long bytesIn, long bytesOut, long micros, long cost) {
+ counted = true;
         current.add(key, false, bytesIn, bytesOut, micros, cost, second);
         for (int i = 0; i < taps.size(); i++) {
             taps.get(i).add(key, true, bytesIn, bytesOut, micros, cost, second);

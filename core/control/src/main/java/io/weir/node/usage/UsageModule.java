@@ -58,12 +58,15 @@ public final class UsageModule implements NodeModule {
 
     private static ClusterUsage startUsage(NodeContext node) throws IOException {
         Path folder = node.settings().dataDir().resolve("usage");
-        ClusterUsage usage = new ClusterUsage(
+        DailyUsage daily = new DailyUsage(folder, ClusterLog.get(node.system()), node.clock());
+ node.checkRevisions((document, decided) -> daily.prepare(document));
+ node.snapshots().onActivate(snapshot -> daily.activate(snapshot.document()));
+ ClusterUsage usage = new ClusterUsage(
                 folder,
                 node.settings().usageMaxBytes(),
                 node.calls(),
                 node.clock(),
-                Optional.of(new DailyUsage(folder, ClusterLog.get(node.system()), node.clock())),
+                Optional.of(daily),
                 node.get(ConsumerKeys.class),
                 node.settings().region());
         usage.start();

@@ -1,5 +1,6 @@
 package io.weir.node.usage;
 
+import org.jspecify.annotations.Nullable;
 import static io.weir.node.usage.ClusterUsage.OTHER;
 
 import io.weir.config.model.Route.Action;
@@ -36,11 +37,16 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
     private volatile long read;
 
     private final Runnable onWork;
+ final DailyUsage.@Nullable Billing billing;
+
+ /** The position in the journal of the request that {@link #drain} passes on; 0 if it is not there. */
+ long recorded;
 
     /** @param onWork called on the loop after each request */
-    UsageQueue(Runnable onWork) {
-        this.onWork = onWork;
-    }
+    UsageQueue(Runnable onWork, DailyUsage.@Nullable Billing billing) {
+ this.onWork = onWork;
+ this.billing = billing;
+ }
 
     interface Reader {
         /** @param plan that the request is billed under, or empty */
@@ -49,7 +55,7 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
 
     private static final class Chunk {
         static final int TEXTS = 12;
-        static final int NUMBERS = 5;
+        static final int NUMBERS = 6;
 
         final String[] texts = new String[CHUNK * TEXTS];
         final long[] numbers = new long[CHUNK * NUMBERS];
@@ -72,8 +78,9 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
         writing.numbers[at + 2] = exchange.startNanos == 0 ? 0 : exchange.latencyNanos();
         writing.numbers[at + 3] = isRejected(exchange, outcome) ? 0 : Math.max(1, exchange.cost);
         writing.numbers[at + 4] = exchange.units < 0 ? 1 : exchange.units;
-        if (slot == CHUNK - 1) {
-            Chunk free = spare.poll();
+        writing.numbers[at + 5] = bill(writing.texts, slot * Chunk.TEXTS, writing.numbers[at + 4]);
+ if (slot == CHUNK - 1) {
+ Chunk free = spare.poll();
             writing.next = free == null ? new Chunk() : free;
             writing = writing.next;
         }
@@ -81,7 +88,15 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
         onWork.run();
     }
 
-    /** A 503 is a rejection if a policy has sent it, or if the node had no time for the request or for one of its policies. */
+    private long bill(String[] texts, int at, long units) {
+ if (billing == null || texts[at + 9].isEmpty()) {
+ return 0;
+ }
+ texts[at + 9] = billing.withPrice(texts[at + 9]);
+ return billing.record(isTooLong(texts[at + 4]) ? OTHER : texts[at + 4], texts[at + 9], units);
+ }
+
+ /** A 503 is a rejection if a policy has sent it, or if the node had no time for the request or for one of its policies. */
     private static boolean isRejected(ExchangeRecord exchange, Outcome outcome) {
         return outcome == Outcome.DENIED
                 || outcome == Outcome.UNROUTED
@@ -167,7 +182,8 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
                     texts[at + 11]);
             String plan = texts[at + 9];
             at = slot * Chunk.NUMBERS;
-            to.add(
+ recorded = reading.numbers[at + 5];
+ to.add(
                     key,
                     plan,
                     reading.numbers[at + 4],

@@ -45,7 +45,7 @@ class UsageReplicatorTest {
     /** What the requests give without changes, by the start of the minute. Only one node counts. */
     private final Map<Long, UsageTable> expected = new HashMap<>();
 
-    private final UsageQueue expectedRequests = new UsageQueue(() -> {});
+    private final UsageQueue expectedRequests = new UsageQueue(() -> {}, null);
     private int customers;
 
     /** A new one of the same name is a restart after a crash. */

@@ -50,16 +50,15 @@ record Charges(
             }
             PlanCounts used = counts(tariff.month(), own.plan);
             if (charged != 0 || used.requests() > 0) {
-                long included = tariff.included(own.plan, Integer.bitCount(own.any));
+                long included = tariff.included(own.plan, own.any);
                 lines.add(line(
                         tariff.month(),
                         tariff,
-                        own.plan,
-                        Integer.bitCount(charged),
+                        own.plan, charged,
                         used.requests(),
                         used.units(),
                         included,
-                        tariff.usage(own.plan, used.units(), included)));
+                        tariff.usage(own.plan, counts.getOrDefault(tariff.month(), Map.of()), included)));
             }
         }
         return lines;
@@ -135,10 +134,11 @@ record Charges(
             if (counted.units() > units) {
                 long requests = ofPlan.stream().mapToLong(Bill.Line::requests).sum();
                 long included = ofPlan.isEmpty()
-                        ? closed.included(plan, Integer.bitCount(days(plan, closed).any))
+                        ? closed.included(plan, days(plan, closed).any)
                         : ofPlan.get(0).included();
                 BigDecimal usage =
-                        closed.usage(plan, counted.units(), included).subtract(closed.usage(plan, units, included));
+                        ofPlan.stream().map(line -> new BigDecimal(line.usage()))
+ .reduce(closed.usage(plan, counts.getOrDefault(closed.month(), Map.of()), included), BigDecimal::subtract).max(closed.zero());
                 lines.add(line(
                         month,
                         closed,
@@ -157,7 +157,8 @@ record Charges(
         return counts.getOrDefault(month, Map.of()).getOrDefault(plan, PlanCounts.NONE);
     }
 
-    private Bill.Line line(
+    /** @param days each as the bit of its number */
+ private Bill.Line line(
             YearMonth month,
             Tariff tariff,
             String plan,
@@ -176,9 +177,7 @@ record Charges(
                 customer.email(),
                 customer.externalId(),
                 plan,
-                corrects,
-                days,
-                requests,
+                corrects, Integer.bitCount(days), requests,
                 units,
                 included,
                 fee.toPlainString(),

@@ -1,5 +1,12 @@
 package io.weir.node.billing;
 
+import java.util.function.ToLongFunction;
+import java.math.MathContext;
+import java.util.Set;
+import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.List;
+import io.weir.node.usage.PlanCounts;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
 import java.math.BigDecimal;
@@ -16,12 +23,14 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * The prices of one UTC month. Each plan has the last price that it had in the month. Pure.
+ * The prices of one UTC month. A unit costs the price that it had, and a day the last fee of that day. Pure.
  *
+ * @param prices the last ones, which also stand for those in another currency
+ * @param lists in their order, each with its days
  * @param offered for each plan, the days on which it existed, each as the bit of its number
  */
-record Tariff(YearMonth month, String currency, Map<String, Plan.Price> prices, Map<String, Integer> offered) {
-    private static final int MILLIONTHS = 6;
+record Tariff(YearMonth month, String currency, Map<String, Plan.Price> prices, Map<String, Integer> offered, List<Period> lists) {
+ private static final int MILLIONTHS = 6;
 
     /** By the codes of ISO 4217. */
     private static final Map<String, Integer> DECIMALS = Currency.getAvailableCurrencies().stream()
@@ -43,24 +52,29 @@ record Tariff(YearMonth month, String currency, Map<String, Plan.Price> prices, 
         }
     }
 
-    /** @param history each list by the time from which it holds */
+    /** @param days each as the bit of its number */
+ record Period(PriceList list, int days) {}
+
+ /** @param history each list by the time from which it holds */
     static Tariff of(YearMonth month, NavigableMap<Instant, PriceList> history) {
         Instant start = start(month);
         Instant end = start(month.plusMonths(1));
         Map<String, Plan.Price> prices = new HashMap<>();
         Map<String, Integer> offered = new HashMap<>();
-        String currency = "";
-        for (var list : history.subMap(Objects.requireNonNullElse(history.floorKey(start), start), end)
+        List<Period> lists = new ArrayList<>();
+ String currency = "";
+ for (var list : history.subMap(Objects.requireNonNullElse(history.floorKey(start), start), end)
                 .entrySet()) {
             Instant until = history.higherKey(list.getKey());
             int first = list.getKey().isBefore(start) ? 1 : day(list.getKey());
             int last = until == null || until.isAfter(end) ? month.lengthOfMonth() : day(until.minusMillis(1));
             int days = (int) ((2L << last) - (1L << first));
-            prices.putAll(list.getValue().plans);
+            lists.add(new Period(list.getValue(), days));
+ prices.putAll(list.getValue().plans);
             list.getValue().plans.keySet().forEach(plan -> offered.merge(plan, days, (some, more) -> some | more));
             currency = list.getValue().plans.isEmpty() ? currency : list.getValue().currency;
         }
-        return new Tariff(month, currency, prices, offered);
+        return new Tariff(month, currency, prices, offered, lists);
     }
 
     static Instant start(YearMonth month) {
@@ -79,30 +93,84 @@ record Tariff(YearMonth month, String currency, Map<String, Plan.Price> prices, 
         return prices.getOrDefault(plan, Plan.Price.FREE);
     }
 
+    /** @param days each as the bit of its number */
     BigDecimal fee(String plan, int days) {
-        return share(price(plan).fixed(), days, month.lengthOfMonth());
+        return rounded(sumOfDays(plan, days, Plan.Price::fixed), month.lengthOfMonth());
     }
 
     /** Rounded up, in the customer's favour. */
     long included(String plan, int days) {
-        return -Math.floorDiv(-price(plan).included() * days, month.lengthOfMonth());
+        return sumOfDays(plan, days, Plan.Price::included)
+                .divide(BigDecimal.valueOf(month.lengthOfMonth()), 0, RoundingMode.CEILING)
+                .longValue();
     }
 
-    BigDecimal usage(String plan, long units, long included) {
-        return share(
-                price(plan).unit(), Math.max(0, units - included), price(plan).per());
+    private BigDecimal sumOfDays(String plan, int days, ToLongFunction<Plan.Price> amount) {
+        BigDecimal sum = BigDecimal.ZERO;
+        int open = days;
+        for (int i = lists.size() - 1; i >= 0; i--) {
+            PriceList list = lists.get(i).list;
+            Plan.Price price = list.plans.get(plan);
+            if (price != null) {
+                long each = amount.applyAsLong(list.currency.equals(currency) ? price : price(plan));
+                sum = sum.add(BigDecimal.valueOf(each).multiply(BigDecimal.valueOf(Integer.bitCount(open & lists.get(i).days))));
+                open &= ~lists.get(i).days;
+            }
+        }
+        return sum;
+    }
+
+    /**
+     * The included units are the first ones of the month. Units without a known price cost the last one.
+     *
+     * @param counts all rows of the customer in this month
+     */
+    BigDecimal usage(String plan, Map<String, PlanCounts> counts, long included) {
+        long left = counts.getOrDefault(plan, PlanCounts.NONE).units();
+        long free = included;
+        BigDecimal sum = BigDecimal.ZERO;
+        for (Map.Entry<String, Plan.Price> price : unitPrices(plan, counts.keySet()).entrySet()) {
+            long units = Math.min(left, counts.getOrDefault(price.getKey(), PlanCounts.NONE).unitsAtPrice());
+            sum = sum.add(cost(price.getValue(), units - free));
+            free = Math.max(0, free - units);
+            left -= units;
+        }
+        return rounded(sum.add(cost(price(plan), left - free)), 1);
+    }
+
+    /** In their order. A node that was cut off may have counted at a price of an earlier month, which comes first. */
+    private Map<String, Plan.Price> unitPrices(String plan, Set<String> rows) {
+        Map<String, Plan.Price> listed = new LinkedHashMap<>();
+        for (Period period : lists) {
+            Plan.Price price = period.list.plans.get(plan);
+            if (price != null && period.list.currency.equals(currency)) {
+                listed.putIfAbsent(PlanCounts.atPrice(plan, price, currency), price);
+            }
+        }
+        Map<String, Plan.Price> all = new LinkedHashMap<>();
+        for (String row : rows) {
+            if (!listed.containsKey(row)) {
+                PlanCounts.priceOf(row, plan, currency).ifPresent(price -> all.put(row, price));
+            }
+        }
+        all.putAll(listed);
+        return all;
+    }
+
+    /** In millionths. */
+    private static BigDecimal cost(Plan.Price price, long units) {
+        return BigDecimal.valueOf(price.unit())
+                .multiply(BigDecimal.valueOf(Math.max(0, units)))
+                .divide(BigDecimal.valueOf(price.per()), MathContext.DECIMAL128);
     }
 
     BigDecimal zero() {
-        return share(0, 0, 1);
+        return rounded(BigDecimal.ZERO, 1);
     }
 
     /** Rounded to the minor unit of the currency. */
-    private BigDecimal share(long millionths, long part, long whole) {
-        return BigDecimal.valueOf(millionths, MILLIONTHS)
-                .multiply(BigDecimal.valueOf(part))
-                .divide(
-                        BigDecimal.valueOf(whole),
+    private BigDecimal rounded(BigDecimal millionths, long divisor) {
+ return millionths.movePointLeft(MILLIONTHS).divide(BigDecimal.valueOf(divisor),
                         DECIMALS.getOrDefault(currency.toUpperCase(Locale.ROOT), 2),
                         RoundingMode.HALF_UP);
     }

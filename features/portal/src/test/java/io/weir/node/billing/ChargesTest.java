@@ -1,5 +1,6 @@
 package io.weir.node.billing;
 
+import io.weir.config.model.Plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -153,7 +154,7 @@ class ChargesTest {
     }
 
     @Test
-    void aPlanCostsItsLastPriceForTheDaysOnWhichItExisted() {
+    void aDayCostsTheLastFeeThatThePlanHadOnIt() {
         plan = "new";
         prices.put(
                 Instant.parse("2027-04-11T23:00:00Z"),
@@ -166,7 +167,7 @@ class ChargesTest {
                 Tariff.start(MAY),
                 Tariff.PriceList.of(config("EUR", "- { name: new, routes: r, price: { fixed: 7 } }")));
 
-        assertThat(texts(april())).containsExactly("new 10d 0/0 333+0=333");
+        assertThat(texts(april())).containsExactly("new 10d 0/0 300+0=300");
         assertThat(texts(charges().lines(Tariff.of(MAY, prices)))).containsExactly("new 31d 0/0 7.00+0.00=7.00");
     }
 
@@ -230,10 +231,7 @@ class ChargesTest {
         assertThat(io.weir.config.change.PlanChanges.repriced(
                         live, config("EUR", PLANS + "- { name: new, routes: r, price: { fixed: 1 } }")))
                 .isEmpty();
-        assertThat(io.weir.config.change.PlanChanges.repriced(live, config("EUR", PLANS.replace("60", "70"))))
-                .singleElement()
-                .asString()
-                .contains("gold", "whole of this month");
+        assertThat(io.weir.config.change.PlanChanges.repriced(live, config("EUR", PLANS.replace("60", "70")))).isEmpty();
         assertThat(io.weir.config.change.PlanChanges.repriced(live, config("EUR", "- { name: gold, routes: r }")))
                 .singleElement()
                 .asString()
@@ -266,5 +264,17 @@ class ChargesTest {
             change(APRIL.atDay(day), "");
         }
         assertThat(april()).extracting(Bill.Line::days).containsExactly(days);
+    }
+
+    @Test
+    void unitsKeepTheirPriceAndTheFirstOnesAreIncluded() {
+        plan = "gold";
+        String raised = PLANS.replace("unit: 0.01", "unit: 1");
+        counts.use(APRIL.atDay(5), "acme", "gold\0" + PlanCounts.atPrice("gold", new Plan.Price(0, 0, 10_000, 1), "EUR"), 1, 5_500);
+        assertThat(texts(april())).containsExactly("gold 30d 5500/3000 60.00+25.00=85.00");
+        prices.put(Instant.parse("2027-04-05T12:00:00Z"), Tariff.PriceList.of(config("EUR", raised)));
+        assertThat(texts(april())).containsExactly("gold 30d 5500/3000 60.00+25.00=85.00");
+        counts.use(APRIL.atDay(5), "acme", "gold\0" + PlanCounts.atPrice("gold", new Plan.Price(0, 0, 1_000_000, 1), "EUR"), 1, 10);
+        assertThat(texts(april())).containsExactly("gold 30d 5510/3000 60.00+35.00=95.00");
     }
 }
