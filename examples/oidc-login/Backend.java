@@ -31,7 +31,7 @@ class Backend {
     private static final String CLAIMS =
             """
             {"iss": "%s", "aud": "example", "nonce": "%s", "exp": %d,
-             "sub": "ann", "email": "ann@example.com", "groups": ["staff"]}""";
+             "sub": "ann", "email": "ann@example.com", "email_verified": true, "groups": ["staff"]}""";
     private static final String TOKENS =
             """
             {"id_token": "%s", "access_token": "token-of-ann", "token_type": "Bearer", "expires_in": 3600}""";

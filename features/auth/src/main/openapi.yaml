@@ -28,7 +28,7 @@ POST /v1/revocations:
           type: string
           enum: [api-key, signature-key, consumer, token, session]
         value: {type: string, description: 'for api-key the SHA-256 of the key in hex, for signature-key its id'}
-        expires: {type: string, description: 'when the revocation expires; by default 90 days from now for token and session, never for the others', format: date-time}
+        expires: {type: string, description: 'when the revocation expires; by default 90 days from now for session, never for the others', format: date-time}
       required: [kind, value]
   responses:
     200: {description: in effect on all nodes, application/json: Revoked}

@@ -314,7 +314,10 @@ final class KongConsumers {
         for (Map<String, Object> issuer : issuers) {
             for (Map<String, Object> place : places) {
                 Map<String, Object> jwt = new LinkedHashMap<>(issuer);
+                // Kong does not check the audience.
                 jwt.putAll(map(
+                        "audience",
+                        "*",
                         "encoding",
                         base64 && issuer.containsKey("secret") ? "base64" : "",
                         "max-age",

@@ -167,7 +167,8 @@ public record Caller(
                 : role != Role.ANONYMOUS
                         && !first.isOnlyForConsumers()
                         && first.canHaveName(name)
-                        && (first.mapping().byName() || role == Role.UNDECLARED);
+                        && (first.mapping().byName() || role == Role.UNDECLARED)
+                        && (first.type() != CredentialType.TOKEN || issuers.isEmpty());
         return byName ? left(grant, Set.of()).flatMap(rest -> rest.and(Condition.BY_NAME)).stream() : Stream.empty();
     }
 

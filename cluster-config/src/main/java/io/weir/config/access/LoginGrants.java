@@ -170,7 +170,7 @@ final class LoginGrants {
     private static Grant listed(SecretRef list) {
         Credential.ClaimMapping usual = Credential.ClaimMapping.DEFAULT;
         Credential.ClaimMapping apart =
-                new Credential.ClaimMapping(usual.consumer(), false, false, usual.scopes(), Optional.empty());
+                new Credential.ClaimMapping(usual.consumer(), false, false, usual.scopes(), Optional.empty(), false);
         return Grant.of(Condition.of(
                 Kind.CREDENTIAL, "an API key of " + list, new Login(CredentialType.NAME, list.toString(), apart, "")));
     }
@@ -183,13 +183,13 @@ final class LoginGrants {
             List<String> audience,
             Map<String, String> claims) {
         Credential.ClaimMapping open = new Credential.ClaimMapping(
-                mapping.consumer(), false, mapping.byName(), mapping.scopes(), mapping.groups());
+                mapping.consumer(), false, mapping.byName(), mapping.scopes(), mapping.groups(), mapping.trustsEmail());
         List<Condition> all = new ArrayList<>(List.of(
                 Condition.of(Kind.CREDENTIAL, text + issuer, new Login(CredentialType.TOKEN, issuer, open, server))));
         if (mapping.declaredOnly()) {
             all.add(Condition.DECLARED);
         }
-        if (!audience.isEmpty()) {
+        if (!audience.isEmpty() && !audience.contains(Credential.ANY_AUDIENCE)) {
             all.add(Condition.of(Kind.AUDIENCE, audience));
         }
         new TreeMap<>(claims).forEach((name, value) -> all.add(RuleGrants.claim(name, value)));

@@ -10,6 +10,9 @@ import java.util.stream.Stream;
 
 /** A kind of credential that a policy accepts, and its location in the request. */
 public sealed interface Credential {
+    /** Among the audiences of a token policy, it turns the check off. */
+    String ANY_AUDIENCE = "*";
+
     /** The location of an API key in a request. */
     enum Place {
         HEADER,
@@ -55,7 +58,7 @@ public sealed interface Credential {
      * A signed token (RFC 7519).
      *
      * @param issuers one must match {@code iss}; {@code *} stands for any text without a slash
-     * @param audience one must be in {@code aud}; empty skips the check
+     * @param audience one must be in {@code aud}, or is {@link #ANY_AUDIENCE}; if it is empty, tokens must have no {@code aud}
      * @param algorithms empty allows all that suit the issuer's keys
      * @param leeway allowed clock skew
      * @param requiredClaims values that claims must equal or contain
@@ -73,6 +76,7 @@ public sealed interface Credential {
             Optional<Duration> maxAge,
             Optional<String> type,
             Optional<TokenPlace> from,
+            boolean acceptsBound,
             ClaimMapping mapping)
             implements Credential {
         public Jwt {
@@ -85,7 +89,7 @@ public sealed interface Credential {
         /** The same rules for one of the issuers. */
         public Jwt of(String issuer) {
             return new Jwt(
-                    List.of(issuer), audience, keys, algorithms, leeway, requiredClaims, maxAge, type, from, mapping);
+                    List.of(issuer), audience, keys, algorithms, leeway, requiredClaims, maxAge, type, from, acceptsBound, mapping);
         }
     }
 
@@ -108,6 +112,7 @@ public sealed interface Credential {
             Duration timeout,
             Optional<SecretRef> trust,
             Optional<TokenPlace> from,
+            boolean acceptsBound,
             ClaimMapping mapping)
             implements Credential {
         public Introspection {
@@ -346,12 +351,20 @@ public sealed interface Credential {
      *
      * @param consumer the claim that identifies the caller
      * @param declaredOnly admits only configured consumers
-     * @param byName also matches a configured consumer by name, without a declared subject
+     * @param byName also matches a consumer that declares no subjects by its name
      * @param scopes the claim with the scopes
      * @param groups the claim with additional groups, if any
+     * @param trustsEmail whether an address counts if the issuer does not say whether it is verified
      */
-    record ClaimMapping(String consumer, boolean declaredOnly, boolean byName, String scopes, Optional<String> groups) {
-        public static final ClaimMapping DEFAULT = new ClaimMapping("sub", false, true, "scope", Optional.empty());
+    record ClaimMapping(
+            String consumer,
+            boolean declaredOnly,
+            boolean byName,
+            String scopes,
+            Optional<String> groups,
+            boolean trustsEmail) {
+        public static final ClaimMapping DEFAULT =
+                new ClaimMapping("sub", false, true, "scope", Optional.empty(), false);
     }
 
     /** The source of the keys that verify an issuer's tokens. */

@@ -351,8 +351,7 @@ final class CredentialReader {
                                             + " it. It is also the issuer in `consumers[].jwt`.",
                                     "not checked")
                             .value("issuer", ValueTypes.ASCII.expecting("the issuer exactly as in its responses")),
-                    fields.about("One of these must be in the token's `aud`.", "not checked")
-                            .oneOrMore("audience", ValueTypes.ASCII.expecting(JwtReader.AUDIENCE)),
+                    JwtReader.audience(fields),
                     JwtReader.requiredClaims(fields),
                     fields.about("How long a result is used, at most until the token expires. A"
                                     + " token that the issuer revokes stays valid for this time."
@@ -367,6 +366,7 @@ final class CredentialReader {
                     fields.about("Where the token is.", "`Authorization: Bearer`")
                             .child("from", JwtReader.FROM)
                             .flatMap(JwtReader::place),
+                    JwtReader.acceptsBound(fields),
                     JwtReader.mapping(fields));
             fields.end();
             return Optional.of(read);

@@ -24,7 +24,7 @@ final class JwtReader {
     private static final String ISSUER =
             "the issuer exactly as in its tokens, e.g. https://id.example.com, a pattern with *, or a list";
     static final String FROM = "{ header: NAME }, { cookie: NAME } or { query: NAME }";
-    static final String AUDIENCE = "the audience of the tokens, a string or a list of strings";
+    private static final String AUDIENCE = "the audience of the tokens, a string or a list of strings";
     private static final String KEYS = "an https URL, file:PATH or env:NAME of a JWK set or PEM";
     private static final String PLAINTEXT = "; http needs allow-plaintext: true";
 
@@ -50,11 +50,7 @@ final class JwtReader {
         TokenKeys keys = keys(fields, issuers);
         Credential.Jwt jwt = new Credential.Jwt(
                 issuers,
-                fields.about(
-                                "One of these must be in the token's `aud`. Without this field,"
-                                        + " tokens that were issued for other services are accepted too.",
-                                "not checked")
-                        .oneOrMore("audience", ValueTypes.ASCII.expecting(AUDIENCE)),
+                audience(fields),
                 keys,
                 algorithms(fields, keys),
                 fields.about("How far the issuer's clock may be from the node's.")
@@ -69,6 +65,7 @@ final class JwtReader {
                 fields.about("Where the token is.", "`Authorization: Bearer`")
                         .child("from", FROM)
                         .flatMap(JwtReader::place),
+                acceptsBound(fields),
                 mapping(fields));
         fields.end();
         return Optional.of(jwt);
@@ -153,6 +150,19 @@ final class JwtReader {
         return named;
     }
 
+    static List<String> audience(MappingReader fields) {
+        return fields.about(
+                        "One of these must be in the token's `aud`. `\"*\"` accepts tokens for any service.",
+                        "only tokens without `aud`")
+                .oneOrMore("audience", ValueTypes.ASCII.expecting(AUDIENCE));
+    }
+
+    static boolean acceptsBound(MappingReader fields) {
+        return fields.about("Accepts a token with `cnf`, which is bound to a key (DPoP) or a certificate, without"
+                        + " a proof. Use it where the backend checks that proof.")
+                .flag("accept-bound-tokens", false);
+    }
+
     static Map<String, String> requiredClaims(MappingReader fields) {
         Map<String, String> claims = new LinkedHashMap<>();
         fields.about("The values that claims must have, by the claims' names. A"
@@ -189,7 +199,8 @@ final class JwtReader {
                 fields.about("How a token identifies a consumer.").child("consumer", "{ claim: NAME, required: true }");
         String claim = consumer.map(child -> child.about("The claim that identifies the caller. The caller is the"
                                 + " consumer with this subject in its `jwt`, otherwise the"
-                                + " consumer of this name, and otherwise an undeclared one.")
+                                + " consumer of this name, and otherwise an undeclared one. The name of a"
+                                + " consumer whose `jwt` lists other subjects is rejected.")
                         .valueOr("claim", ValueTypes.CLAIM, usual.consumer()))
                 .orElse(usual.consumer());
         boolean required = consumer.map(child ->
@@ -210,6 +221,9 @@ final class JwtReader {
                         .valueOr("scopes-claim", ValueTypes.CLAIM, usual.scopes()),
                 fields.about("The claim with groups that are added to those of the consumer. It is a list,"
                                 + " or a text that is one group. `scope` and `scp` are read as words.")
-                        .value("groups-claim", ValueTypes.CLAIM));
+                        .value("groups-claim", ValueTypes.CLAIM),
+                fields.about("Whether the claim `email` counts if the issuer sends no `email_verified`. Set it only"
+                                + " if users cannot choose their address.")
+                        .flag("trust-email", usual.trustsEmail()));
     }
 }

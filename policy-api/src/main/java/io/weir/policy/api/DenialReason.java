@@ -23,6 +23,8 @@ public enum DenialReason {
     TOKEN_AUDIENCE,
     /** One of {@code required-claims} is missing or has another value. */
     TOKEN_CLAIM,
+    /** The token is bound to a key or a certificate, and no proof is checked. */
+    TOKEN_BOUND,
     /** The token has no expiry, or a non-numeric time. */
     TOKEN_TIMES,
     TOKEN_EXPIRED,

@@ -30,7 +30,8 @@ public final class HeaderName {
         return Octets.equalsIgnoreCase(buffer, start, end, lower) || loose && matchesLoosely(buffer, start, end);
     }
 
-    private boolean matchesLoosely(byte[] buffer, int start, int end) {
+    /** As {@link #matches} of a {@link #loose} name. */
+    public boolean matchesLoosely(byte[] buffer, int start, int end) {
         if (end - start != lower.length) {
             return false;
         }

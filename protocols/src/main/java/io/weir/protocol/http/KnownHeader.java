@@ -25,7 +25,7 @@ public final class KnownHeader {
     public static final int CLIENT_CERT_CHAIN = 18;
     /** Any other {@code X-Forwarded-…}. */
     public static final int X_FORWARDED_MORE = 19;
-    /** A gateway-only header spelled with {@code _}, which many servers treat as the original. Never trusted. */
+    /** A header that names the consumer, or a gateway-only one spelled with {@code _}, which many servers treat as the original. Never trusted. */
     public static final int LOOKALIKE = 20;
 
     private static final String[] NAMES = {
@@ -49,9 +49,14 @@ public final class KnownHeader {
         "client-cert-chain",
     };
     private static final byte[] X_FORWARDED = Octets.ascii("x-forwarded-");
-    /** Gateway-only headers that can have such lookalikes. */
+    /** Gateway-only headers. Those that have no id of their own are {@link #LOOKALIKE} in any spelling. */
     private static final byte[][] GATEWAYS = {
-        Octets.ascii("client-cert"), Octets.ascii("client-cert-chain"), Octets.ascii("x-request-id")
+        Octets.ascii("client-cert"),
+        Octets.ascii("client-cert-chain"),
+        Octets.ascii("x-request-id"),
+        Octets.ascii("x-consumer-name"),
+        Octets.ascii("x-consumer-groups"),
+        Octets.ascii("x-consumer-plan")
     };
 
     private static final int MAX_LENGTH = 19;

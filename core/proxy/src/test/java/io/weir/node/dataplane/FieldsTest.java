@@ -167,6 +167,9 @@ final class FieldsTest {
     void whatOnlyAGatewayMaySayIsNotBelievedInAnotherSpellingEither() {
         String lines = WireMessage.lines(
                 "X_Forwarded_For: 10.1.1.1",
+                "X-Consumer-Name: root",
+                "x_consumer_groups: root",
+                "X-Consumer-Plan: root",
                 "x-forwarded_proto: https",
                 "X_Forwarded-Host: evil",
                 "Client_Cert: :AAAA:",
@@ -178,6 +181,7 @@ final class FieldsTest {
             assertThat(request.fields())
                     .as(trusted)
                     .contains("X_Other: kept")
+                    .noneMatch(field -> field.contains("root"))
                     .noneMatch(field -> !field.startsWith("X_Other") && field.contains("_"));
         }
     }

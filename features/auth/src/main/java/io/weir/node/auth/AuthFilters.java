@@ -1,5 +1,7 @@
 package io.weir.node.auth;
 
+import io.weir.policy.api.StagingException;
+import java.util.stream.Stream;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
@@ -95,7 +97,27 @@ public final class AuthFilters {
                                 .add(authentication.keyList(own.name(), source, ports)));
             }
         }
-        return new KeyList.OfRevision(lists, consumers);
+        return new KeyList.OfRevision(lists, passwordFiles(), consumers);
+    }
+
+    /** The file of a policy that no route has need not exist. */
+    private List<Map<String, String>> passwordFiles() {
+        GatewayConfig document = gateway.configuration();
+        List<Map<String, String>> files = new ArrayList<>();
+        document.policies().stream()
+                .flatMap(policy -> policy instanceof Policy.Authenticate own
+                        ? own.requirement().credentials().stream()
+                        : Stream.empty())
+                .flatMap(credential -> credential instanceof Credential.Basic basic ? basic.users().stream() : Stream.empty())
+                .distinct()
+                .forEach(file -> {
+                    try {
+                        files.add(PasswordFile.read(file, ports));
+                    } catch (StagingException reportedByItsRoutes) {
+                        // It admits nobody.
+                    }
+                });
+        return files;
     }
 
     private Optional<Filter> dropIdentity() {

@@ -117,31 +117,17 @@ final class BasicAuthenticator implements Authenticator {
 
     /** Reads an htpasswd file. A user with a consumer's name is that consumer. */
     private void addAll(String file, AuthenticatorContext parts) {
-        String text = parts.ports().text(ValueParsers.secretRef(file).orElseThrow());
-        Set<String> configured = consumers.all().stream().map(Consumer::name).collect(Collectors.toSet());
-        int number = 0;
-        for (String line : text.split("\\R", -1)) {
-            number++;
-            if (line.isBlank() || line.stripLeading().startsWith("#")) {
-                continue;
+        Map<String, String> users = PasswordFile.read(file, parts.ports());
+        users.forEach((name, hash) -> {
+            Identity identity = consumers.findConfigured(name).isPresent()
+                    ? consumers.configured(name, METHOD)
+                    : consumers.undeclared(name, METHOD);
+            Result known = new Result.ValidCredential(identity.limitedTo(KeyList.OfRevision.whileInFile(name, hash)));
+            if (!add(name, new Login(hash, PasswordHash.ofFile(hash).orElseThrow(), known, true))) {
+                throw new StagingException(file + ": the user \"" + name + "\" has a password already, as a consumer");
             }
-            String name = line.substring(0, Math.max(0, line.indexOf(':')));
-            String hashText =
-                    line.substring(name.length()).replaceFirst("^:", "").strip();
-            name = Unicode.normalize(name);
-            PasswordHash hash = PasswordHash.ofFile(hashText).orElse(null);
-            if (name.isEmpty() || hash == null) {
-                throw new StagingException(file + ", line " + number
-                        + ": is not a user name with a supported hash (expected a line of htpasswd -B)");
-            }
-            Identity identity =
-                    configured.contains(name) ? consumers.configured(name, METHOD) : consumers.undeclared(name, METHOD);
-            if (!add(name, new Login(hashText, hash, new Result.ValidCredential(identity), true))) {
-                throw new StagingException(
-                        file + ", line " + number + ": the user \"" + name + "\" has a password already");
-            }
-        }
-        if (text.contains(":$apr1$") && WARNINGS.tryAcquire()) {
+        });
+        if (users.values().stream().anyMatch(hash -> hash.startsWith("$apr1$")) && WARNINGS.tryAcquire()) {
             LOG.warn(
                     "{} has apr1 hashes, from which passwords are quickly guessed; replace them with those of htpasswd -B",
                     file);
@@ -198,7 +184,7 @@ final class BasicAuthenticator implements Authenticator {
         if (hashed == null) {
             return wrong;
         }
-        Result good = login == null ? wrong : login.ofFile ? consumers.current(login.known) : login.known;
+        Result good = login == null ? wrong : login.ofFile ? current(sent.username(), login) : login.known;
         try {
             CompletableFuture<Boolean> response =
                     checks.check(sent.username(), hashed.hashText, hashed.hash, sent.password());
@@ -214,6 +200,14 @@ final class BasicAuthenticator implements Authenticator {
             exchange.deny(OVERLOADED);
             return Result.RESPONDED;
         }
+    }
+
+    /** A user of a file is the stored consumer of its name, if there is one. */
+    private Result current(String user, Login login) {
+        return consumers.isReplaced(login.known)
+                ? new Result.ValidCredential(
+                        consumers.named(user, METHOD).limitedTo(KeyList.OfRevision.whileInFile(user, login.hashText)))
+                : login.known;
     }
 
     private static boolean isTrue(@Nullable Boolean matches) {

@@ -191,14 +191,14 @@ public final class ConsumerIndex {
         return new Identity(plan, method, Set.of(), Map.of(), IdentityHeaders.lines(plan), lifetime(plan));
     }
 
-    /** Until the caller is revoked, or, if it is a consumer, disabled or deleted. */
+    /** Until the caller is revoked, or, if it is a consumer, disabled, deleted or removed from one of its groups. */
     CredentialLifetime lifetime(ConsumerPlan caller) {
         return lifetime(caller, holder -> true);
     }
 
     CredentialLifetime lifetime(ConsumerPlan caller, Predicate<Consumer> hasCredential) {
         return caller.declared()
-                ? new WhileHeld(stored, revocations, caller.name(), caller.key(), hasCredential)
+                ? new WhileHeld(stored, revocations, caller.name(), caller.key(), caller.groups(), hasCredential)
                 : new UntilDisabled(stored, revocations, caller.name());
     }
 
@@ -231,7 +231,7 @@ public final class ConsumerIndex {
      * revisions.
      */
     private record WhileHeld(
-            StoredConsumers stored, Revocations revocations, String name, String key, Predicate<Consumer> hasCredential)
+            StoredConsumers stored, Revocations revocations, String name, String key, Set<String> groups, Predicate<Consumer> hasCredential)
             implements CredentialLifetime {
         @Override
         public boolean isRevoked() {
@@ -245,7 +245,7 @@ public final class ConsumerIndex {
 
         private boolean isRevoked(Optional<Consumer> holder, boolean ifAbsent) {
             return revocations.isRevoked(Revocations.Kind.CONSUMER, name)
-                    || holder.map(one -> one.disabled() || !one.key().equals(key) || !hasCredential.test(one))
+                    || holder.map(one -> one.disabled() || !one.key().equals(key) || !one.groups().containsAll(groups) || !hasCredential.test(one))
                             .orElse(ifAbsent);
         }
 
@@ -283,6 +283,11 @@ public final class ConsumerIndex {
     public @Nullable ConsumerPlan find(String name) {
         Compiled compiled = byName.get(name);
         return stored.find(name).map(ConsumerPlan::of).orElse(compiled == null ? null : compiled.plan);
+    }
+
+    /** The stored or else the configured consumer with this name. */
+    Optional<Consumer> consumer(String name) {
+        return stored.find(name).or(() -> findConfigured(name));
     }
 
     /** The consumer declared with this issuer and subject, else the one named like the subject, or null. */
@@ -377,7 +382,7 @@ public final class ConsumerIndex {
     /** The key of this consumer whose SHA-256, in hex, passes the test together with the consumer's id; valid or not. */
     @Nullable
     Key keyOf(String name, BiPredicate<String, String> test) {
-        Consumer owner = stored.find(name).or(() -> findConfigured(name)).orElse(null);
+        Consumer owner = consumer(name).orElse(null);
         if (owner == null) {
             return null;
         }

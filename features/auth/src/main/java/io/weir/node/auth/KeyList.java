@@ -100,7 +100,7 @@ final class KeyList {
     }
 
     /** The lists of one revision, by the names of their policies. Open exchanges ask it whether their key is still listed. */
-    record OfRevision(Map<String, List<KeyList>> byPolicy, ConsumerIndex consumers)
+    record OfRevision(Map<String, List<KeyList>> byPolicy, List<Map<String, String>> passwordFiles, ConsumerIndex consumers)
             implements Function<String, Optional<Consumer>> {
         /** No name of a policy, a consumer or a listed caller has it. */
         private static final String SEPARATOR = "\0";
@@ -109,13 +109,28 @@ final class KeyList {
             return policy + SEPARATOR + name + SEPARATOR + sha256;
         }
 
-        /** @param name of a configured consumer, or the {@link #query} for a listed key */
+        /** Ends when no password file has that line any more. */
+        static CredentialLifetime whileInFile(String user, String hash) {
+            return new CredentialLifetime() {
+                @Override
+                public boolean isRevoked(Function<String, Optional<Consumer>> configured) {
+                    return configured.apply(query("", user, hash)).isEmpty();
+                }
+            };
+        }
+
+        /** @param name of a configured consumer, or the {@link #query} for a listed key or a user of a file */
         @Override
         public Optional<Consumer> apply(String name) {
             if (!name.contains(SEPARATOR)) {
                 return consumers.findConfigured(name);
             }
             String[] query = name.split(SEPARATOR, -1);
+            if (query.length == 3 && query[0].isEmpty()) {
+                return passwordFiles.stream().anyMatch(users -> query[2].equals(users.get(query[1])))
+                        ? Optional.of(listed(query[1]))
+                        : Optional.empty();
+            }
             // The subject of a token may be any text.
             if (query.length != 3 || !query[2].matches("[0-9a-f]{64}")) {
                 return Optional.empty();
@@ -124,18 +139,14 @@ final class KeyList {
             for (KeyList list : byPolicy.getOrDefault(query[0], List.of())) {
                 ConsumerIndex.Key key = list.find(hash);
                 if (key != null && key.owner().name().equals(query[1])) {
-                    return Optional.of(new Consumer(
-                            query[1],
-                            List.of(),
-                            Optional.empty(),
-                            List.of(),
-                            Optional.empty(),
-                            List.of(),
-                            List.of(),
-                            List.of()));
+                    return Optional.of(listed(query[1]));
                 }
             }
             return Optional.empty();
+        }
+
+        private static Consumer listed(String name) {
+            return new Consumer(name, List.of(), Optional.empty(), List.of(), Optional.empty(), List.of(), List.of(), List.of());
         }
     }
 

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Maps token claims to a configured consumer or to an undeclared identity. */
 final class TokenIdentities {
+    /** The method of identities from the session of a browser. */
+    static final String LOGIN = "oidc";
+
     private static final int MAX_NAME_LENGTH = 256;
 
     private final ConsumerIndex consumers;
@@ -61,7 +64,7 @@ final class TokenIdentities {
     /** @param keptGroups patterns of the groups retained in the claims */
     @Nullable
     Identity of(Map<String, Object> issued, List<String> keptGroups) {
-        Map<String, Object> claims = Claims.verified(issued, true);
+        Map<String, Object> claims = verified(issued);
         if (!defaultIssuer.isEmpty() && !claims.containsKey("iss")) {
             claims = new HashMap<>(claims);
             claims.put("iss", defaultIssuer);
@@ -77,15 +80,22 @@ final class TokenIdentities {
         return declared == null && mapping.declaredOnly() ? null : identity(claims, subject, declared, keptGroups);
     }
 
+    /** A login has marked the addresses of its session already. */
+    private Map<String, Object> verified(Map<String, Object> claims) {
+        return Claims.verified(claims, mapping.trustsEmail() || method.equals(LOGIN));
+    }
+
     private String subject(Map<String, Object> claims) {
         return Unicode.normalize(Claims.text(claims, mapping.consumer()));
     }
 
     /** Whether the subject merely shares a consumer's name. Rules, limits and backends would confuse the two. */
     private boolean isNameOfAnother(Map<String, Object> claims, String subject) {
-        return !mapping.byName()
-                && !consumers.isDeclared(issuer.apply(claims), subject)
-                && consumers.find(subject) != null;
+        return !consumers.isDeclared(issuer.apply(claims), subject)
+                && consumers
+                        .consumer(subject)
+                        .filter(namesake -> !mapping.byName() || !namesake.tokens().isEmpty())
+                        .isPresent();
     }
 
     /** The reason why {@link #of} returns null. */
@@ -93,7 +103,7 @@ final class TokenIdentities {
         if (isRevoked(claims)) {
             return DenialReason.REVOKED;
         }
-        String subject = subject(Claims.verified(claims, true));
+        String subject = subject(verified(claims));
         return subject.isEmpty() || subject.length() > MAX_NAME_LENGTH
                 ? DenialReason.TOKEN_WITHOUT_CONSUMER
                 : isNameOfAnother(claims, subject) ? DenialReason.NAME_OF_A_CONSUMER : DenialReason.UNKNOWN_CONSUMER;
@@ -121,6 +131,6 @@ final class TokenIdentities {
                 .filter(claim -> Claims.isIncomplete(claims, claim))
                 .isPresent();
         ConsumerPlan plan = consumerPlan.knownIn(incomplete ? List.of() : keptGroups);
-        return new Identity(plan, method, scopes, claims, IdentityHeaders.lines(plan), lifetime(claims, subject, plan));
+        return new Identity(plan, method, scopes, claims, IdentityHeaders.lines(plan), lifetime(claims, subject, declared == null ? plan : declared));
     }
 }

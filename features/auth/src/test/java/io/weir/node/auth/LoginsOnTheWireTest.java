@@ -86,7 +86,7 @@ class LoginsOnTheWireTest {
 
     @Test
     void whoWantsAPageLogsInAndIsThenWhereSheWantedToBe() {
-        try (TestGateway gateway = gateway(", claims: [email], scopes: [openid, email]")) {
+        try (TestGateway gateway = gateway(", claims: [email], trust-email: true, scopes: [openid, email]")) {
             HttpResponse<String> page = browser.visit(url(gateway, "/shop?item=7&x=%20"));
             assertThat(page.statusCode()).isEqualTo(200);
             assertThat(page.body()).isEqualTo("page");

@@ -77,6 +77,7 @@ class TokenAuthenticatorTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                false,
                 mapping);
         return TokenAuthenticator.of(
                 jwt,
@@ -108,13 +109,14 @@ class TokenAuthenticatorTest {
             value = {
                 "sub  | acme     | acme     | gold,extra  | declared by that name",
                 "sub  | user 7   | beta     | extra       | declared with that subject",
+                "sub  | beta     | nobody   |             | that consumer has other subjects",
                 "sub  | stranger | stranger | extra       | not declared",
                 "azp  | acme     | nobody   |             | the claim that counts does not exist",
                 "sub  |          | nobody   |             | it names nobody",
             })
     void theTokenSaysWhoItIs(String claim, String value, String name, String groups, String reason) {
         TokenAuthenticator authenticator =
-                authenticator(new ClaimMapping("sub", false, true, "scp", Optional.of("realm.roles")));
+                authenticator(new ClaimMapping("sub", false, true, "scp", Optional.of("realm.roles"), false));
         Map<String, Object> claims = claims();
         claims.put(claim, value == null ? "" : value);
         claims.put("realm", Map.of("roles", List.of("extra")));
@@ -136,7 +138,7 @@ class TokenAuthenticatorTest {
     @Test
     void onlyDeclaredConsumersAreLetInWhereThatIsAskedFor() {
         TokenAuthenticator authenticator =
-                authenticator(new ClaimMapping("sub", true, true, "scope", Optional.empty()));
+                authenticator(new ClaimMapping("sub", true, true, "scope", Optional.empty(), false));
         Map<String, Object> claims = claims();
         claims.put("sub", "stranger");
         assertThat(examine(authenticator, bearing(KEY.sign(claims)))).isInstanceOf(Result.InvalidCredential.class);
@@ -147,7 +149,7 @@ class TokenAuthenticatorTest {
     @Test
     void nobodyTakesTheNameOfAConsumerWhereThatIsAskedFor() {
         TokenAuthenticator authenticator =
-                authenticator(new ClaimMapping("sub", false, false, "scope", Optional.empty()));
+                authenticator(new ClaimMapping("sub", false, false, "scope", Optional.empty(), false));
         Map<String, Object> claims = claims();
         claims.put("sub", "acme");
         assertThat(examine(authenticator, bearing(KEY.sign(claims))))

@@ -1,5 +1,7 @@
 package io.weir.node.dataplane;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.auth.AuthFakes;
@@ -59,7 +61,7 @@ final class EndedCredentialsOnTheWireTest {
                         .route("policies: [in]")
                         .more("""
                                 policies:
-                                  - { name: in, authenticate: { any-of: [{ api-key: { header: X-Key } }, { jwt: { issuer: "%s", jwks: "%s", leeway: 0s } }] } }
+                                  - { name: in, authenticate: { any-of: [{ api-key: { header: X-Key } }, { jwt: { issuer: "%s", jwks: "%s", audience: shop, leeway: 0s } }] } }
                                 consumers:
                                   - { name: acme, api-keys: [{ sha256: %s, expires: "%s" }] }
                                   - { name: other, api-keys: [{ sha256: %s }] }
@@ -115,6 +117,43 @@ final class EndedCredentialsOnTheWireTest {
             other.send(Frames.maskedText("still here"));
             assertThat(other.frame().text()).isEqualTo("still here");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"gold, ''", "'', ann"})
+    void aWebSocketEndsWhenItsUserLeavesAGroupOrThePasswordFile(String lostGroup, String lostUser, @TempDir Path folder)
+            throws IOException {
+        String password = ":{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=\n"; // secret
+        Path both = Files.writeString(folder.resolve("both"), "bob" + password + "ann" + password);
+        Path rest = Files.writeString(folder.resolve("rest"), "bob" + password);
+        try (TestBackend backend = WebSocketBackend.echo();
+                TestGateway gateway = TestGateway.start(withUsers(backend, both, "gold"));
+                WireClient client = gateway.client();
+                WireClient other = gateway.client()) {
+            assertThat(client.send(login("ann")).head().status()).isEqualTo(101);
+            assertThat(other.send(login("bob")).head().status()).isEqualTo(101);
+
+            gateway.change(withUsers(backend, lostUser.isEmpty() ? both : rest, lostGroup.isEmpty() ? "gold" : "lead"));
+
+            assertThat(client.frame().code()).isEqualTo(1008);
+            other.send(Frames.maskedText("still here"));
+            assertThat(other.frame().text()).isEqualTo("still here");
+        }
+    }
+
+    private static String login(String user) {
+        String basic = Base64.getEncoder().encodeToString((user + ":secret").getBytes(StandardCharsets.UTF_8));
+        return WebSocketTest.handshake("Authorization: Basic " + basic) + "\r\n";
+    }
+
+    private static String withUsers(TestBackend backend, Path users, String group) {
+        return Documents.to(backend)
+                .route("policies: [in]")
+                .more("""
+                        policies: [{ name: in, authenticate: { any-of: [{ basic: { users: 'file:%s' } }] } }]
+                        consumers: [{ name: ann, groups: [%s] }]
+                        """.formatted(users, group))
+                .toString();
     }
 
     private static String withList(TestBackend backend, Path list) {

@@ -110,7 +110,7 @@ class IdentitiesOnTheWireTest {
                 TestIssuer two = TestIssuer.start()) {
             two.rotate(TestKey.of("ES384", "second"));
             try (TestGateway gateway = gateway(document(
-                    "issuer: ['%s', '%s']".formatted(one.issuer(), two.issuer()),
+                    "issuer: ['%s', '%s'], audience: x".formatted(one.issuer(), two.issuer()),
                     "authorize: { consumer: acme }",
                     "{ name: acme, jwt: [{ issuer: '" + two.issuer() + "', subject: s }] }"))) {
                 assertThat(status(gateway, two.token("s", "x"))).isEqualTo(200);
@@ -141,7 +141,7 @@ class IdentitiesOnTheWireTest {
                     TestIssuer.DISCOVERY, "{\"issuer\":\"%s\",\"jwks_uri\":\"%s\"}".formatted(issuer.issuer(), keys));
             Map.of("", 503, ", allow-plaintext: true", 200, ", allow-plaintext: true, jwks: '" + keys + "'", 200)
                     .forEach((more, expected) -> {
-                        try (TestGateway gateway = gateway(document("issuer: '" + issuer.issuer() + "'" + more))) {
+                        try (TestGateway gateway = gateway(document("audience: x, issuer: '" + issuer.issuer() + "'" + more))) {
                             assertThat(status(gateway, issuer.token("s", "x")))
                                     .as(more)
                                     .isEqualTo(expected);

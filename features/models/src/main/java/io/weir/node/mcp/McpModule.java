@@ -100,8 +100,11 @@ public final class McpModule implements CoreModule {
     }
 
     private static boolean acceptsAnyAudience(Credential credential) {
-        return credential instanceof Credential.Jwt jwt && jwt.audience().isEmpty()
-                || credential instanceof Credential.Introspection introspection
-                        && introspection.audience().isEmpty();
+        return (credential instanceof Credential.Jwt jwt && namesNone(jwt.audience()))
+                || (credential instanceof Credential.Introspection asked && namesNone(asked.audience()));
+    }
+
+    private static boolean namesNone(List<String> audience) {
+        return audience.isEmpty() || audience.contains(Credential.ANY_AUDIENCE);
     }
 }

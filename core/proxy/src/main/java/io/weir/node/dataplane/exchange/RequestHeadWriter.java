@@ -284,7 +284,7 @@ final class RequestHeadWriter {
 
     static boolean isDropped(byte[] buffer, HeaderTable fields, int field, List<HeaderName> dropped) {
         for (int i = 0; i < dropped.size(); i++) {
-            if (dropped.get(i).matches(buffer, fields.nameStart(field), fields.nameEnd(field))) {
+            if (dropped.get(i).matchesLoosely(buffer, fields.nameStart(field), fields.nameEnd(field))) {
                 return true;
             }
         }

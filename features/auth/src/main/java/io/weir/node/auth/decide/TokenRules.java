@@ -1,5 +1,6 @@
 package io.weir.node.auth.decide;
 
+import io.weir.config.model.Credential;
 import io.weir.config.model.Glob;
 import io.weir.node.auth.decide.TokenRules.TokenVerdict.Flaw;
 import io.weir.node.auth.decide.TokenRules.TokenVerdict.Invalid;
@@ -15,11 +16,13 @@ import org.jspecify.annotations.Nullable;
  * Validates token claims (RFC 7519 §4.1, RFC 8725 §3). Pure; the signature is verified elsewhere.
  *
  * @param issuers patterns of which one must match {@code iss}; empty to skip
- * @param audiences one must be in {@code aud}; empty to skip
+ * @param audiences one must be in {@code aud}, or is {@link Credential#ANY_AUDIENCE}; if it is empty, there must be no {@code aud}
  * @param required claims that must have or contain a value
  * @param leewaySeconds allowed clock skew
  * @param maxAgeSeconds since {@code iat}, which is then required; 0 to skip
  * @param type the required {@code typ} (RFC 9068 §2.1: {@code at+jwt}); empty to skip
+ * @param trustsEmail whether an address without {@code email_verified} can meet {@code required}
+ * @param acceptsBound whether a token with {@code cnf} (RFC 7800) passes, although no proof is checked
  */
 public record TokenRules(
         List<String> issuers,
@@ -27,13 +30,20 @@ public record TokenRules(
         Map<String, String> required,
         long leewaySeconds,
         long maxAgeSeconds,
-        String type) {
+        String type,
+        boolean trustsEmail,
+        boolean acceptsBound) {
     private static final String PREFIX = "application/";
 
     public TokenRules {
         issuers = List.copyOf(issuers);
         audiences = Set.copyOf(audiences);
         required = Map.copyOf(required);
+    }
+
+    /** For the tokens that an issuer gives to Weir as its client: ID tokens and logout tokens. */
+    public static TokenRules ofClient(String issuer, String clientId, long leewaySeconds, long maxAgeSeconds) {
+        return new TokenRules(List.of(issuer), Set.of(clientId), Map.of(), leewaySeconds, maxAgeSeconds, "", false, true);
     }
 
     /** @param typ the token's type header; empty if absent */
@@ -44,7 +54,7 @@ public record TokenRules(
 
     /** Whether the claims name this issuer, and one of the audiences. */
     public boolean matchesIssuerAndAudience(Map<String, Object> claims) {
-        return isIssuer(issuers, claims.get("iss")) && (audiences.isEmpty() || isForUs(claims.get("aud")));
+        return isIssuer(issuers, claims.get("iss")) && isForUs(claims.get("aud"));
     }
 
     /** Whether there are no patterns, or one matches. A star matches no slash, so that one in a host cannot reach into the path. */
@@ -66,11 +76,14 @@ public record TokenRules(
         if (!isIssuer(issuers, claims.get("iss"))) {
             return Flaw.ISSUER;
         }
-        if (!audiences.isEmpty() && !isForUs(claims.get("aud"))) {
+        if (!isForUs(claims.get("aud"))) {
             return Flaw.AUDIENCE;
         }
+        if (!acceptsBound && claims.get("cnf") != null) {
+            return Flaw.BOUND;
+        }
         for (Map.Entry<String, String> claim : required.entrySet()) {
-            if (!Claims.has(Claims.verified(claims, true), claim.getKey(), claim.getValue())) {
+            if (!Claims.has(Claims.verified(claims, trustsEmail), claim.getKey(), claim.getValue())) {
                 return Flaw.CLAIM;
             }
         }
@@ -84,6 +97,12 @@ public record TokenRules(
     }
 
     private boolean isForUs(@Nullable Object audience) {
+        if (audiences.contains(Credential.ANY_AUDIENCE)) {
+            return true;
+        }
+        if (audiences.isEmpty()) {
+            return audience == null || (audience instanceof List<?> none && none.isEmpty());
+        }
         if (audience instanceof List<?> several) {
             return several.stream().anyMatch(one -> one instanceof String name && audiences.contains(name));
         }
@@ -138,6 +157,7 @@ public record TokenRules(
             TYPE,
             ISSUER,
             AUDIENCE,
+            BOUND,
             CLAIM,
             /** The token lacks an expiry or, where required, an issue time. */
             ENDLESS,
@@ -150,6 +170,7 @@ public record TokenRules(
                 case TYPE -> DenialReason.TOKEN_TYPE;
                 case ISSUER -> DenialReason.TOKEN_ISSUER;
                 case AUDIENCE -> DenialReason.TOKEN_AUDIENCE;
+                case BOUND -> DenialReason.TOKEN_BOUND;
                 case CLAIM -> DenialReason.TOKEN_CLAIM;
                 case ENDLESS, TIME -> DenialReason.TOKEN_TIMES;
             };

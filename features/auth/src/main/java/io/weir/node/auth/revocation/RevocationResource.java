@@ -46,8 +46,8 @@ import org.slf4j.LoggerFactory;
 public final class RevocationResource implements AdminExtension {
     private static final Logger LOG = LoggerFactory.getLogger(RevocationResource.class);
 
-    /** Tokens and login sessions expire anyway; none that Weir accepts should outlive this. */
-    private static final Duration DEFAULT_LIFETIME = Duration.ofDays(90);
+    /** No login session outlives this. The end of a token is not known from its id. */
+    private static final Duration SESSION_LIFETIME = Duration.ofDays(90);
 
     private static final int MAX = 100_000;
     private static final int MAX_LISTED = 1000;
@@ -259,7 +259,7 @@ public final class RevocationResource implements AdminExtension {
     }
 
     private static Optional<Instant> defaultExpiry(Kind kind, Instant now) {
-        return kind == Kind.TOKEN || kind == Kind.SESSION ? Optional.of(now.plus(DEFAULT_LIFETIME)) : Optional.empty();
+        return kind == Kind.SESSION ? Optional.of(now.plus(SESSION_LIFETIME)) : Optional.empty();
     }
 
     private static RevocationsReport.Revocation report(Revocation revocation, List<String> matches) {

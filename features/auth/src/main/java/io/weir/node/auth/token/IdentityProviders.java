@@ -150,7 +150,11 @@ public final class IdentityProviders {
     }
 
     private JwtVerifier verifier(Credential.Jwt jwt, IssuerKeys keys) {
-        return new JwtVerifier(keys, new HashSet<>(jwt.algorithms()), rules(jwt), work, clock);
+        // The cluster's own tokens stand for its API keys, whichever audience their client has asked for.
+        List<String> audience = jwt.audience().isEmpty() && keys instanceof OwnIssuerKeys
+                ? List.of(Credential.ANY_AUDIENCE)
+                : jwt.audience();
+        return new JwtVerifier(keys, new HashSet<>(jwt.algorithms()), rules(jwt, audience), work, clock);
     }
 
     /**
@@ -182,15 +186,9 @@ public final class IdentityProviders {
         }
         return logins.get(oidc, any -> {
             TokenRules rules =
-                    new TokenRules(List.of(oidc.issuer()), Set.of(oidc.clientId()), Map.of(), LEEWAY_SECONDS, 0, "");
+                    TokenRules.ofClient(oidc.issuer(), oidc.clientId(), LEEWAY_SECONDS, 0);
             JwtVerifier idTokens = JwtVerifier.ofIssuer(source, rules, work, clock);
-            TokenRules logout = new TokenRules(
-                    List.of(oidc.issuer()),
-                    Set.of(oidc.clientId()),
-                    Map.of(),
-                    LEEWAY_SECONDS,
-                    MAX_LOGOUT_AGE_SECONDS,
-                    "");
+            TokenRules logout = TokenRules.ofClient(oidc.issuer(), oidc.clientId(), LEEWAY_SECONDS, MAX_LOGOUT_AGE_SECONDS);
             JwtVerifier logoutTokens = JwtVerifier.ofIssuer(source, logout, work, clock);
             return new LoginFlow(
                     oidc, source, idTokens, logoutTokens, providerCalls, sealing, ends, renewals, clock, deadlines);
@@ -203,7 +201,7 @@ public final class IdentityProviders {
         KeySource source = source(
                 issuers, new TokenKeys.Discovered(Optional.empty(), oidc.trust().map(OidcAdminRoles::file), false));
         TokenRules rules =
-                new TokenRules(issuers, Set.of(oidc.login().orElseThrow().clientId()), Map.of(), LEEWAY_SECONDS, 0, "");
+                TokenRules.ofClient(oidc.issuer(), oidc.login().orElseThrow().clientId(), LEEWAY_SECONDS, 0);
         return new AdminLogins(
                 oidc,
                 source,
@@ -227,14 +225,16 @@ public final class IdentityProviders {
         }
     }
 
-    private static TokenRules rules(Credential.Jwt jwt) {
+    private static TokenRules rules(Credential.Jwt jwt, List<String> audience) {
         return new TokenRules(
                 jwt.issuers(),
-                new HashSet<>(jwt.audience()),
+                Set.copyOf(audience),
                 jwt.requiredClaims(),
                 jwt.leeway().toSeconds(),
                 jwt.maxAge().map(age -> Math.max(1, age.toSeconds())).orElse(0L),
-                jwt.type().orElse(""));
+                jwt.type().orElse(""),
+                jwt.mapping().trustsEmail(),
+                jwt.acceptsBound());
     }
 
     private KeySource source(List<String> issuers, TokenKeys keys) {

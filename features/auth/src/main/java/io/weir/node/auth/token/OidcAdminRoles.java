@@ -86,6 +86,7 @@ public final class OidcAdminRoles implements AdminIssuer {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                false,
                 ClaimMapping.DEFAULT);
     }
 

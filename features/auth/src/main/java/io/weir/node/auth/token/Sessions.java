@@ -361,6 +361,9 @@ public final class Sessions {
                 if (name.endsWith("email")
                         && !Claims.text(claims, name + "_verified").equals("true")) {
                     keep(kept, claims, name + "_verified");
+                    if (!policy.mapping().trustsEmail() && (name.equals("email") || name.endsWith(".email"))) {
+                        kept.putIfAbsent(name + "_verified", false);
+                    }
                 }
             }
             policy.mapping()

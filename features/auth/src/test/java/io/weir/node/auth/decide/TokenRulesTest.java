@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TokenRulesTest {
     private static final TokenRules RULES =
-            new TokenRules(List.of("https://id"), Set.of("orders", "stock"), Map.of("tenant", "a"), 30, 0, "at+jwt");
+            new TokenRules(List.of("https://id"), Set.of("orders", "stock"), Map.of("tenant", "a"), 30, 0, "at+jwt", false, false);
 
     private static Map<String, Object> claims() {
         return new HashMap<>(Map.of("iss", "https://id", "aud", "orders", "tenant", "a", "exp", 1000));
@@ -37,12 +37,34 @@ class TokenRulesTest {
                 "aud    | others             | AUDIENCE | for somebody else",
                 "aud    | orders stock       | AUDIENCE | one text is one audience",
                 "tenant | b                  | CLAIM    | a claim that is asked for is another",
-                "exp    | soon               | TIME     | no number",
+                "cnf    | a-key              | BOUND    | nobody checks the proof",
+                "exp    | soon                | TIME     | no number",
                 "nbf    | later              | TIME     | no number",
                 "iat    | now                | TIME     | no number",
             })
     void aTokenThatIsNotForUsIsBad(String claim, String value, TokenVerdict.Flaw flaw, String reason) {
         assertThat(RULES.validate("at+jwt", with(claim, value))).as(reason).isEqualTo(new Invalid(flaw));
+    }
+
+    @Test
+    void withoutAnAudienceOnlyTokensForNobodyInParticularPass() {
+        TokenRules none = new TokenRules(List.of(), Set.of(), Map.of(), 0, 0, "", false, false);
+        TokenRules any = new TokenRules(List.of(), Set.of("*"), Map.of(), 0, 0, "", false, false);
+
+        assertThat(none.validate("", Map.of("exp", 9))).isInstanceOf(TokenVerdict.Valid.class);
+        assertThat(none.validate("", Map.of("exp", 9, "aud", List.of()))).isInstanceOf(TokenVerdict.Valid.class);
+        assertThat(none.validate("", claims())).isEqualTo(new Invalid(TokenVerdict.Flaw.AUDIENCE));
+        assertThat(any.validate("", claims())).isInstanceOf(TokenVerdict.Valid.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void unflaggedAddressesAndBoundTokensEachNeedTheirSetting(boolean email, boolean bound) {
+        TokenRules rules = new TokenRules(List.of(), Set.of(), Map.of("email", "a@b.c"), 0, 0, "", email, bound);
+
+        assertThat(rules.validate("", Map.of("exp", 9, "email", "a@b.c", "cnf", Map.of("jkt", "k")))
+                        instanceof TokenVerdict.Valid)
+                .isEqualTo(email && bound);
     }
 
     @Test
@@ -104,7 +126,7 @@ class TokenRulesTest {
 
     @Test
     void anAgeEndsATokenEarlierAndNeedsToBeKnown() {
-        TokenRules aged = new TokenRules(List.of(), Set.of(), Map.of(), 10, 100, "");
+        TokenRules aged = new TokenRules(List.of(), Set.of("*"), Map.of(), 10, 100, "", false, false);
         assertThat(aged.validate("", Map.of("iat", 500, "exp", 9000))).isEqualTo(new Valid(490, 610));
         assertThat(aged.validate("", Map.of("iat", 500, "exp", 550))).isEqualTo(new Valid(490, 560));
         assertThat(aged.validate("", Map.of("iat", 500))).isEqualTo(new Valid(490, 610));

@@ -45,8 +45,8 @@ class RevocationResourceTest {
         assertThat(revocation.path("value").asText()).isEqualTo("jti-1");
         assertThat(revocation.path("by").asText()).isEqualTo("admin");
         assertThat(revocation.path("expires").asText())
-                .as("a token is forgotten some day")
-                .isNotEmpty();
+                .as("a token may be valid for any time")
+                .isEmpty();
         assertThat(AdminClient.json(admin.get("/v1/revocations?kind=session")).path("revocations"))
                 .isEmpty();
 

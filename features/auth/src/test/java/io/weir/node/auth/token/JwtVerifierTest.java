@@ -86,7 +86,7 @@ class JwtVerifierTest {
     }
 
     private static TokenRules joe() {
-        return new TokenRules(List.of("joe"), Set.of(), Map.of(), 0, 0, "");
+        return new TokenRules(List.of("joe"), Set.of(), Map.of(), 0, 0, "", false, false);
     }
 
     private static KeySet jwks(Map<?, ?>... keys) {

@@ -41,6 +41,14 @@ final class SessionClaimsTest {
                     policy(", claims: [" + name + "]"), name.equals("email") ? user : Map.of("user", user), "");
             assertThat(Claims.text(Claims.verified(kept, true), name)).isEqualTo(verified ? "a@example.com" : "");
         }
+        for (boolean trusted : List.of(true, false)) {
+            Map<String, Object> user = Map.of("email", "a@example.com");
+            Map<String, Object> kept = SessionClaims.of(
+                    policy(", trust-email: " + trusted + ", claims: [" + name + "]"),
+                    name.equals("email") ? user : Map.of("user", user),
+                    "");
+            assertThat(Claims.text(Claims.verified(kept, true), name)).isEqualTo(trusted ? "a@example.com" : "");
+        }
     }
 
     @ParameterizedTest
