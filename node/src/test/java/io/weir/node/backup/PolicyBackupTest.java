@@ -46,7 +46,7 @@ class PolicyBackupTest {
         try (InProcessCluster cluster = InProcessCluster.of(1, folder)) {
             ClusterLog log = ClusterLog.get(cluster.system(0));
             TableBackup backup = new TableBackup(log, () -> GatewayConfig.EMPTY, Runnable::run);
-            ClusterState state = new ClusterPolicyStates(cluster.system(0), FakePorts.NO_LIMITS, InstantSource.system())
+            ClusterState state = new ClusterPolicyStates(cluster.system(0), FakePorts.NO_LIMITS, InstantSource.system(), folder)
                     .of(new Named("p"));
             long room = (SAVED + 2L) * (VALUE_BYTES + ClusterRecords.OVERHEAD_BYTES);
             ClusterRecords records =

@@ -76,6 +76,7 @@ public final class ClusterCalls implements NodeCalls {
                 .build();
         MemberSystem.forEach(system, member -> member.systemActorOf(wire, WIRE, Props.empty()));
         CutOffNodes.get(system).serve(calls);
+        MajorityClock.of(system).serve(calls);
         return calls;
     }
 

@@ -326,18 +326,25 @@ public final class ClusterLog implements Extension {
         return withMajority(() -> client.names(false, TIMEOUT));
     }
 
-    /** Removes the {@link Table#expiring} tables whose time has passed. Whoever starts such a table calls this, so no timer is needed. */
+    /** Removes the {@link Table#expiring} tables whose time has passed for most core nodes. Whoever starts such a table calls this, so no timer is needed. */
     public void dropExpired(Instant now) {
-        tableNames()
-                .thenApply(names -> names.stream()
-                        .filter(name -> Table.expiry(name) < now.getEpochSecond())
-                        .map(name -> Rows.of(name, Rows.Op.DROP, List.of()))
-                        .toArray(Rows[]::new))
-                .thenAccept(drops -> {
+        tableNames().thenAccept(names -> {
+            if (expired(names, now).length > 0) {
+                MajorityClock.of(process).confirm(now).thenAccept(passed -> {
+                    Rows[] drops = expired(names, passed);
                     if (drops.length > 0) {
                         writeRows(Command.of(drops), TIMEOUT);
                     }
                 });
+            }
+        });
+    }
+
+    private static Rows[] expired(List<String> tables, Instant now) {
+        return tables.stream()
+                .filter(name -> Table.expiry(name) < now.getEpochSecond())
+                .map(name -> Rows.of(name, Rows.Op.DROP, List.of()))
+                .toArray(Rows[]::new);
     }
 
     /** Does not wait, and may be lost. A removed node drops it: its voter may reach the leader, but its view of the members is old. */

@@ -49,8 +49,8 @@ public final class ExpiredEntries implements Extension {
     void delete(Instant now) {
         if (Members.of(system).leads()) {
             sets.forEach((set, expired) -> {
-                if (set.caughtUp()) {
-                    set.forget(expired.apply(now));
+                if (set.caughtUp() && !expired.apply(now).isEmpty()) {
+                    MajorityClock.of(system).confirm(now).thenAccept(passed -> set.forget(expired.apply(passed)));
                 }
             });
         }

@@ -1,5 +1,6 @@
 package io.weir.node.policystate;
 
+import java.nio.file.Path;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.node.cluster.ClusterLog;
@@ -39,10 +40,10 @@ public final class ClusterPolicyStates implements PolicyStates {
     private final HeldCredit held;
     private final BoundedRecords records;
 
-    public ClusterPolicyStates(ActorSystem<?> system, Limiters limiters, InstantSource clock) {
+    public ClusterPolicyStates(ActorSystem<?> system, Limiters limiters, InstantSource clock, Path dataDir) {
         ClusterLog log = ClusterLog.get(system);
         this.limiters = limiters;
-        sums = new ClusterSums(system, clock);
+        sums = new ClusterSums(system, clock, dataDir);
         held = HeldCredit.of(system);
         values = new ExpiringValues(log, clock);
         records = new BoundedRecords(log, clock, log.clock()::nanos);

@@ -1,5 +1,6 @@
 package io.weir.node.policystate;
 
+import java.nio.file.Path;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
@@ -51,14 +52,24 @@ final class ClusterSums {
     private boolean followsRecalls;
     private long sweptDay;
 
-    ClusterSums(ActorSystem<?> system, InstantSource clock) {
+    ClusterSums(ActorSystem<?> system, InstantSource clock, Path dataDir) {
         this.system = system;
         NodeScope scope = NodeScope.of(system);
         this.clock = clock;
-        ledger = new SumLedger(scope.clock()::isMissed);
+        CreditFile file = new CreditFile(dataDir.resolve("credit"));
+        List<CreditFile.Left> left = file.takeLeft();
+        ledger = new SumLedger(scope.clock()::isMissed, file::open);
         log = ClusterLog.get(system);
         held = HeldCredit.of(system);
         driver = new LedgerDriver(scope, "weir-sums", "policy-sums", new Steps());
+        if (!left.isEmpty()) {
+            driver.execute(() -> {
+                left.stream()
+                        .filter(one -> one.key().endMillis() > clock.millis())
+                        .forEach(one -> ledger.inherit(one.key(), one.credit(), one.unreported()));
+                driver.advance();
+            });
+        }
     }
 
     CompletionStage<Optional<ClusterState.Reservation>> reserve(SumKey key, long amount, long ceiling, SumTerms terms) {

@@ -48,7 +48,7 @@ class ExpiredEntriesTest {
             ExpiredEntries.of(cluster.system(0)).delete(NOW);
             ExpiredEntries.of(cluster.system(1)).delete(NOW);
 
-            assertThat(asked).hasSize(1);
+            assertThat(asked.stream().distinct()).hasSize(1);
             Await.until(() -> "the deletion: " + seen, () -> seen.equals(Map.of("old", "", "new", "b")));
         }
     }

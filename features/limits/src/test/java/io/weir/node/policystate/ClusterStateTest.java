@@ -1,5 +1,8 @@
 package io.weir.node.policystate;
 
+import java.io.UncheckedIOException;
+import java.io.IOException;
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -61,9 +64,17 @@ class ClusterStateTest {
         cluster = InProcessCluster.of(
                 3,
                 folder,
-                system -> nodes.add(new ClusterPolicyStates(system, ClusterLimits.start(system), () -> now)));
+                system -> nodes.add(new ClusterPolicyStates(system, ClusterLimits.start(system), () -> now, folderOf(folder, nodes.size()))));
         IntStream.range(0, 3)
                 .forEach(node -> result(ClusterLog.get(cluster.system(node)).whenCaughtUp()));
+    }
+
+    private static Path folderOf(Path folder, int node) {
+        try {
+            return Files.createDirectories(folder.resolve("credit-" + node));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @AfterAll

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /**
  * What one node has of one shared sum. The log's count includes the node's <b>credit</b>, so requests take from that without a message,
- * and a crash loses it. The public methods are thread-safe and take no lock; the rest is confined to the {@link SumLedger}.
+ * and it is lost with the node. The public methods are thread-safe and take no lock; the rest is confined to the {@link SumLedger}.
  */
 public final class SumAccount {
     /** Credit is for at most so many reservations of the latest size. */
@@ -32,9 +32,9 @@ public final class SumAccount {
     public final SumKey key;
 
     /** Below 0, it is a debt. */
-    final AtomicLong credit = new AtomicLong();
+    final SumCounter credit;
 
-    final AtomicLong unreported = new AtomicLong();
+    final SumCounter unreported;
     final AtomicBoolean queued = new AtomicBoolean();
     final Deque<SumLedger.Waiter> waiters = new ArrayDeque<>(1);
     final List<Consumer<Boolean>> flushes = new ArrayList<>(0);
@@ -69,8 +69,19 @@ public final class SumAccount {
     /** @param denied whether that write has denied a reservation */
     record Seen(ClusterState.Sum sum, long nanos, boolean denied) {}
 
-    SumAccount(SumKey key) {
+    SumAccount(SumKey key, SumCounter.Pair counters) {
         this.key = key;
+        credit = counters.credit();
+        unreported = counters.unreported();
+    }
+
+    /** Leaves a credit from 0 to {@code kept}, and returns the one before. */
+    long trimCredit(long kept) {
+        long before = credit.get();
+        while (!credit.compareAndSet(before, Math.max(0, Math.min(before, kept)))) {
+            before = credit.get();
+        }
+        return before;
     }
 
     boolean take(long amount, long underCeiling, long nowNanos) {

@@ -1,5 +1,6 @@
 package io.weir.node.policystate.decide;
 
+import java.util.function.Function;
 import io.weir.node.cluster.decide.RegionLoss;
 import io.weir.policy.api.ClusterState;
 import java.util.ArrayDeque;
@@ -56,6 +57,7 @@ public final class SumLedger {
     private List<Item> writing = List.of();
     private final Deque<Waiter> byAge = new ArrayDeque<>();
     private final LongPredicate isMissed;
+    private final Function<SumKey, SumCounter.Pair> counters;
     private Map<String, Held> held = Map.of();
     private boolean resting;
     private int members;
@@ -65,8 +67,23 @@ public final class SumLedger {
     private boolean stopping;
 
     /** @param isMissed whether a wait counts as failed, this many nanoseconds after its deadline */
-    public SumLedger(LongPredicate isMissed) {
+    public SumLedger(LongPredicate isMissed, Function<SumKey, SumCounter.Pair> counters) {
         this.isMissed = isMissed;
+        this.counters = counters;
+    }
+
+    private SumAccount account(SumKey key) {
+        return accounts.computeIfAbsent(key, any -> new SumAccount(key, counters.apply(key)));
+    }
+
+    /** Takes over what an earlier process had of a sum. The next write returns the credit, and reports the rest. */
+    public void inherit(SumKey key, long credit, long unreported) {
+        SumAccount account = account(key);
+        account.unreported.addAndGet(unreported);
+        account.credit.addAndGet(Math.min(0, credit));
+        account.returning += Math.max(0, credit);
+        account.flushes.add(stored -> {});
+        note(account);
     }
 
     public enum Count {
@@ -192,7 +209,7 @@ public final class SumLedger {
     /** Decides exactly once, now or in a later call. A denial rests on counts that were read after this call. */
     public void reserve(
             SumKey key, long amount, long ceiling, SumTerms terms, long nowNanos, Consumer<Decision> callback) {
-        SumAccount account = accounts.computeIfAbsent(key, SumAccount::new);
+        SumAccount account = account(key);
         account.usedNanos = nowNanos;
         account.terms = terms;
         hadStanding |= account.isStanding();
@@ -208,7 +225,7 @@ public final class SumLedger {
 
     /** @param stored gets whether the log has the change */
     public void settle(SumKey key, long reserved, long amount, Consumer<Boolean> stored) {
-        SumAccount account = accounts.computeIfAbsent(key, SumAccount::new);
+        SumAccount account = account(key);
         account.flushes.add(stored);
         account.returning += Math.max(0, reserved - amount);
         book(account, Math.min(reserved, amount), amount);
@@ -384,7 +401,7 @@ public final class SumLedger {
         boolean keeps = waiters.stream()
                 .allMatch(waiter -> standing && waiter.ceiling == account.ceiling && mayFit(account, waiter, 0));
         long kept = keeps ? account.target : 0;
-        long before = account.credit.getAndUpdate(left -> Math.max(0, Math.min(left, kept)));
+        long before = account.trimCredit(kept);
         long held = Math.max(0, Math.min(before, kept));
         long returned = before - held + account.returning;
         account.returning = 0;

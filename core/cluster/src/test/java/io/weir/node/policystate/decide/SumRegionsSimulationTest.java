@@ -182,7 +182,7 @@ class SumRegionsSimulationTest {
         }
 
         private final class Node {
-            final SumLedger ledger = new SumLedger(NodeClock.SYSTEM::isMissed);
+            final SumLedger ledger = new SumLedger(NodeClock.SYSTEM::isMissed, key -> SumCounter.Pair.inHeap());
             final int region;
             long tickNanos = Long.MAX_VALUE;
             boolean crashed;

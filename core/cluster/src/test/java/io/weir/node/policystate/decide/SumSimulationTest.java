@@ -29,9 +29,9 @@ class SumSimulationTest {
         final boolean faults;
         final long[] counts = new long[3];
         final SumLedger[] nodes = {
-            new SumLedger(NodeClock.SYSTEM::isMissed),
-            new SumLedger(NodeClock.SYSTEM::isMissed),
-            new SumLedger(NodeClock.SYSTEM::isMissed)
+            new SumLedger(NodeClock.SYSTEM::isMissed, key -> SumCounter.Pair.inHeap()),
+            new SumLedger(NodeClock.SYSTEM::isMissed, key -> SumCounter.Pair.inHeap()),
+            new SumLedger(NodeClock.SYSTEM::isMissed, key -> SumCounter.Pair.inHeap())
         };
         final NavigableMap<Long, List<Runnable>> events = new TreeMap<>();
         long now = MILLIS;
@@ -65,7 +65,7 @@ class SumSimulationTest {
 
         void tick() {
             if (faults && clients > 0 && random.nextInt(200) == 0) {
-                nodes[random.nextInt(nodes.length)] = new SumLedger(NodeClock.SYSTEM::isMissed);
+                nodes[random.nextInt(nodes.length)] = new SumLedger(NodeClock.SYSTEM::isMissed, key -> SumCounter.Pair.inHeap());
             }
             for (SumLedger node : nodes) {
                 node.tick(now, 0, true);
