@@ -149,7 +149,7 @@ spec:
                               "jwks": { description: "The issuer's keys: a JWK set, or PEM in a file or a variable.\n\nType: URL, secret:NAME, file:PATH, env:NAME, bundle:PATH. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "secret": { description: "A shared secret for HS256, HS384 and HS512, of at least 32, 48 and 64 bytes.\n\nType: secret:NAME, file:PATH, env:NAME. Default: none.", nullable: true, type: "string" }
                               "encoding": { description: "How secret is written. raw is any bytes, and line ends are removed only from the end of UTF-8 text. base64 also reads base64url.\n\nType: raw, base64. Default: raw.", nullable: true, type: "string", enum: ["raw","base64"] }
-                              "audience": { description: "One of these must be in the token's aud. Without this field, tokens that were issued for other services are accepted too.\n\nType: text, or a list. Default: not checked.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                              "audience": { description: "One of these must be in the token's aud. \"*\" accepts tokens for any service.\n\nType: text, or a list. Default: only tokens without aud.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "algorithms":
                                 description: "The accepted algorithms. HS256, HS384 and HS512 are for secret, and the others for public keys.\n\nType: list: ES256, ES384, ES512, EdDSA, HS256, HS384, HS512, PS256, PS384, PS512, RS256, RS384, RS512. Default: those that fit the keys."
                                 nullable: true
@@ -168,17 +168,19 @@ spec:
                                   "header": { description: "The header that has the token. Use exactly one of header, cookie and query.\n\nType: header name. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "cookie": { description: "The cookie that has the token.\n\nType: cookie name. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "query": { description: "The query parameter that has the token.\n\nType: parameter name. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                              "accept-bound-tokens": { description: "Accepts a token with cnf, which is bound to a key (DPoP) or a certificate, without a proof. Use it where the backend checks that proof.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "consumer":
                                 description: "How a token identifies a consumer.\n\nType: mapping. Default: none."
                                 nullable: true
                                 type: "object"
                                 x-kubernetes-preserve-unknown-fields: true
                                 properties:
-                                  "claim": { description: "The claim that identifies the caller. The caller is the consumer with this subject in its jwt, otherwise the consumer of this name, and otherwise an undeclared one.\n\nType: name of a claim. Default: sub.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                                  "claim": { description: "The claim that identifies the caller. The caller is the consumer with this subject in its jwt, otherwise the consumer of this name, and otherwise an undeclared one. The name of a consumer whose jwt lists other subjects is rejected.\n\nType: name of a claim. Default: sub.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "required": { description: "Only declared consumers are accepted.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "by-name": { description: "With false, consumers are matched by their jwt only, and a subject that equals a consumer's name is rejected. Use that where people choose their own subjects.\n\nType: true, false. Default: true.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "scopes-claim": { description: "The claim that has the scopes, as a list or as words in a text.\n\nType: name of a claim. Default: scope.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "groups-claim": { description: "The claim with groups that are added to those of the consumer. It is a list, or a text that is one group. scope and scp are read as words.\n\nType: name of a claim. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                              "trust-email": { description: "Whether the claim email counts if the issuer sends no email_verified. Set it only if users cannot choose their address.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                           "introspection":
                             description: "A token that its issuer checks (RFC 7662).\n\nType: mapping. Default: none."
                             nullable: true
@@ -190,7 +192,7 @@ spec:
                               "client-secret": { description: "The gateway's client secret. It is read again for each call.\n\nType: secret:NAME, file:PATH, env:NAME. Default: required.", nullable: true, type: "string" }
                               "client-auth": { description: "How the client secret is sent.\n\nType: client_secret_basic, client_secret_post. Default: client_secret_basic.", nullable: true, type: "string", enum: ["client_secret_basic","client_secret_post"] }
                               "issuer": { description: "The value that iss must have if the response contains it. It is also the issuer in consumers[].jwt.\n\nType: text. Default: not checked.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
-                              "audience": { description: "One of these must be in the token's aud.\n\nType: text, or a list. Default: not checked.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                              "audience": { description: "One of these must be in the token's aud. \"*\" accepts tokens for any service.\n\nType: text, or a list. Default: only tokens without aud.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "required-claims": { description: "The values that claims must have, by the claims' names. A claim that is a list must contain the value.\n\nType: mapping of names to text. Default: none.", nullable: true, type: "object", x-kubernetes-preserve-unknown-fields: true }
                               "cache": { description: "How long a result is used, at most until the token expires. A token that the issuer revokes stays valid for this time. With 0, the issuer is asked for each request.\n\nType: duration up to 1h. Default: 1m.", nullable: true, x-kubernetes-int-or-string: true }
                               "timeout": { description: "The request gets 503 if the issuer has given no valid response after this time.\n\nType: duration from 100ms to 4s. Default: 3s.", nullable: true, type: "string" }
@@ -204,17 +206,19 @@ spec:
                                   "header": { description: "The header that has the token. Use exactly one of header, cookie and query.\n\nType: header name. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "cookie": { description: "The cookie that has the token.\n\nType: cookie name. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "query": { description: "The query parameter that has the token.\n\nType: parameter name. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                              "accept-bound-tokens": { description: "Accepts a token with cnf, which is bound to a key (DPoP) or a certificate, without a proof. Use it where the backend checks that proof.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "consumer":
                                 description: "How a token identifies a consumer.\n\nType: mapping. Default: none."
                                 nullable: true
                                 type: "object"
                                 x-kubernetes-preserve-unknown-fields: true
                                 properties:
-                                  "claim": { description: "The claim that identifies the caller. The caller is the consumer with this subject in its jwt, otherwise the consumer of this name, and otherwise an undeclared one.\n\nType: name of a claim. Default: sub.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                                  "claim": { description: "The claim that identifies the caller. The caller is the consumer with this subject in its jwt, otherwise the consumer of this name, and otherwise an undeclared one. The name of a consumer whose jwt lists other subjects is rejected.\n\nType: name of a claim. Default: sub.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "required": { description: "Only declared consumers are accepted.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "by-name": { description: "With false, consumers are matched by their jwt only, and a subject that equals a consumer's name is rejected. Use that where people choose their own subjects.\n\nType: true, false. Default: true.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "scopes-claim": { description: "The claim that has the scopes, as a list or as words in a text.\n\nType: name of a claim. Default: scope.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "groups-claim": { description: "The claim with groups that are added to those of the consumer. It is a list, or a text that is one group. scope and scp are read as words.\n\nType: name of a claim. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                              "trust-email": { description: "Whether the claim email counts if the issuer sends no email_verified. Set it only if users cannot choose their address.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                           "forward-auth":
                             description: "Another server decides about each request.\n\nType: mapping. Default: none."
                             nullable: true
@@ -292,11 +296,12 @@ spec:
                                 type: "object"
                                 x-kubernetes-preserve-unknown-fields: true
                                 properties:
-                                  "claim": { description: "The claim that identifies the caller. The caller is the consumer with this subject in its jwt, otherwise the consumer of this name, and otherwise an undeclared one.\n\nType: name of a claim. Default: sub.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                                  "claim": { description: "The claim that identifies the caller. The caller is the consumer with this subject in its jwt, otherwise the consumer of this name, and otherwise an undeclared one. The name of a consumer whose jwt lists other subjects is rejected.\n\nType: name of a claim. Default: sub.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "required": { description: "Only declared consumers are accepted.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "by-name": { description: "With false, consumers are matched by their jwt only, and a subject that equals a consumer's name is rejected. Use that where people choose their own subjects.\n\nType: true, false. Default: true.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "scopes-claim": { description: "The claim that has the scopes, as a list or as words in a text.\n\nType: name of a claim. Default: scope.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "groups-claim": { description: "The claim with groups that are added to those of the consumer. It is a list, or a text that is one group. scope and scp are read as words.\n\nType: name of a claim. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                              "trust-email": { description: "Whether the claim email counts if the issuer sends no email_verified. Set it only if users cannot choose their address.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "client-auth": { description: "How the client secret is sent. Set it if the client is registered for one of the two.\n\nType: client_secret_basic, client_secret_post. Default: client_secret_basic, unless the provider lists only the other.", nullable: true, type: "string", enum: ["client_secret_basic","client_secret_post"] }
                               "forward-access-token": { description: "Backends get the access token (docs/reference/policies/authenticate-oidc.md#access-tokens) in this header.\n\nType: header name. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "provider-logout": { description: "What a logout sends to the provider. id-token sends id_token_hint, which Okta requires, and the session keeps ID tokens of up to 4 KiB for it. client-id keeps the cookie small, and is also used when the session has already ended. off ends only the session at the gateway.\n\nType: id-token, client-id, off. Default: id-token.", nullable: true, type: "string", enum: ["id-token","client-id","off"] }
@@ -407,7 +412,7 @@ spec:
                               "jwks": { description: "The issuer's keys: a JWK set, or PEM in a file or a variable.\n\nType: URL, secret:NAME, file:PATH, env:NAME, bundle:PATH. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "secret": { description: "A shared secret for HS256, HS384 and HS512, of at least 32, 48 and 64 bytes.\n\nType: secret:NAME, file:PATH, env:NAME. Default: none.", nullable: true, type: "string" }
                               "encoding": { description: "How secret is written. raw is any bytes, and line ends are removed only from the end of UTF-8 text. base64 also reads base64url.\n\nType: raw, base64. Default: raw.", nullable: true, type: "string", enum: ["raw","base64"] }
-                              "audience": { description: "One of these must be in the token's aud. Without this field, tokens that were issued for other services are accepted too.\n\nType: text, or a list. Default: not checked.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                              "audience": { description: "One of these must be in the token's aud. \"*\" accepts tokens for any service.\n\nType: text, or a list. Default: only tokens without aud.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "algorithms":
                                 description: "The accepted algorithms. HS256, HS384 and HS512 are for secret, and the others for public keys.\n\nType: list: ES256, ES384, ES512, EdDSA, HS256, HS384, HS512, PS256, PS384, PS512, RS256, RS384, RS512. Default: those that fit the keys."
                                 nullable: true
@@ -426,17 +431,19 @@ spec:
                                   "header": { description: "The header that has the token. Use exactly one of header, cookie and query.\n\nType: header name. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "cookie": { description: "The cookie that has the token.\n\nType: cookie name. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "query": { description: "The query parameter that has the token.\n\nType: parameter name. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                              "accept-bound-tokens": { description: "Accepts a token with cnf, which is bound to a key (DPoP) or a certificate, without a proof. Use it where the backend checks that proof.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "consumer":
                                 description: "How a token identifies a consumer.\n\nType: mapping. Default: none."
                                 nullable: true
                                 type: "object"
                                 x-kubernetes-preserve-unknown-fields: true
                                 properties:
-                                  "claim": { description: "The claim that identifies the caller. The caller is the consumer with this subject in its jwt, otherwise the consumer of this name, and otherwise an undeclared one.\n\nType: name of a claim. Default: sub.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                                  "claim": { description: "The claim that identifies the caller. The caller is the consumer with this subject in its jwt, otherwise the consumer of this name, and otherwise an undeclared one. The name of a consumer whose jwt lists other subjects is rejected.\n\nType: name of a claim. Default: sub.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "required": { description: "Only declared consumers are accepted.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "by-name": { description: "With false, consumers are matched by their jwt only, and a subject that equals a consumer's name is rejected. Use that where people choose their own subjects.\n\nType: true, false. Default: true.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "scopes-claim": { description: "The claim that has the scopes, as a list or as words in a text.\n\nType: name of a claim. Default: scope.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "groups-claim": { description: "The claim with groups that are added to those of the consumer. It is a list, or a text that is one group. scope and scp are read as words.\n\nType: name of a claim. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                              "trust-email": { description: "Whether the claim email counts if the issuer sends no email_verified. Set it only if users cannot choose their address.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                           "introspection":
                             description: "A token that its issuer checks (RFC 7662).\n\nType: mapping. Default: none."
                             nullable: true
@@ -448,7 +455,7 @@ spec:
                               "client-secret": { description: "The gateway's client secret. It is read again for each call.\n\nType: secret:NAME, file:PATH, env:NAME. Default: required.", nullable: true, type: "string" }
                               "client-auth": { description: "How the client secret is sent.\n\nType: client_secret_basic, client_secret_post. Default: client_secret_basic.", nullable: true, type: "string", enum: ["client_secret_basic","client_secret_post"] }
                               "issuer": { description: "The value that iss must have if the response contains it. It is also the issuer in consumers[].jwt.\n\nType: text. Default: not checked.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
-                              "audience": { description: "One of these must be in the token's aud.\n\nType: text, or a list. Default: not checked.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                              "audience": { description: "One of these must be in the token's aud. \"*\" accepts tokens for any service.\n\nType: text, or a list. Default: only tokens without aud.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "required-claims": { description: "The values that claims must have, by the claims' names. A claim that is a list must contain the value.\n\nType: mapping of names to text. Default: none.", nullable: true, type: "object", x-kubernetes-preserve-unknown-fields: true }
                               "cache": { description: "How long a result is used, at most until the token expires. A token that the issuer revokes stays valid for this time. With 0, the issuer is asked for each request.\n\nType: duration up to 1h. Default: 1m.", nullable: true, x-kubernetes-int-or-string: true }
                               "timeout": { description: "The request gets 503 if the issuer has given no valid response after this time.\n\nType: duration from 100ms to 4s. Default: 3s.", nullable: true, type: "string" }
@@ -462,17 +469,19 @@ spec:
                                   "header": { description: "The header that has the token. Use exactly one of header, cookie and query.\n\nType: header name. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "cookie": { description: "The cookie that has the token.\n\nType: cookie name. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "query": { description: "The query parameter that has the token.\n\nType: parameter name. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                              "accept-bound-tokens": { description: "Accepts a token with cnf, which is bound to a key (DPoP) or a certificate, without a proof. Use it where the backend checks that proof.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "consumer":
                                 description: "How a token identifies a consumer.\n\nType: mapping. Default: none."
                                 nullable: true
                                 type: "object"
                                 x-kubernetes-preserve-unknown-fields: true
                                 properties:
-                                  "claim": { description: "The claim that identifies the caller. The caller is the consumer with this subject in its jwt, otherwise the consumer of this name, and otherwise an undeclared one.\n\nType: name of a claim. Default: sub.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                                  "claim": { description: "The claim that identifies the caller. The caller is the consumer with this subject in its jwt, otherwise the consumer of this name, and otherwise an undeclared one. The name of a consumer whose jwt lists other subjects is rejected.\n\nType: name of a claim. Default: sub.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "required": { description: "Only declared consumers are accepted.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "by-name": { description: "With false, consumers are matched by their jwt only, and a subject that equals a consumer's name is rejected. Use that where people choose their own subjects.\n\nType: true, false. Default: true.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "scopes-claim": { description: "The claim that has the scopes, as a list or as words in a text.\n\nType: name of a claim. Default: scope.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "groups-claim": { description: "The claim with groups that are added to those of the consumer. It is a list, or a text that is one group. scope and scp are read as words.\n\nType: name of a claim. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                              "trust-email": { description: "Whether the claim email counts if the issuer sends no email_verified. Set it only if users cannot choose their address.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                           "forward-auth":
                             description: "Another server decides about each request.\n\nType: mapping. Default: none."
                             nullable: true
@@ -550,11 +559,12 @@ spec:
                                 type: "object"
                                 x-kubernetes-preserve-unknown-fields: true
                                 properties:
-                                  "claim": { description: "The claim that identifies the caller. The caller is the consumer with this subject in its jwt, otherwise the consumer of this name, and otherwise an undeclared one.\n\nType: name of a claim. Default: sub.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                                  "claim": { description: "The claim that identifies the caller. The caller is the consumer with this subject in its jwt, otherwise the consumer of this name, and otherwise an undeclared one. The name of a consumer whose jwt lists other subjects is rejected.\n\nType: name of a claim. Default: sub.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "required": { description: "Only declared consumers are accepted.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                                   "by-name": { description: "With false, consumers are matched by their jwt only, and a subject that equals a consumer's name is rejected. Use that where people choose their own subjects.\n\nType: true, false. Default: true.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "scopes-claim": { description: "The claim that has the scopes, as a list or as words in a text.\n\nType: name of a claim. Default: scope.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "groups-claim": { description: "The claim with groups that are added to those of the consumer. It is a list, or a text that is one group. scope and scp are read as words.\n\nType: name of a claim. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
+                              "trust-email": { description: "Whether the claim email counts if the issuer sends no email_verified. Set it only if users cannot choose their address.\n\nType: true, false. Default: false.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "client-auth": { description: "How the client secret is sent. Set it if the client is registered for one of the two.\n\nType: client_secret_basic, client_secret_post. Default: client_secret_basic, unless the provider lists only the other.", nullable: true, type: "string", enum: ["client_secret_basic","client_secret_post"] }
                               "forward-access-token": { description: "Backends get the access token (docs/reference/policies/authenticate-oidc.md#access-tokens) in this header.\n\nType: header name. Default: none.", nullable: true, x-kubernetes-preserve-unknown-fields: true }
                               "provider-logout": { description: "What a logout sends to the provider. id-token sends id_token_hint, which Okta requires, and the session keeps ID tokens of up to 4 KiB for it. client-id keeps the cookie small, and is also used when the session has already ended. off ends only the session at the gateway.\n\nType: id-token, client-id, off. Default: id-token.", nullable: true, type: "string", enum: ["id-token","client-id","off"] }
