@@ -6,7 +6,7 @@
 x-node: &node
   image: weir
   restart: unless-stopped
-  stop_grace_period: 45s
+  stop_grace_period: 6m
   # A node writes in its volume, /var/lib/weir, and nowhere else.
   read_only: true
   cap_drop: [ALL]

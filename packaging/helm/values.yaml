@@ -85,7 +85,7 @@ settings: {}
 # How long a pod goes on serving before it stops. The load balancer needs that time to notice: its checks' interval times their threshold.
 # auto: 70 with a LoadBalancer and the policy Local, otherwise 5.
 preStopSeconds: auto
-# 0: preStopSeconds and 60, which is more than weir.shutdown.delay, weir.shutdown.grace and 30 s together.
+# A pod waits for responses that are still flowing until 45 s before this time. 0: preStopSeconds and 360.
 terminationGracePeriodSeconds: 0
 
 # The user and group of the pods. 0 leaves them to the platform, as OpenShift requires.

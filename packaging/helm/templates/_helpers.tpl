@@ -49,7 +49,8 @@ spec:
   {{- end }}
   # Their variables would be taken for settings.
   enableServiceLinks: false
-  terminationGracePeriodSeconds: {{ default (add $preStop 60) $values.terminationGracePeriodSeconds }}
+  {{- $toStop := default (add $preStop 360) $values.terminationGracePeriodSeconds }}
+  terminationGracePeriodSeconds: {{ $toStop }}
   securityContext:
     runAsNonRoot: true
     {{- with $values.userId }}
@@ -94,6 +95,7 @@ spec:
         # Empty where Kubernetes does not copy this label from the node to the pod.
         - { name: WEIR_NODE_ZONE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } } }
         - { name: WEIR_NODE_DATA_DIR, value: /var/lib/weir/data }
+        - { name: WEIR_SHUTDOWN_MAX_WAIT, value: {{ max 0 (sub $toStop (add $preStop 45)) }}s }
         - { name: WEIR_HEALTH_ADDRESS, value: "0.0.0.0:8181" }
         - { name: WEIR_CLUSTER_ADDRESS, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
         - { name: WEIR_CLUSTER_DISCOVERY_SERVICE, value: {{ $name }}-core }

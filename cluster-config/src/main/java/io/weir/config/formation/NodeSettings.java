@@ -22,6 +22,7 @@ import java.util.Set;
  * @param pekko the operator's {@code pekko} section
  * @param healthAddress a plaintext health endpoint in addition to the admin API; port 0 is ephemeral
  * @param shutdownDelay how long listeners keep accepting after SIGTERM while the node reports not ready
+ * @param shutdownMaxWait time for responses that are still flowing; at least the grace
  * @param isolated the behaviour while no majority is reachable
  * @param maxIsolation how long it accepts credentials while it gets no revocations
  * @param region empty if the node has none
@@ -43,6 +44,7 @@ public record NodeSettings(
         Config pekko,
         Optional<HostPort> healthAddress,
         Duration shutdownDelay,
+        Duration shutdownMaxWait,
         IsolationMode isolated, Duration maxIsolation, String zone,
         String region,
         Dns dns,
@@ -82,6 +84,7 @@ public record NodeSettings(
                 pekko,
                 Optional.empty(),
                 Duration.ZERO,
+                shutdownGrace,
                 IsolationMode.SERVE, Duration.ofHours(1), "",
                 "",
                 new Dns(List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(30)),
@@ -134,7 +137,7 @@ public record NodeSettings(
                 shutdownGrace,
                 pekko,
                 healthAddress,
-                shutdownDelay, isolated, maxIsolation, zone,
+                shutdownDelay, shutdownMaxWait, isolated, maxIsolation, zone,
                 region,
                 dns,
                 otlp,

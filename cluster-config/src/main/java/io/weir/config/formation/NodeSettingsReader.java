@@ -1,5 +1,6 @@
 package io.weir.config.formation;
 
+import java.util.Collections;
 import static io.weir.config.formation.SettingTypes.DIRECTORY;
 import static io.weir.config.formation.SettingTypes.DURATION;
 import static io.weir.config.formation.SettingTypes.FILE;
@@ -143,7 +144,11 @@ public final class NodeSettingsReader {
                             + " balancers have time to notice.");
     private static final Setting<Duration> GRACE = SETTINGS.value("shutdown.grace", DURATION)
             .byDefault("10s")
-            .about("How long the requests in progress may take after that delay.");
+            .about("How long the requests in progress may take after that delay, or after a response has last moved.");
+    private static final Setting<Duration> MAX_WAIT = SETTINGS.value("shutdown.max-wait", DURATION)
+            .byDefault("5m")
+            .about("How long a stop waits in all for responses that are still flowing, such as downloads and the"
+                    + " streams of models. Keep it 45 s below the stop timeout of the service or container.");
 
     /** Stands for a host name that has no address. */
     private static final String UNRESOLVED = "node";
@@ -211,6 +216,7 @@ public final class NodeSettingsReader {
                 said.hasPath("pekko") ? said.withOnlyPath("pekko") : ConfigFactory.empty(),
                 reader.find(HEALTH),
                 reader.get(DELAY),
+                Collections.max(List.of(reader.get(GRACE), reader.get(MAX_WAIT))),
                 reader.get(ISOLATED), reader.get(MAX_ISOLATION),
                 reader.find(ZONE).orElse(""),
                 reader.find(REGION).orElse(""),

@@ -36,7 +36,7 @@ class SettingHelpTest {
     @Test
     void findsAGroupAndAnEarlierName() {
         assertThat(SettingHelp.find("weir.shutdown").stream().map(Setting::key))
-                .containsExactly("weir.shutdown.delay", "weir.shutdown.grace");
+                .containsExactly("weir.shutdown.delay", "weir.shutdown.grace", "weir.shutdown.max-wait");
         assertThat(SettingHelp.find("weir.access-log.to").stream().map(Setting::key))
                 .containsExactly("weir.access-log.output");
         assertThat(SettingHelp.find("weir.")).isEqualTo(SettingKeys.SETTINGS);

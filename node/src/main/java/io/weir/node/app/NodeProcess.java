@@ -350,7 +350,7 @@ final class NodeProcess {
     /** Closes the listeners, and completes when the running requests have ended. */
     CompletionStage<Void> drain() {
         return dataPlane()
-                .map(plane -> plane.drain(settings.shutdownGrace()))
+                .map(plane -> plane.drain(settings.shutdownGrace(), settings.shutdownGrace(), settings.shutdownMaxWait()))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 

@@ -100,7 +100,7 @@ class ProcessKubernetesTest {
                 assertThat(pod.at("/containers/0/lifecycle/preStop/sleep/seconds")
                                 .asInt())
                         .isEqualTo(70);
-                assertThat(pod.path("terminationGracePeriodSeconds").asInt()).isEqualTo(130);
+                assertThat(pod.path("terminationGracePeriodSeconds").asInt()).isEqualTo(430);
                 api.issueToken();
                 List<String> settings = new ArrayList<>(api.podEnvironment());
                 settings.addAll(List.of(

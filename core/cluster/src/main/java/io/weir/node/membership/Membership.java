@@ -152,7 +152,7 @@ public final class Membership {
             NodeSettings settings, Config plain, NodeScope scope, ClusterTls.Current tls) {
         Config config = ConfigFactory.parseMap(Map.of(
                         "pekko.coordinated-shutdown.phases." + DRAIN + ".timeout",
-                        settings.shutdownGrace().plusSeconds(1)))
+                        settings.shutdownMaxWait().plusSeconds(1)))
                 .withFallback(ControlPlaneConfig.ofProcess(plain))
                 .withFallback(MemberRun.stopTimeouts(plain, scope.clock()));
         ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config), scope, tls);
@@ -409,7 +409,7 @@ public final class Membership {
         return PrivateActors.tree(current.system) + "\n" + PrivateActors.tree(system);
     }
 
-    /** Registers a drain task that runs first when the node stops. The shutdown continues without it after the configured grace period. */
+    /** Registers a drain task that runs first when the node stops. The shutdown continues without it after {@code weir.shutdown.max-wait}. */
     public void beforeLeaving(String name, Supplier<CompletionStage<Done>> task) {
         CoordinatedShutdown.get(system.classicSystem()).addTask(DRAIN, name, task);
     }
@@ -436,11 +436,11 @@ public final class Membership {
 
     /**
      * Hands over its seat, drains, and leaves the cluster. Idempotent. Completes exceptionally with a {@link
-     * java.util.concurrent.TimeoutException} when that takes longer than the grace and 30 s.
+     * java.util.concurrent.TimeoutException} when that takes longer than that wait and 30 s.
      */
     public CompletionStage<Done> leave() {
         announceStop();
-        Duration bound = LEAVE_TIMEOUT.plus(settings.shutdownGrace()).plusSeconds(1);
+        Duration bound = LEAVE_TIMEOUT.plus(settings.shutdownMaxWait()).plusSeconds(1);
         return current.handOver()
                 .thenCompose(
                         any -> NodeScope.clock(system).orTimeout(drain().thenCompose(done -> current.leave()), bound));

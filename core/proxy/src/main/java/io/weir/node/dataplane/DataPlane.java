@@ -344,18 +344,27 @@ public final class DataPlane implements EndpointObservations, Probes {
 
     /** @param tunnelGrace WebSockets are closed during its second half */
     public CompletionStage<Void> drain(Duration grace, Duration tunnelGrace) {
+        return drain(grace, tunnelGrace, grace);
+    }
+
+    /** @param maxWait until then, the grace period begins anew whenever a response moves */
+    public CompletionStage<Void> drain(Duration grace, Duration tunnelGrace, Duration maxWait) {
         listeners.close();
         traffic.forEach(
                 one -> one.loop().events().execute(() -> one.connections().drain(tunnelGrace.toNanos())));
         CompletableFuture<Void> done = new CompletableFuture<>();
-        awaitIdle(LoopExchanges::unfinished, System.nanoTime() + grace.toNanos(), done);
+        awaitIdle(LoopExchanges::unfinished, new DrainDeadline(System.nanoTime(), grace, maxWait), done);
         // Requests that were cut off still have to be settled and counted.
         CompletableFuture<Void> ended = new CompletableFuture<>();
-        done.thenRun(() -> awaitIdle(LoopExchanges::requests, System.nanoTime() + CLOSING_NANOS, ended));
+        done.thenRun(() -> awaitIdle(LoopExchanges::requests, closing(), ended));
         return ended;
     }
 
-    private void awaitIdle(ToIntFunction<LoopExchanges> count, long deadline, CompletableFuture<Void> done) {
+    private static DrainDeadline closing() {
+        return new DrainDeadline(System.nanoTime(), Duration.ofNanos(CLOSING_NANOS), Duration.ZERO);
+    }
+
+    private void awaitIdle(ToIntFunction<LoopExchanges> count, DrainDeadline deadline, CompletableFuture<Void> done) {
         List<CompletableFuture<Integer>> counts = traffic.stream()
                 .map(one -> CompletableFuture.supplyAsync(
                         () -> count.applyAsInt(one), one.loop().events()))
@@ -364,7 +373,7 @@ public final class DataPlane implements EndpointObservations, Probes {
             int open = counts.stream().mapToInt(CompletableFuture::join).sum();
             if (open == 0) {
                 done.complete(null);
-            } else if (System.nanoTime() >= deadline) {
+            } else if (deadline.hasPassed(System.nanoTime(), traffic.stream().mapToLong(LoopExchanges::sentParts).sum())) {
                 abort();
                 done.complete(null);
             } else {
@@ -386,7 +395,7 @@ public final class DataPlane implements EndpointObservations, Probes {
         listeners.closeHttp3();
         abort();
         CompletableFuture<Void> closed = new CompletableFuture<>();
-        awaitIdle(LoopExchanges::allConnections, System.nanoTime() + CLOSING_NANOS, closed);
+        awaitIdle(LoopExchanges::allConnections, closing(), closed);
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         closed.thenRun(
                 () -> group.shutdownGracefully(0, 1, TimeUnit.SECONDS).addListener(done -> stopped.complete(null)));

@@ -540,4 +540,10 @@ public final class Exchange {
     RoutePlan route() {
         return Objects.requireNonNull(record.route, "the request has no route yet");
     }
+
+    /** @param total the bytes of the body that the client has been sent so far */
+    void onBodySent(long total) {
+        record.bytesOut = total;
+        traffic.countSentPart();
+    }
 }

@@ -1,5 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
+import java.util.concurrent.atomic.AtomicLong;
 import io.weir.config.model.Route.Action.Hedge;
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
@@ -69,6 +70,7 @@ public final class LoopExchanges {
     private final AtomicInteger requests = new AtomicInteger();
 
     private final AtomicInteger activity = new AtomicInteger();
+    private final AtomicLong sentParts = new AtomicLong();
 
     private boolean aborted;
     private final LogThrottle warnings = new LogThrottle();
@@ -224,6 +226,15 @@ public final class LoopExchanges {
 
     boolean isAborted() {
         return aborted;
+    }
+
+    void countSentPart() {
+        sentParts.setOpaque(sentParts.getPlain() + 1);
+    }
+
+    /** Changes whenever the body of a response moves on. Any thread. */
+    public long sentParts() {
+        return sentParts.getOpaque();
     }
 
     /** What a drain waits for. */

@@ -112,7 +112,7 @@ final class ResponseRelay {
 
     /** The parts of a chunked body include its framing, which does not count. */
     private void count(int length) {
-        exchange.record.bytesOut = chunked == null ? exchange.record.bytesOut + length : chunked.unchunkedBytes();
+        exchange.onBodySent(chunked == null ? exchange.record.bytesOut + length : chunked.unchunkedBytes());
     }
 
     void sendTrailers(byte[] lines) {

@@ -106,7 +106,7 @@ final class StoredResponseSender {
                 source == null ? HeldBytes.of(body, position, max) : Unpooled.wrappedBuffer(source.from(position, max));
         position += bytes.readableBytes();
         pace.moved(bytes.readableBytes());
-        exchange.record.bytesOut += bytes.readableBytes();
+        exchange.onBodySent(exchange.record.bytesOut + bytes.readableBytes());
         return bytes;
     }
 
