@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import io.weir.node.upgrade.ChangedRoutes;
 import io.weir.cli.EnvironmentText;
 import io.weir.config.formation.Setting;
 import io.weir.config.formation.SettingHelp;
@@ -147,6 +148,9 @@ public final class Main {
         @Option(names = "--no-new-access", description = "With --against: fail if anyone gains access to a route.")
         private boolean noNewAccess;
 
+        @Option(names = "--update", description = "Name the routes that can behave otherwise than in the release before.")
+        private boolean update;
+
         @Mixin
         private PluginsOption plugins = new PluginsOption();
 
@@ -182,6 +186,10 @@ public final class Main {
                 valid.add(document);
                 return contracts(document, main);
             });
+            if (update && !valid.isEmpty()) {
+                List<String> changed = ChangedRoutes.of(valid.get(0));
+                (changed.isEmpty() ? List.of("the update changes no route") : changed).forEach(System.out::println);
+            }
             return status != 0 || against.isEmpty()
                     ? status
                     : ChangeCheck.run(against, this::fill, valid.get(0), noNewAccess, System.out);
