@@ -1,5 +1,6 @@
 package io.weir.node.upgrade;
 
+import io.weir.config.model.RequestKey;
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
@@ -51,6 +52,9 @@ public final class ChangedRoutes {
                     "an email counts only with email_verified or trust-email, a token with cnf needs accept-bound-tokens,"
                             + " and a subject cannot take the name of a consumer that lists other subjects"),
             new Change(
+                    route -> route.allPolicies().stream().anyMatch(ChangedRoutes::limitsAddresses),
+                    "a rate without a quota, and a concurrency limit, count the IPv6 addresses of a /64 together"),
+            new Change(
                     route -> route.policies(AddressPolicy.class)
                             .flatMap(policy -> Stream.of(policy.allow(), policy.deny(), policy.except()))
                             .flatMap(List::stream)
@@ -91,6 +95,13 @@ public final class ChangedRoutes {
 
     private static Stream<Credential> credentials(RouteDescription route) {
         return route.policies(Policy.Authenticate.class).flatMap(policy -> policy.requirement().credentials().stream());
+    }
+
+    /** Anonymous callers of a limit by consumer count by their addresses too. */
+    private static boolean limitsAddresses(Policy policy) {
+        return List.of("rate-limit", "concurrency").contains(PolicyKind.of(policy).word())
+                && policy.requestKeys().stream()
+                        .anyMatch(key -> key.kind() == RequestKey.Kind.ADDRESS || key.kind() == RequestKey.Kind.CONSUMER);
     }
 
     private static boolean lacksAudience(Credential credential) {

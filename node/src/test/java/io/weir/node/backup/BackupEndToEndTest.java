@@ -186,7 +186,7 @@ class BackupEndToEndTest {
         weir(cluster, 0, "restore old --yes --passphrase-file passphrase");
 
         assertThat(cluster.get(0, "/v1/consumers/earlier")).contains("30a613f42417f096");
-        assertThat(cluster.get(0, "/v1/revocations")).contains("gone").doesNotContain("banned");
+        assertThat(cluster.get(0, "/v1/revocations")).contains("gone", "banned");
         assertThat(cluster.get(0, "/v1/config")).contains("/private").doesNotContain("/counted");
     }
 

@@ -235,6 +235,19 @@ class RightCallerEndToEndTest {
     }
 
     @Test
+    void aRateCountsTheAddressesOfOneNetworkTogether() {
+        gateway.configure("""
+              - { name: per-network, rate-limit: { key: address, rate: 1/h } }
+            routes:
+              - { name: limited, match: { path: /limited }, policies: [per-network], to: app }
+            """);
+
+        assertThat(Stream.of("2001:db8:0:1::a", "2001:db8:0:1::b", "2001:db8:0:2::a")
+                        .map(address -> gateway.get("/limited", CallerGateway.sentBy(address)).status()))
+                .containsExactly(200, 429, 200);
+    }
+
+    @Test
     void theClaimsOfATeamsIssuerDoNotReachTheCountsOfOthers() {
         gateway.configure("""
               - { name: per-team, rate-limit: { key: "claim:team", quota: { requests: 1, per: year } } }

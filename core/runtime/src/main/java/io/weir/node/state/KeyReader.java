@@ -1,5 +1,7 @@
 package io.weir.node.state;
 
+import io.weir.protocol.http.value.ClientAddress;
+import java.util.stream.Stream;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.Uses;
 import io.weir.policy.api.Blame;
@@ -37,7 +39,11 @@ public final class KeyReader {
     /** Whether one caller alone has each value. */
     private final boolean personal;
 
-    private KeyReader(RequestKey key, byte[] routeKey, String claimSuffix) {
+    /** Whether an address counts as its {@link ClientAddress}. */
+    private final boolean byNetwork;
+
+    private KeyReader(RequestKey key, byte[] routeKey, String claimSuffix, boolean byNetwork) {
+        this.byNetwork = byNetwork;
         this.claimSuffix = claimSuffix;
         personal = switch (key.kind()) {
             case CLAIM -> key.name().equals("sub");
@@ -53,13 +59,20 @@ public final class KeyReader {
 
     /** @param routeKey the value for the {@code route} key; must not be modified */
     public static KeyReader of(RequestKey key, byte[] routeKey) {
-        return new KeyReader(key, routeKey, "");
+        return new KeyReader(key, routeKey, "", false);
     }
 
     /** @param claimSuffix is added to the values of claims, to keep those of a team's issuer apart from all others */
     public static KeyReader[] of(List<RequestKey> keys, byte[] routeKey, String claimSuffix) {
         return keys.stream()
-                .map(key -> new KeyReader(key, routeKey, claimSuffix))
+                .map(key -> new KeyReader(key, routeKey, claimSuffix, false))
+                .toArray(KeyReader[]::new);
+    }
+
+    /** The same keys, in which the IPv6 addresses of one /64 are one client. */
+    public static KeyReader[] byNetwork(KeyReader[] keys) {
+        return Stream.of(keys)
+                .map(one -> new KeyReader(one.key, one.routeKey, one.claimSuffix, true))
                 .toArray(KeyReader[]::new);
     }
 
@@ -142,7 +155,9 @@ public final class KeyReader {
      */
     public long range(FilterContext exchange, byte[] array) {
         return switch (key.kind()) {
-            case CONSUMER, ADDRESS, COUNTRY, ASN, ROUTE, ALL -> array.length;
+            case CONSUMER -> exchange.consumer() == null ? addressRange(array) : array.length;
+            case ADDRESS -> addressRange(array);
+            case COUNTRY, ASN, ROUTE, ALL -> array.length;
             case CLAIM, GROUP, METADATA, MCP_METHOD, MCP_TOOL -> array.length == 0 ? NONE : array.length;
             case HEADER -> headerRange(exchange.current());
             case COOKIE -> cookieRange(exchange.current());
@@ -196,6 +211,10 @@ public final class KeyReader {
         Identity identity = exchange.identity();
         String text = identity == null ? "" : Claims.text(identity.claims(), key.name());
         return (claimSuffix.isEmpty() ? text : text + claimSuffix).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private long addressRange(byte[] address) {
+        return byNetwork ? QueryBytes.range(ClientAddress.start(address), ClientAddress.end(address)) : address.length;
     }
 
     private long headerRange(RequestHead head) {

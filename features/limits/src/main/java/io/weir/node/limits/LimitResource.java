@@ -1,5 +1,6 @@
 package io.weir.node.limits;
 
+import io.weir.protocol.http.value.ClientAddress;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
@@ -74,7 +75,11 @@ public final class LimitResource implements AdminExtension {
                         document.consumers().stream())
                 .toList();
         Policy.RateLimit policy = ofPlan(named, key, consumers);
-        byte[] bytes = limitKey(policy.keys(), key, consumers);
+        boolean byNetwork = document.policies().stream()
+                .anyMatch(any -> any instanceof Policy.RateLimit whole
+                        && whole.withPlanLimits().anyMatch(named::equals)
+                        && RateLimitModule.countsNetworks(whole));
+        byte[] bytes = limitKey(policy.keys(), key, consumers, byNetwork);
         Optional<String> region = call.query("region");
         if (region.isPresent()) {
             List<String> regions = limits.regions(policy);
@@ -120,8 +125,7 @@ public final class LimitResource implements AdminExtension {
      *
      * @param consumers the stored ones first, because they replace configured ones of their names
      */
-    public static byte[] limitKey(List<RequestKey> keys, String text, List<Consumer> consumers) {
-
+    public static byte[] limitKey(List<RequestKey> keys, String text, List<Consumer> consumers, boolean byNetwork) {
         String[] values = split(text, keys);
         if (values.length < keys.size()) {
             throw AdminException.badRequest(
@@ -130,7 +134,7 @@ public final class LimitResource implements AdminExtension {
                     "values for " + keys + ", separated by commas");
         }
         return CombinedKey.of(IntStream.range(0, values.length)
-                .mapToObj(i -> keyPart(keys.get(i), values[i], consumers))
+                .mapToObj(i -> keyPart(keys.get(i), values[i], consumers, byNetwork))
                 .toList());
     }
 
@@ -149,14 +153,14 @@ public final class LimitResource implements AdminExtension {
         return values.toArray(String[]::new);
     }
 
-    private static byte[] keyPart(RequestKey key, String text, List<Consumer> consumers) {
+    private static byte[] keyPart(RequestKey key, String text, List<Consumer> consumers, boolean byNetwork) {
         byte[] plain = text.getBytes(StandardCharsets.UTF_8);
         return switch (key.kind()) {
             case COUNTRY, ASN, HEADER, COOKIE, QUERY, PATH, CLAIM, GROUP, METADATA, ROUTE, MCP_METHOD, MCP_TOOL ->
                 plain;
             case ALL -> RequestKey.EVERYTHING.getBytes(StandardCharsets.UTF_8);
             case ADDRESS ->
-                address(text)
+                address(text, byNetwork)
                         .orElseThrow(() -> AdminException.badRequest(
                                 "key", "\"" + text + "\" is not an address.", "an IPv4 or IPv6 address"));
             // Anonymous clients are counted by address.
@@ -165,7 +169,7 @@ public final class LimitResource implements AdminExtension {
                         .filter(consumer -> consumer.name().equals(text))
                         .findFirst()
                         .map(consumer -> consumer.key().getBytes(StandardCharsets.UTF_8))
-                        .or(() -> address(text))
+                        .or(() -> address(text, byNetwork))
                         .orElseThrow(() -> AdminException.unknown(
                                 "key",
                                 "consumer",
@@ -175,8 +179,7 @@ public final class LimitResource implements AdminExtension {
         };
     }
 
-    /** Four or sixteen bytes. */
-    private static Optional<byte[]> address(String text) {
-        return Optional.ofNullable(IpAddress.parse(text));
+    private static Optional<byte[]> address(String text, boolean byNetwork) {
+        return Optional.ofNullable(IpAddress.parse(text)).map(whole -> byNetwork ? ClientAddress.bytes(whole) : whole);
     }
 }

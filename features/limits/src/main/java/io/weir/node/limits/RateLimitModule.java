@@ -1,5 +1,6 @@
 package io.weir.node.limits;
 
+import io.weir.node.state.KeyReader;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.config.parse.PolicyKind;
@@ -67,7 +68,7 @@ public final class RateLimitModule implements NodeModule {
                 (policy, route) -> (RateLimitFilter) route.keyed(
                         policy,
                         shared,
-                        keys -> new RateLimitFilter(keys, Objects.requireNonNull(limits.get(policy.name()))));
+                        keys -> new RateLimitFilter(countsNetworks(policy) ? KeyReader.byNetwork(keys) : keys, Objects.requireNonNull(limits.get(policy.name()))));
         // Among like keys, quotas come last, so that requests which a rate denies do not use them.
         filters.limits(
                 Policy.RateLimit.class,
@@ -109,6 +110,11 @@ public final class RateLimitModule implements NodeModule {
 
     public static boolean hasQuota(Policy.RateLimit limit) {
         return limit.withPlanLimits().anyMatch(own -> own.allowance().quota().isPresent());
+    }
+
+    /** The stored counts of a quota belong to whole addresses. */
+    static boolean countsNetworks(Policy.RateLimit limit) {
+        return !hasQuota(limit);
     }
 
     private static Filter oncePerCall(Policy.RateLimit limit, CoreRoute route, RateLimitFilter filter) {

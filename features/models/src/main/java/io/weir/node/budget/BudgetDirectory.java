@@ -50,7 +50,7 @@ record BudgetDirectory(ConfigService config, StoredConsumers stored) {
                         live().consumers().stream())
                 .toList();
         return BudgetKey.of(
-                LimitResource.limitKey(policy.keys(), text, consumers),
+                LimitResource.limitKey(policy.keys(), text, consumers, /* byNetwork= */ false),
                 text,
                 planOf(policy.keys(), text).orElse(""));
     }
