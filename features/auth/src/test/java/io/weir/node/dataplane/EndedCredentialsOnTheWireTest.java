@@ -1,5 +1,6 @@
 package io.weir.node.dataplane;
 
+import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -123,7 +124,7 @@ final class EndedCredentialsOnTheWireTest {
     @CsvSource({"gold, ''", "'', ann"})
     void aWebSocketEndsWhenItsUserLeavesAGroupOrThePasswordFile(String lostGroup, String lostUser, @TempDir Path folder)
             throws IOException {
-        String password = ":{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=\n"; // secret
+        String password = ":" + OpenBSDBCrypt.generate("2y", "secret".toCharArray(), new byte[16], 4) + "\n";
         Path both = Files.writeString(folder.resolve("both"), "bob" + password + "ann" + password);
         Path rest = Files.writeString(folder.resolve("rest"), "bob" + password);
         try (TestBackend backend = WebSocketBackend.echo();
