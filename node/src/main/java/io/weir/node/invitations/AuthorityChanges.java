@@ -3,8 +3,6 @@ package io.weir.node.invitations;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
 import io.weir.node.certificates.local.CertFolder;
-import io.weir.node.cluster.Members;
-import io.weir.node.cluster.Release;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.invitations.decide.RotationStep;
 import io.weir.node.membership.ClusterTls;
@@ -223,10 +221,6 @@ final class AuthorityChanges {
                         + " A single node gets an authority with its first `weir invite`"));
         if (!vault().isAvailable()) {
             throw new JoinException("the authority's key must be encrypted. " + Sealer.NO_SECRET_MESSAGE);
-        }
-        if (!Members.of(node.system()).allAtLeast(Release.V0_7_0)) {
-            throw new JoinException(
-                    "all nodes must run release " + Release.V0_7_0.version() + " or a later one. Update them first");
         }
         return tls;
     }

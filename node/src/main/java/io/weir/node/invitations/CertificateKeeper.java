@@ -4,8 +4,6 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
-import io.weir.node.cluster.Release;
-import io.weir.node.cluster.RequiredRelease;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.invitations.decide.Invitation;
 import io.weir.node.invitations.decide.InvitedNode;
@@ -74,7 +72,6 @@ final class CertificateKeeper {
     /** Does nothing in a cluster without invitations. */
     private void wake() {
         if (hasAuthority()) {
-            RequiredRelease.of(node.system()).raise(Release.V0_7_0, "invitations");
             ClusterTls.find(node.system()).ifPresent(tls -> task.wakeAfter(Duration.ZERO));
         }
     }

@@ -3,10 +3,7 @@ package io.weir.node.kubernetes;
 import io.weir.config.controller.Controller;
 import io.weir.config.controller.ControllerHost;
 import io.weir.config.controller.ControllerProblem;
-import io.weir.config.model.Credential;
 import io.weir.config.model.Endpoint;
-import io.weir.config.model.GatewayConfig;
-import io.weir.config.model.Policy;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.Parts;
@@ -14,7 +11,6 @@ import io.weir.config.size.HeapGuard;
 import io.weir.config.size.MemoryEstimate;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Outcome;
-import io.weir.node.admin.ReleaseCheck;
 import io.weir.node.certificates.PemText;
 import io.weir.node.x509.UsedCertificate;
 import java.security.cert.X509Certificate;
@@ -29,7 +25,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.function.BooleanSupplier;
 
 /** The host of the controller while this node runs it. It changes nothing after {@link #end}. */
 final class ControllerRun implements ControllerHost {
@@ -38,7 +33,6 @@ final class ControllerRun implements ControllerHost {
     private final ChunkedEntries pods;
     private final ClusterSecrets secrets;
     private final boolean awaitsDocument;
-    private final BooleanSupplier allUpdated;
     private volatile Runnable onRevision = () -> {};
     private volatile Optional<ControllerProblem> problem = Optional.empty();
     private volatile List<X509Certificate> authorities = List.of();
@@ -58,9 +52,7 @@ final class ControllerRun implements ControllerHost {
             ChunkedEntries pods,
             ClusterSecrets secrets,
             boolean awaitsDocument,
-            BooleanSupplier allUpdated,
             InstantSource clock) {
-        this.allUpdated = allUpdated;
         this.clock = clock;
         this.config = config;
         this.pods = pods;
@@ -172,10 +164,6 @@ final class ControllerRun implements ControllerHost {
         if (read.document().isEmpty()) {
             return new Result.Invalid(read.mistakes());
         }
-        Optional<Result.Rejected> early = allUpdated.getAsBoolean() ? Optional.empty() : tooNew(read.orThrow(), part);
-        if (early.isPresent()) {
-            return early.get();
-        }
         Outcome outcome = config.put(
                         new Configuration(text, read.orThrow()),
                         OptionalLong.of(base.revision()),
@@ -206,19 +194,6 @@ final class ControllerRun implements ControllerHost {
             return new Result.Applied();
         }
         return new Result.Failed("another change was first");
-    }
-
-    /** Rejects a policy of the part that nodes of 0.6.0 cannot read. One that is unreachable now would not reject it itself. */
-    static Optional<Result.Rejected> tooNew(GatewayConfig document, String part) {
-        return document.policies().stream()
-                .filter(policy -> policy instanceof Policy.Authenticate own
-                        && !Credential.ApiKey.listsOf(own.requirement().credentials())
-                                .isEmpty())
-                .map(Policy::name)
-                .filter(name -> part.contains('"' + name + '"'))
-                .findFirst()
-                .map(name -> new Result.Rejected(
-                        "the cluster", "policy " + name + ": " + ReleaseCheck.problem("API keys from a Secret")));
     }
 
     @Override

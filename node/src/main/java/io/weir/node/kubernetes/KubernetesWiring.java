@@ -7,7 +7,6 @@ import io.weir.config.model.Endpoint;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
-import io.weir.node.cluster.Release;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.Secrets;
@@ -154,7 +153,6 @@ public final class KubernetesWiring {
                     pods,
                     secrets,
                     settings.document().isPresent(),
-                    () -> Members.of(system).allAtLeast(Release.V0_7_0),
                     NodeScope.clock(system));
             try {
                 stop = controller().start(settings.kubernetes().orElseThrow(), next);

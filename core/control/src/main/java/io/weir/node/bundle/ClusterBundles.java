@@ -6,11 +6,9 @@ import io.weir.node.admin.AdminException;
 import io.weir.node.admin.BundleService;
 import io.weir.node.admin.BundleService.Uploader;
 import io.weir.node.admin.ConfigService;
-import io.weir.node.admin.ReleaseCheck;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
-import io.weir.node.cluster.Release;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.node.log.LogClient;
@@ -107,7 +105,6 @@ public final class ClusterBundles implements BundleService {
 
     @Override
     public void store(byte[] content, Uploader uploader) {
-        ReleaseCheck.require(Members.of(system).allAtLeast(Release.V0_7_0), "Bundled files");
         String sha256 = Sha256.hex(content);
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             if (tryToStore(sha256, content, uploader)) {

@@ -34,7 +34,7 @@ final class RevisionFolder {
     /** The most differences that a read applies. */
     static final int MAX_CHAIN = 32;
 
-    /** Smaller texts are always stored whole, which release 0.6.0 can read too. */
+    /** Smaller texts are always stored whole. */
     private static final int MIN_CHARACTERS = 16 * 1024;
 
     private static final int RADIX = 8;

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The history of revisions on this node, in a {@link RevisionFolder}. The file {@code state} names the last live revision that is stored
- * whole, which is where release 0.6.0 begins. If a later one is live, an empty file {@code live-N} names it. Blocks; thread-safe.
+ * whole. If a later one is live, an empty file {@code live-N} names it. Blocks; thread-safe.
  */
 final class RevisionStore {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -90,7 +90,7 @@ final class RevisionStore {
         return Files.exists(file) ? JSON.readValue(RevisionFile.unseal(file), State.class) : State.NONE;
     }
 
-    /** Release 0.6.0 advances the state, and leaves {@code live-N} behind. */
+    /** Release 0.6.0 may have advanced the state, and left {@code live-N} behind. */
     private static long liveNumber(Path directory, State state) throws IOException {
         long named = liveFile(directory).map(RevisionFolder::number).orElse(0L);
         return state.live() == 0 ? 0 : Math.max(state.live(), named);
