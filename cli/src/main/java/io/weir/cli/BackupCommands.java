@@ -50,7 +50,9 @@ final class BackupCommands {
                         BackupCommands::restore,
                         PASSPHRASE,
                         new Option("--dry-run", "check the file and list the effects, and change nothing"),
-                        AccessCommand.NO_NEW_ACCESS, Change.ACCEPT, Command.YES));
+                        AccessCommand.NO_NEW_ACCESS,
+                        Change.ACCEPT,
+                        Command.YES));
     }
 
     private static int backup(Invocation call) {
@@ -150,13 +152,13 @@ final class BackupCommands {
         int status = call.warn(preview);
         AccessCommand.refuseIf(call, AccessCommand.noteEffects(call, preview) || regains);
         Change.noteConsents(call, preview);
- if (call.has("dry-run")) {
- terminal.note("Dry run: nothing was changed.");
+        if (call.has("dry-run")) {
+            terminal.note("Dry run: nothing was changed.");
             return status;
         }
         call.approve("restore " + call.operand(0) + " into " + api.connection());
         String target = call.withQuery(Api.query("/v1/restore", "plan", Json.text(preview, "plan")), "accept");
- JsonNode result = send(api, target, state);
+        JsonNode result = send(api, target, state);
         terminal.note("Revision " + Json.text(result, "revision") + " is live.");
         try {
             upload(api, file, "rows", call.withQuery("/v1/restore/rows", "accept"));
@@ -213,11 +215,14 @@ final class BackupCommands {
                 name -> undone.add("give the stored consumer " + name + " earlier credentials or attributes back"));
         rows.merge("consumersRegaining", (long) -preview.regaining.size(), Long::sum);
         add.accept("consumersRegaining", "give %d more stored consumer%s earlier credentials or attributes back");
-        preview.withheld.forEach(name -> undone.add("leave the stored consumer " + name + " without the access that it has lost since, unless you give --accept " + name));
- rows.merge("consumersWithheld", (long) -preview.withheld.size(), Long::sum);
- add.accept("consumersWithheld", "leave %d more stored consumer%s without such access, unless you give --accept '*'");
- add.accept(
- "countsLowered",
+        preview.withheld.forEach(name -> undone.add("leave the stored consumer " + name
+                + " without the access that it has lost since, unless you give --accept " + name));
+        rows.merge("consumersWithheld", (long) -preview.withheld.size(), Long::sum);
+        add.accept(
+                "consumersWithheld",
+                "leave %d more stored consumer%s without such access, unless you give --accept '*'");
+        add.accept(
+                "countsLowered",
                 "set back %d quota count%s, by " + requests + (requests == 1 ? " request" : " requests") + " in all");
         add.accept("countsRaised", "raise %d quota count%s");
     }
@@ -293,7 +298,7 @@ final class BackupCommands {
 
         final Map<String, Long> sums = new HashMap<>();
         final List<String> regaining = new ArrayList<>();
- final List<String> withheld = new ArrayList<>();
+        final List<String> withheld = new ArrayList<>();
         private final Api api;
         private final String kind;
         private final String target;
@@ -323,9 +328,10 @@ final class BackupCommands {
                 result.properties()
                         .forEach(field ->
                                 sums.merge(field.getKey(), field.getValue().asLong(), Long::sum));
-                Map.of("regaining", regaining, "withheld", withheld).forEach((field, names) -> Json.list(result.path(field)).stream()
- .limit(MAX_NAMES - names.size())
- .forEach(name -> names.add(name.asText())));
+                Map.of("regaining", regaining, "withheld", withheld)
+                        .forEach((field, names) -> Json.list(result.path(field)).stream()
+                                .limit(MAX_NAMES - names.size())
+                                .forEach(name -> names.add(name.asText())));
             }
             batch.clear();
             characters = 0;

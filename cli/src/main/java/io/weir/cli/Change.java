@@ -17,8 +17,9 @@ record Change(Invocation call, String method, String target, Map<String, String>
     static final String MERGE_PATCH = "application/merge-patch+json";
     static final Option MESSAGE = new Option("-m --message WHY", "the reason, for the history");
 
-    static final Option ACCEPT = new Option("--accept NAME...", "agree to a loss of counts, or to access that comes back, for this name; '*' for all");
- private static final int MAX_ATTEMPTS = 6;
+    static final Option ACCEPT = new Option(
+            "--accept NAME...", "agree to a loss of counts, or to access that comes back, for this name; '*' for all");
+    private static final int MAX_ATTEMPTS = 6;
     private static final Duration PAUSE = Duration.ofSeconds(2);
     private static final int MAX_NAMED = 5;
 
@@ -28,7 +29,7 @@ record Change(Invocation call, String method, String target, Map<String, String>
         all.add(new Option(
                 "--confirm DURATION", "roll back if errors rise, or unless weir confirm follows in time, such as 5m"));
         all.add(ACCEPT);
- all.add(MESSAGE);
+        all.add(MESSAGE);
         all.add(Command.OUTPUT);
         return all.toArray(new Option[0]);
     }
@@ -48,8 +49,8 @@ record Change(Invocation call, String method, String target, Map<String, String>
     }
 
     private JsonNode sendTo(String path) {
- // The rollback of a pending change returns to the last state that anybody has confirmed.
- String uri = target.startsWith(ConfigCommands.CONFIRM) ? path : call.withQuery(path, "accept");
+        // The rollback of a pending change returns to the last state that anybody has confirmed.
+        String uri = target.startsWith(ConfigCommands.CONFIRM) ? path : call.withQuery(path, "accept");
         Map<String, String> all = new HashMap<>(headers);
         call.option("message").ifPresent(message -> all.put("X-Weir-Message", Api.encode(message)));
         for (int attempt = 1; ; attempt++) {
@@ -105,28 +106,36 @@ record Change(Invocation call, String method, String target, Map<String, String>
             actions.add("delete API keys (" + some(keys) + ")");
         }
         approve(preview, actions);
- return new Change(call, method, accepting(call, preview, target), headers, body).apply();
- }
+        return new Change(call, method, accepting(call, preview, target), headers, body).apply();
+    }
 
- /** At a terminal, asks for what the change has to name. Otherwise the node rejects the change, because --yes names nothing. */
- static String accepting(Invocation call, JsonNode preview, String target) {
- List<JsonNode> needed = Json.list(preview.path("toAccept"));
- if (needed.isEmpty() || call.has("yes") || !call.terminal().interactive()) {
- return target;
- }
- List<String> names = needed.stream().map(one -> Json.text(one, "name")).distinct().toList();
- call.approve("go on, although " + some(needed.stream().map(one -> Json.text(one, "effect")).distinct().toList()));
- String accepting = target;
- for (String name : names.size() > MAX_NAMED ? List.of("*") : names) {
- accepting = Api.query(accepting, "accept", name);
- }
- return accepting;
- }
+    /** At a terminal, asks for what the change has to name. Otherwise the node rejects the change, because --yes names nothing. */
+    static String accepting(Invocation call, JsonNode preview, String target) {
+        List<JsonNode> needed = Json.list(preview.path("toAccept"));
+        if (needed.isEmpty() || call.has("yes") || !call.terminal().interactive()) {
+            return target;
+        }
+        List<String> names =
+                needed.stream().map(one -> Json.text(one, "name")).distinct().toList();
+        call.approve("go on, although "
+                + some(needed.stream()
+                        .map(one -> Json.text(one, "effect"))
+                        .distinct()
+                        .toList()));
+        String accepting = target;
+        for (String name : names.size() > MAX_NAMED ? List.of("*") : names) {
+            accepting = Api.query(accepting, "accept", name);
+        }
+        return accepting;
+    }
 
- static void noteConsents(Invocation call, JsonNode preview) {
- Json.list(preview.path("toAccept")).stream().limit(MAX_NAMED)
- .forEach(one -> call.terminal().note("This needs --accept " + Json.text(one, "name") + ", because " + Json.text(one, "effect") + "."));
- }
+    static void noteConsents(Invocation call, JsonNode preview) {
+        Json.list(preview.path("toAccept")).stream()
+                .limit(MAX_NAMED)
+                .forEach(one -> call.terminal()
+                        .note("This needs --accept " + Json.text(one, "name") + ", because " + Json.text(one, "effect")
+                                + "."));
+    }
 
     /** Some warnings are only in a preview. */
     private void noteWarnings(JsonNode preview) {
@@ -216,8 +225,8 @@ record Change(Invocation call, String method, String target, Map<String, String>
         warnOfRestoredAccess(result);
         if (call.has("dry-run")) {
             AccessCommand.review(call, result);
- noteConsents(call, result);
- }
+            noteConsents(call, result);
+        }
         if (result.hasNonNull("pending") && !call.has("dry-run")) {
             terminal.note("Run weir confirm before " + Json.text(result, "pending/deadline")
                     + ", or the change is rolled back.");

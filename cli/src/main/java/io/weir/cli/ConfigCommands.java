@@ -233,7 +233,7 @@ final class ConfigCommands {
         claims.forEach(preview.withArrayProperty("changes")::add);
         Change.printDiff(call, preview);
         change.warnOfRestoredAccess(preview);
- Change.noteConsents(call, preview);
+        Change.noteConsents(call, preview);
         boolean gained = AccessCommand.noteEffects(call, preview);
         return (call.has("no-new-access") ? gained : Change.differs(preview) || !claims.isEmpty()) ? 1 : 0;
     }

@@ -40,9 +40,15 @@ final class CredentialCommands {
                         EXPIRES,
                         new Option("--plan NAME", "sets the consumer's plan"),
                         new Option("--group NAME...", "sets the consumer's groups"),
-                        new Option("--stored", "store a new consumer outside of the configuration, which is the default"),
+                        new Option(
+                                "--stored", "store a new consumer outside of the configuration, which is the default"),
                         new Option("--part NAME", "put a new consumer into this part of the configuration"),
-                        Command.YES, Change.ACCEPT, Change.MESSAGE, Command.OUTPUT), new Command("revoke",
+                        Command.YES,
+                        Change.ACCEPT,
+                        Change.MESSAGE,
+                        Command.OUTPUT),
+                new Command(
+                        "revoke",
                         "api-key|consumer|signature-key|token|session VALUE",
                         """
                         Rejects a client's credential on all nodes at once. To undo: weir delete revocation ID
@@ -113,11 +119,18 @@ final class CredentialCommands {
         String name = call.operand(0);
         Optional<Api.Response> stored = ConsumerCommands.find(call, name);
         JsonNode caller = call.api().get("/v1/whoami");
- boolean mustStore = stored.isPresent() || call.has("stored") || Json.text(caller, "role").equals("consumers");
- Optional<Api.Response> existing = mustStore ? stored : call.api().find(Api.path("config", "consumers", name), Api.JSON);
- // A consumer in the configuration would be missing from the file that it comes from.
- boolean stores = mustStore || existing.isEmpty() && !call.has("part") && !call.has("message") && Json.text(caller, "part").isEmpty();
- String path = stores ? Api.path("consumers", name) : Api.path("config", "consumers", name);
+        boolean mustStore = stored.isPresent()
+                || call.has("stored")
+                || Json.text(caller, "role").equals("consumers");
+        Optional<Api.Response> existing =
+                mustStore ? stored : call.api().find(Api.path("config", "consumers", name), Api.JSON);
+        // A consumer in the configuration would be missing from the file that it comes from.
+        boolean stores = mustStore
+                || existing.isEmpty()
+                        && !call.has("part")
+                        && !call.has("message")
+                        && Json.text(caller, "part").isEmpty();
+        String path = stores ? Api.path("consumers", name) : Api.path("config", "consumers", name);
         if (stores && (call.has("part") || call.has("message"))) {
             throw call.usage("a stored consumer is not in the configuration: --part and --message do not apply");
         }

@@ -26,7 +26,8 @@ import org.yaml.snakeyaml.tokens.Token;
  * values, and otherwise gets double quotes. All other text stays, and lines keep their numbers.
  */
 public record EnvironmentText(Map<String, String> environment) {
-    private static final Pattern JSON_SCALAR = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|[^\\s,:\\[\\]{}\"\ufeff]++");
+    private static final Pattern JSON_SCALAR =
+            Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|[^\\s,:\\[\\]{}\"\ufeff]++");
     private static final Pattern JSON_LITERAL =
             Pattern.compile("true|false|-?(?:0|[1-9]\\d*)(?:\\.\\d+)?(?:[eE][+-]?\\d+)?");
     private static final Pattern LINE_BREAK = Pattern.compile("\r\n?|\n");

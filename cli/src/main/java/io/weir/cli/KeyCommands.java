@@ -98,18 +98,18 @@ final class KeyCommands {
                 "If-Match",
                 consumer.header("ETag").orElseThrow());
         int status = new Change(call, "PATCH", path, headers, Json.write(patch)).reviewAndApply();
- // A change that waits for confirmation is meant to be undone if it goes wrong.
- if (call.has("dry-run") || call.has("confirm")) {
- return status;
- }
- String revocation = Json.write(Json.object().put("kind", "api-key").put("value", Json.text(key, "sha256")));
- try {
- call.api().send("POST", "/v1/revocations", Map.of("Content-Type", Api.JSON), revocation);
- } catch (CliException e) {
- if (e.httpStatus() != 403) { // the token of a part may not revoke
- throw new CliException("the key is deleted, but not revoked: " + e.getMessage());
- }
- }
- return status;
+        // A change that waits for confirmation is meant to be undone if it goes wrong.
+        if (call.has("dry-run") || call.has("confirm")) {
+            return status;
+        }
+        String revocation = Json.write(Json.object().put("kind", "api-key").put("value", Json.text(key, "sha256")));
+        try {
+            call.api().send("POST", "/v1/revocations", Map.of("Content-Type", Api.JSON), revocation);
+        } catch (CliException e) {
+            if (e.httpStatus() != 403) { // the token of a part may not revoke
+                throw new CliException("the key is deleted, but not revoked: " + e.getMessage());
+            }
+        }
+        return status;
     }
 }

@@ -68,16 +68,18 @@ final class RuntimeCommands {
                         RuntimeCommands::maintenance,
                         Command.OUTPUT),
                 new Command(
- "isolation extend",
- "DURATION",
- "Lets a node that gets no revocations accept credentials for this time from now on, such as 4h.\nRun it on the machine of that node.",
- call -> {
- JsonNode result = call.api().send("POST", Api.query("/v1/nodes/self/isolation", "for", call.operand(0)));
- return call.show(result, "this node accepts credentials until " + Json.text(result, "until"));
- },
- Command.OUTPUT),
- new Command(
- "hold",
+                        "isolation extend",
+                        "DURATION",
+                        "Lets a node that gets no revocations accept credentials for this time from now on, such as 4h.\nRun it on the machine of that node.",
+                        call -> {
+                            JsonNode result = call.api()
+                                    .send("POST", Api.query("/v1/nodes/self/isolation", "for", call.operand(0)));
+                            return call.show(
+                                    result, "this node accepts credentials until " + Json.text(result, "until"));
+                        },
+                        Command.OUTPUT),
+                new Command(
+                        "hold",
                         "UPSTREAM",
                         "Lets new requests for an upstream wait on all nodes. Repeat it to extend the hold.\nExample: weir hold orders --for 30s",
                         RuntimeCommands::hold,

@@ -17,8 +17,43 @@ import org.yaml.snakeyaml.Yaml;
 
 class EnvironmentTextTest {
     private static final List<String> PIECES = List.of(
-            "", "a", "CORP\\tom", "\\", "\"", "'", " ", "#", ":", ",", "[", "]", "{", "}", "\n", "\r", "\t", "-", "?", "&", "*", "!", "|",
-            ">", "%", "@", "~", "null", "<<", "---", "${V}", "$1", "\u00fc", "\ud83d\ude00", "\u2028", "\u0085", "\u007f");
+            "",
+            "a",
+            "CORP\\tom",
+            "\\",
+            "\"",
+            "'",
+            " ",
+            "#",
+            ":",
+            ",",
+            "[",
+            "]",
+            "{",
+            "}",
+            "\n",
+            "\r",
+            "\t",
+            "-",
+            "?",
+            "&",
+            "*",
+            "!",
+            "|",
+            ">",
+            "%",
+            "@",
+            "~",
+            "null",
+            "<<",
+            "---",
+            "${V}",
+            "$1",
+            "\u00fc",
+            "\ud83d\ude00",
+            "\u2028",
+            "\u0085",
+            "\u007f");
 
     private final EnvironmentText text = new EnvironmentText(Map.of(
             "PORT", "80", "EMPTY", "", "ODD", "$1\\${PORT}", "LINES", "secret\nroutes: []", "USER", "CORP\\tom"));

@@ -97,8 +97,7 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
         Optional<Path> file = options.prices().catalogue();
         return file.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new PriceCatalogue(
-                        ImportOptions.NONE.readYaml(file.get())));
+                : Optional.of(new PriceCatalogue(ImportOptions.NONE.readYaml(file.get())));
     }
 
     static String read(Path file) throws IOException {

@@ -67,7 +67,8 @@ final class NginxParser {
             Stream.of(token.group(2), token.group(3), token.group(4))
                     .filter(Objects::nonNull)
                     .map(word -> text.unmask(unescaped(word)))
-                    .filter(word -> !word.isEmpty() || token.group(4) == null) // an empty value is a word only in quotes
+                    .filter(word ->
+                            !word.isEmpty() || token.group(4) == null) // an empty value is a word only in quotes
                     .forEach(words::add);
             line += (int)
                     token.group().chars().filter(character -> character == '\n').count();

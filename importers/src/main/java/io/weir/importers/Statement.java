@@ -179,7 +179,9 @@ final class Statement {
         }
         Statement made = new Statement(
                 place,
-                value instanceof SyntaxNode.Scalar scalar ? List.of(name, text.unmask(valueOf(scalar))) : List.of(name));
+                value instanceof SyntaxNode.Scalar scalar
+                        ? List.of(name, text.unmask(valueOf(scalar)))
+                        : List.of(name));
         for (SyntaxNode item : SyntaxNodes.items(value)) {
             made.children.add(of(text, file, "-", item.at(), item, depth + 1));
         }

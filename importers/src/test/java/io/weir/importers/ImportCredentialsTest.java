@@ -120,8 +120,8 @@ class ImportCredentialsTest {
                   - { username: ann, acls: [{ group: staff }], jwt_secrets: [{ key: web, secret: secret-of-ann-with-at-least-32-bytes }] }
                 basicauth_credentials: [{ consumer: ann, username: anna, password: "${PASSWORD}" }]
                 """;
-        Optional<Map<String, String>> variables = Optional.of(
-                Map.of("BACKEND", backend.address(), "KEY", "secret-of-bob", "PASSWORD", "secret-of-anna"));
+        Optional<Map<String, String>> variables =
+                Optional.of(Map.of("BACKEND", backend.address(), "KEY", "secret-of-bob", "PASSWORD", "secret-of-anna"));
         Conversion result = convert(Format.KONG, source, new ImportOptions(variables, "", "", "", false));
         assertThat(result.toString()).doesNotContain("secret-of");
         String ann = signed("web", secret("env:JWT_KEY_WEB"));
@@ -266,7 +266,6 @@ class ImportCredentialsTest {
     }
 
     private ImportOptions openApi(String issuer, boolean backendChecks) {
-        return new ImportOptions(
-                Optional.empty(), "http://" + backend.address(), issuer, "files", backendChecks);
+        return new ImportOptions(Optional.empty(), "http://" + backend.address(), issuer, "files", backendChecks);
     }
 }

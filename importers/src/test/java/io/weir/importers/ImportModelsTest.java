@@ -213,13 +213,7 @@ class ImportModelsTest {
                 Format.LITELLM,
                 Files.writeString(folder.resolve("source"), source),
                 new ImportOptions(
-                        Optional.of(Map.of(variable, "http://inside:81/v1")),
-                        "",
-                        "",
-                        "",
-                        false,
-                        false,
-                        prices));
+                        Optional.of(Map.of(variable, "http://inside:81/v1")), "", "", "", false, false, prices));
     }
 
     @ParameterizedTest

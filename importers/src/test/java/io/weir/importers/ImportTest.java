@@ -3,9 +3,9 @@ package io.weir.importers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weir.config.parse.ConfigText;
 import io.weir.config.model.EnumNames;
 import io.weir.config.parse.ConfigReader;
+import io.weir.config.parse.ConfigText;
 import io.weir.importers.Conversion.Format;
 import io.weir.node.auth.AuthFakes;
 import io.weir.node.outbound.OutboundCalls;
@@ -646,8 +646,7 @@ class ImportTest {
         assertThat(Conversion.of(
                                 Format.NGINX,
                                 main,
-                                new ImportOptions(
-                                        Optional.of(Map.of("PORT", "81")), "", "", "", false))
+                                new ImportOptions(Optional.of(Map.of("PORT", "81")), "", "", "", false))
                         .yaml())
                 .contains("0.0.0.0:81", "https://{request.host}/");
     }

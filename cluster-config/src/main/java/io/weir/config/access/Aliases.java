@@ -1,10 +1,9 @@
 package io.weir.config.access;
 
-import java.util.function.Function;
-import io.weir.config.model.ShapeMap;
 import io.weir.config.access.RouteGuards.Guards;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
+import io.weir.config.model.ShapeMap;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -108,7 +108,8 @@ public final class Aliases {
                             own.pattern(),
                             route.match().methods(),
                             route.match().listeners(),
-                            ownGuards.kinds(), ownGuards.units()),
+                            ownGuards.kinds(),
+                            ownGuards.units()),
                     any -> new ArrayList<>(1));
             // The first with equal guards may be a neighbour of the route that is compared with it.
             if (others.size() < MAX_ALIKE && Collections.frequency(others, ownGuards) < 2) {
@@ -161,15 +162,18 @@ public final class Aliases {
      * @param exactly no number of other routes hides one
      */
     <T> Optional<T> findBehind(BackendPaths own, boolean exactly, Function<BackendPaths, Optional<T>> judge) {
-        Function<BackendPaths, Optional<T>> ifReached = other -> reaches(own, other) ? judge.apply(other) : Optional.empty();
+        Function<BackendPaths, Optional<T>> ifReached =
+                other -> reaches(own, other) ? judge.apply(other) : Optional.empty();
         Optional<T> found = backendVersion(own).flatMap(ifReached);
         for (Group group : comparedWith(own)) {
             found = found.or(() -> findBelow(own, group, exactly, ifReached));
         }
-        return found.or(() -> enclosing(own).map(ifReached).flatMap(Optional::stream).findFirst());
+        return found.or(
+                () -> enclosing(own).map(ifReached).flatMap(Optional::stream).findFirst());
     }
 
-    private <T> Optional<T> findBelow(BackendPaths own, Group group, boolean exactly, Function<BackendPaths, Optional<T>> judge) {
+    private <T> Optional<T> findBelow(
+            BackendPaths own, Group group, boolean exactly, Function<BackendPaths, Optional<T>> judge) {
         NavigableMap<String, List<BackendPaths>> index = guarded.get(group);
         Guards ownGuards = guards.of(own.route());
         List<?> search = List.of(group, own.received(), ownGuards);
@@ -178,7 +182,8 @@ public final class Aliases {
         }
         boolean anyStricter = false;
         int compared = 0;
-        for (List<BackendPaths> others : index.subMap(own.received(), own.received() + Character.MAX_VALUE).values()) {
+        for (List<BackendPaths> others : index.subMap(own.received(), own.received() + Character.MAX_VALUE)
+                .values()) {
             for (BackendPaths other : others) {
                 if (ownGuards.mayLack(guards.of(other.route()))) {
                     anyStricter = true;

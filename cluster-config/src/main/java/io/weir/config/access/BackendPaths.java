@@ -1,13 +1,13 @@
 package io.weir.config.access;
 
-import io.weir.config.model.ShapeMap;
-import java.util.ArrayList;
-import java.util.List;
 import io.weir.config.model.Api;
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
+import io.weir.config.model.ShapeMap;
 import io.weir.config.model.Template;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -24,7 +24,6 @@ record BackendPaths(RouteDescription route, String pattern, Set<String> upstream
         this(route, pattern, upstreams, RoutePaths.prefix(route.match()), RoutePaths.prefix(pattern));
     }
 
-
     /** Of those routes whose paths are known. Most keep their paths, and have one of a few shapes. */
     static List<BackendPaths> of(List<RouteDescription> routes) {
         ShapeMap<Set<String>> unchanged = new ShapeMap<>();
@@ -37,7 +36,10 @@ record BackendPaths(RouteDescription route, String pattern, Set<String> upstream
                 continue;
             }
             of(route).ifPresent(all::add);
-            if (own != null && own.branches().stream().allMatch(branch -> branch.rewrite().isEmpty()) && !route.has(RewritePolicy.class)) {
+            if (own != null
+                    && own.branches().stream()
+                            .allMatch(branch -> branch.rewrite().isEmpty())
+                    && !route.has(RewritePolicy.class)) {
                 unchanged.put(own, backendsOf(route));
             }
         }

@@ -122,8 +122,9 @@ public final class Bypasses {
         Aliases aliases = new Aliases(access, guards);
         undeclared()
                 .flatMap(route -> aliases.of(route).stream())
-                .forEach(own -> aliases.findBehind(own, closes, other -> ofPathRules(own, other).or(() -> way(own, other)))
-.ifPresent(way -> found.accept(own.route(), way)));
+                .forEach(own -> aliases.findBehind(
+                                own, closes, other -> ofPathRules(own, other).or(() -> way(own, other)))
+                        .ifPresent(way -> found.accept(own.route(), way)));
     }
 
     private Optional<ClosedRoute> way(BackendPaths own, BackendPaths other) {
@@ -147,17 +148,22 @@ public final class Bypasses {
                 : Optional.of(new ClosedRoute(
                         route.label() + ": " + how + ", so clients can avoid " + String.join(" and ", avoided) + " of "
                                 + other.label(),
-                        part.map(paths -> "a route for " + paths + " with ").orElse("") + guards.needed(route, other, part.isEmpty())));
+                        part.map(paths -> "a route for " + paths + " with ").orElse("")
+                                + guards.needed(route, other, part.isEmpty())));
     }
 
     /** A rule reads the path that the client sends. So it protects nothing on an alias, unless it has the paths of that too. */
     private static Optional<ClosedRoute> ofPathRules(BackendPaths own, BackendPaths other) {
-        for (Policy.Authorize policy : other.route().policies(Policy.Authorize.class).filter(own.route().policies()::contains).toList()) {
+        for (Policy.Authorize policy : other.route()
+                .policies(Policy.Authorize.class)
+                .filter(own.route().policies()::contains)
+                .toList()) {
             List<String> tested = policy.rule().pathTexts().orElse(List.of()).stream()
                     .map(text -> text.startsWith("^") ? text.substring(1) : text)
                     .toList();
             for (String path : tested) {
-                Optional<String> untested = other.receivedFor(path).flatMap(own::sentFor).filter(alias -> !tested.contains(alias));
+                Optional<String> untested =
+                        other.receivedFor(path).flatMap(own::sentFor).filter(alias -> !tested.contains(alias));
                 if (untested.isPresent()) {
                     return Optional.of(new ClosedRoute(
                             own.route().label() + ": \"" + policy.name() + "\" tests paths below " + other.sent()

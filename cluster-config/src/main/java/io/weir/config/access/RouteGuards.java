@@ -35,14 +35,22 @@ final class RouteGuards {
      * @param readsPath it has a rule on the path, which an alias avoids even if it has that rule
      */
     record Guards(
-            Set<String> names, Set<List<?>> kinds, BilledUnits units, List<String> addresses, boolean blocks, boolean readsPath, boolean isDeclaredOpen) {
+            Set<String> names,
+            Set<List<?>> kinds,
+            BilledUnits units,
+            List<String> addresses,
+            boolean blocks,
+            boolean readsPath,
+            boolean isDeclaredOpen) {
         boolean isEmpty() {
             return names.isEmpty() && addresses.isEmpty() && !blocks;
         }
 
         /** A quick test before {@link #avoided}. */
         boolean mayLack(Guards other) {
-            return other.blocks || other.readsPath || !names.containsAll(other.names)
+            return other.blocks
+                    || other.readsPath
+                    || !names.containsAll(other.names)
                     || units.mayBeBelow(other.units)
                     || !other.addresses.isEmpty() && !other.addresses.equals(addresses);
         }
@@ -67,8 +75,9 @@ final class RouteGuards {
                 route.plans().isEmpty() ? BilledUnits.ONE : route.units(),
                 route.match().extras().addresses(),
                 blocks(route),
- route.policies(Policy.Authorize.class).anyMatch(policy -> policy.rule().pathTexts().isPresent()),
- route.policies().stream().anyMatch(Policy::declaresOpen));
+                route.policies(Policy.Authorize.class)
+                        .anyMatch(policy -> policy.rule().pathTexts().isPresent()),
+                route.policies().stream().anyMatch(Policy::declaresOpen));
     }
 
     /** False if no route lacks a guard of another, which is quick to see while they have few different ones. */
@@ -101,7 +110,8 @@ final class RouteGuards {
                         route.policies().stream(),
                         route.backendPolicies().stream().filter(policy -> has(policy, Rule.FOLLOWS_ADAPTATION)))
                 .filter(policy -> !policy.declaresOpen())
-                .filter(policy -> closes ? Access.decides(policy) || has(policy, Rule.CHARGES) : has(policy, Rule.GUARDS));
+                .filter(policy ->
+                        closes ? Access.decides(policy) || has(policy, Rule.CHARGES) : has(policy, Rule.GUARDS));
     }
 
     private static boolean has(Policy policy, Rule rule) {
@@ -224,8 +234,10 @@ final class RouteGuards {
                                         && route.units().mayBeBelow(other.units())))
                 .filter(policy -> !Policy.isImplied(policy.name()))
                 .toList();
-        List<String> written =
-                route.version().filter(any -> whole).map(version -> version.own().policies()).orElseGet(route::policyNames);
+        List<String> written = route.version()
+                .filter(any -> whole)
+                .map(version -> version.own().policies())
+                .orElseGet(route::policyNames);
         Stream<Policy> kept = route.policies().stream()
                 .filter(policy -> written.contains(policy.name()) && !Policy.isImplied(policy.name()))
                 .filter(policy ->

@@ -1,9 +1,8 @@
 package io.weir.config.adapt;
 
-import io.weir.config.model.AdaptationRule;
-import java.util.stream.Stream;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.adapt.RuleCompiler.GuardedRule;
+import io.weir.config.model.AdaptationRule;
 import io.weir.config.model.AdaptationRule.ValuePlace;
 import io.weir.config.model.Api.Adaptation;
 import java.io.Serial;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A compiled chain of adaptations, each based on the next one's version. Requests pass from first to last and responses
@@ -52,7 +52,8 @@ public final class AdaptationChain {
                         .flatMap(rule -> RulePlaces.of(rule).stream())
                         .anyMatch(place -> place.name().equals("/*/path")),
                 RuleCompiler.rules(adaptation.response()),
-                RuleCompiler.rules(Stream.concat(dropsOfErrors(adaptation), adaptation.errors().stream()).toList()));
+                RuleCompiler.rules(Stream.concat(dropsOfErrors(adaptation), adaptation.errors().stream())
+                        .toList()));
     }
 
     /** What a version drops from responses it drops from errors too, unless their rules name that place. */

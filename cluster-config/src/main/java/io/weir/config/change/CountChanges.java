@@ -30,7 +30,10 @@ public final class CountChanges {
      * @param stored whether a stored consumer has this name, and so keeps the counts
      */
     public static List<String> between(GatewayConfig before, GatewayConfig after, Predicate<String> stored) {
-        return losses(before, after, stored).stream().map(Loss::effect).distinct().toList();
+        return losses(before, after, stored).stream()
+                .map(Loss::effect)
+                .distinct()
+                .toList();
     }
 
     /** Those that take money away, or let a caller who goes on start anew. What is only deleted is named by that. */
@@ -41,7 +44,9 @@ public final class CountChanges {
         if (!dependsOnRoutes
                 && before.policies().equals(after.policies())
                 && before.plans().equals(after.plans())
-                && ChangedRange.of(before.consumers(), after.consumers()).before().isEmpty()) {
+                && ChangedRange.of(before.consumers(), after.consumers())
+                        .before()
+                        .isEmpty()) {
             return List.of(); // spares a change among many routes the walk over all of them
         }
         return losses(before, after, stored).stream()
@@ -112,10 +117,12 @@ public final class CountChanges {
                 .distinct()
                 .toList();
         if (!removed.isEmpty() && !ofConsumers.isEmpty()) {
-            Set<Object> remaining = after.consumers().stream().flatMap(CountChanges::marks).collect(Collectors.toSet());
+            Set<Object> remaining =
+                    after.consumers().stream().flatMap(CountChanges::marks).collect(Collectors.toSet());
             losses.add(new Loss(
-                    "what " + Gain.some(removed.stream().map(Consumer::name).toList()) + (removed.size() == 1 ? " has" : " have") + " of "
-                            + Gain.some(ofConsumers) + " is left behind; a consumer with another name starts anew",
+                    "what " + Gain.some(removed.stream().map(Consumer::name).toList())
+                            + (removed.size() == 1 ? " has" : " have") + " of " + Gain.some(ofConsumers)
+                            + " is left behind; a consumer with another name starts anew",
                     removed.stream()
                             .filter(consumer -> marks(consumer).anyMatch(remaining::contains))
                             .map(Consumer::name)
@@ -140,13 +147,18 @@ public final class CountChanges {
         return counts.name().equals(Plan.POLICY) ? "plans" : counts.name();
     }
 
-    private static Loss ofLost(Counts lost, Set<String> routes, Set<Counts> old, Map<Counts, Set<String>> next, GatewayConfig after) {
+    private static Loss ofLost(
+            Counts lost, Set<String> routes, Set<Counts> old, Map<Counts, Set<String>> next, GatewayConfig after) {
         List<Counts> added = next.keySet().stream()
                 .filter(counts -> !old.contains(counts) && counts.kind().equals(lost.kind()))
                 .toList();
         for (Counts counts : added) {
             if (counts.name().equals(lost.name())) {
-                return new Loss(state(lost) + " start anew, because the " + (counts.keys().equals(lost.keys()) ? "period" : "key") + " changes", name(lost), true);
+                return new Loss(
+                        state(lost) + " start anew, because the "
+                                + (counts.keys().equals(lost.keys()) ? "period" : "key") + " changes",
+                        name(lost),
+                        true);
             }
         }
         List<String> successors = added.stream()
@@ -154,8 +166,13 @@ public final class CountChanges {
                 .map(CountChanges::label)
                 .distinct()
                 .toList();
-        boolean isDeleted = after.policies().stream().noneMatch(policy -> policy.name().equals(lost.name()));
- return new Loss(state(lost) + " are left behind" + (successors.isEmpty() ? "" : "; " + Gain.some(successors) + " starts anew"), name(lost), !successors.isEmpty() || isDeleted && lost.period().isEmpty());
+        boolean isDeleted =
+                after.policies().stream().noneMatch(policy -> policy.name().equals(lost.name()));
+        return new Loss(
+                state(lost) + " are left behind"
+                        + (successors.isEmpty() ? "" : "; " + Gain.some(successors) + " starts anew"),
+                name(lost),
+                !successors.isEmpty() || isDeleted && lost.period().isEmpty());
     }
 
     private static Map<Counts, Set<String>> routesByCounts(GatewayConfig config) {

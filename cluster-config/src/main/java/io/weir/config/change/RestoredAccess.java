@@ -43,20 +43,20 @@ public final class RestoredAccess {
     /**
      * @param id equal in all configurations that grant this
      * @param written appears in the text of each of them
- * @param owner the consumer or policy that has the credential or attribute; empty for a rule
+     * @param owner the consumer or policy that has the credential or attribute; empty for a rule
      */
     private record Grant(List<?> id, String written, String action, Optional<Instant> expires, String owner) {
- Grant(List<?> id, String written, String action, Optional<Instant> expires) {
- this(id, written, action, expires, "");
- }
+        Grant(List<?> id, String written, String action, Optional<Instant> expires) {
+            this(id, written, action, expires, "");
+        }
 
- Grant(List<?> id, String written, String action) {
- this(id, written, action, Optional.empty());
- }
+        Grant(List<?> id, String written, String action) {
+            this(id, written, action, Optional.empty());
+        }
 
- Grant of(String name) {
- return new Grant(id, written, action, expires, name);
- }
+        Grant of(String name) {
+            return new Grant(id, written, action, expires, name);
+        }
 
         boolean isValidAt(Instant now) {
             return expires.map(now::isBefore).orElse(true);
@@ -94,11 +94,12 @@ public final class RestoredAccess {
                         && after.stream()
                                 .noneMatch(next -> next.tokens().contains(token) && revoked.consumer.test(next.name())))
                 .forEach(token -> restored.add(new Grant(
-                        List.of(SECRET, token),
-                        "",
-                        "make the tokens for " + token.subject() + " of the revoked " + consumer.name()
-                                + " valid again").of(consumer.name())));
- }
+                                List.of(SECRET, token),
+                                "",
+                                "make the tokens for " + token.subject() + " of the revoked " + consumer.name()
+                                        + " valid again")
+                        .of(consumer.name())));
+    }
 
     private void addPolicies(GatewayConfig live, GatewayConfig next) {
         Map<String, Policy> before = guards(live);
@@ -132,17 +133,20 @@ public final class RestoredAccess {
         for (Policy policy : config.policies()) {
             if (policy instanceof TokenIssuer issuer) {
                 all.add(new Grant(
-                        List.of(SECRET, TokenIssuer.class, issuer.keySet()),
-                        "issuer",
-                        "accept the signing keys of the key set " + issuer.keySet() + " again").of(policy.name()));
+                                List.of(SECRET, TokenIssuer.class, issuer.keySet()),
+                                "issuer",
+                                "accept the signing keys of the key set " + issuer.keySet() + " again")
+                        .of(policy.name()));
             } else if (policy instanceof Policy.Authenticate authenticate) {
                 for (Credential credential : authenticate.requirement().credentials()) {
                     if (credential instanceof Credential.Jwt jwt
                             && !(jwt.keys() instanceof Credential.TokenKeys.Discovered)) {
                         all.add(new Grant(
-                                List.of(SECRET, jwt.keys()),
-                                "jwt",
-                                "accept the earlier signing keys of " + String.join(", ", jwt.issuers()) + " again").of(policy.name()));
+                                        List.of(SECRET, jwt.keys()),
+                                        "jwt",
+                                        "accept the earlier signing keys of " + String.join(", ", jwt.issuers())
+                                                + " again")
+                                .of(policy.name()));
                     }
                 }
             }
@@ -161,17 +165,20 @@ public final class RestoredAccess {
     }
 
     /** From now on it looks only for the {@link #consents}. */
- public RestoredAccess ofCallers() {
- open.values().removeIf(grant -> grant.owner.isEmpty());
- return this;
- }
+    public RestoredAccess ofCallers() {
+        open.values().removeIf(grant -> grant.owner.isEmpty());
+        return this;
+    }
 
- /** The credentials, groups and scopes that come back. */
- public List<Consent> consents() {
- return restored.stream().filter(grant -> !grant.owner.isEmpty()).map(grant -> new Consent(grant.owner, "it would " + grant.action)).toList();
- }
+    /** The credentials, groups and scopes that come back. */
+    public List<Consent> consents() {
+        return restored.stream()
+                .filter(grant -> !grant.owner.isEmpty())
+                .map(grant -> new Consent(grant.owner, "it would " + grant.action))
+                .toList();
+    }
 
- /** Whether earlier configurations can add to the result. */
+    /** Whether earlier configurations can add to the result. */
     public boolean needsHistory() {
         return !open.isEmpty();
     }
@@ -253,7 +260,7 @@ public final class RestoredAccess {
         consumer.groups()
                 .forEach(group -> all.add(
                         new Grant(List.of("group", name, group), name, "return " + name + " to the group " + group)));
- return all.stream().map(grant -> grant.of(name));
+        return all.stream().map(grant -> grant.of(name));
     }
 
     private static void addScopes(String key, String label, List<String> scopes, List<Grant> all) {

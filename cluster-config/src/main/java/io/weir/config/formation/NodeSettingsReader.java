@@ -1,6 +1,5 @@
 package io.weir.config.formation;
 
-import java.util.Collections;
 import static io.weir.config.formation.SettingTypes.DIRECTORY;
 import static io.weir.config.formation.SettingTypes.DURATION;
 import static io.weir.config.formation.SettingTypes.FILE;
@@ -28,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -129,9 +129,11 @@ public final class NodeSettingsReader {
                     "What the node does [without a majority](reference/cluster-failures.md#a-node-without-a-majority), while it gets no"
                             + " changes and no revocations.");
     private static final Setting<Duration> MAX_ISOLATION = SETTINGS.value("max-isolation", DURATION)
- .byDefault("1h")
- .about("How long a node that gets no revocations [accepts credentials](reference/cluster-failures.md#credentials-in-a-long-cut)." + " It must be at least 30s.");
- private static final Setting<HostPort> HEALTH = SETTINGS.value(
+            .byDefault("1h")
+            .about(
+                    "How long a node that gets no revocations [accepts credentials](reference/cluster-failures.md#credentials-in-a-long-cut)."
+                            + " It must be at least 30s.");
+    private static final Setting<HostPort> HEALTH = SETTINGS.value(
                     "health.address", ValueTypes.ADDRESS.expecting("host:port, e.g. 0.0.0.0:8181"))
             .about(
                     "An address that serves `/health/live` and `/health/ready` without TLS, and nothing else. It is meant for"
@@ -217,7 +219,8 @@ public final class NodeSettingsReader {
                 reader.find(HEALTH),
                 reader.get(DELAY),
                 Collections.max(List.of(reader.get(GRACE), reader.get(MAX_WAIT))),
-                reader.get(ISOLATED), reader.get(MAX_ISOLATION),
+                reader.get(ISOLATED),
+                reader.get(MAX_ISOLATION),
                 reader.find(ZONE).orElse(""),
                 reader.find(REGION).orElse(""),
                 dns(reader),
@@ -238,9 +241,12 @@ public final class NodeSettingsReader {
                             + ", which is too short (expected 0, or a duration from 200ms)");
         }
         if (settings.maxIsolation().toSeconds() < 30) {
- reader.problem(MAX_ISOLATION, "is " + Units.duration(settings.maxIsolation()) + ", which is too short (expected a duration from 30s; or weir.isolated = refuse-credentials)");
- }
- if (settings.documentMode() == DocumentMode.ALWAYS
+            reader.problem(
+                    MAX_ISOLATION,
+                    "is " + Units.duration(settings.maxIsolation())
+                            + ", which is too short (expected a duration from 30s; or weir.isolated = refuse-credentials)");
+        }
+        if (settings.documentMode() == DocumentMode.ALWAYS
                 && settings.document().isEmpty()) {
             reader.problem(DOCUMENT, "is missing (" + DOCUMENT_MODE.key() + " = always expects a file)");
         }

@@ -55,8 +55,8 @@ public record AddressPolicy(String name, List<String> allow, List<String> deny, 
                 : entry.substring(0, query) + "?#" + HexFormat.of().formatHex(Sha256.of(entry), 0, 3);
     }
 
-/** The files and URLs in all fields with networks, as often as they are named. */
-public static Stream<String> listsOf(GatewayConfig document) {
+    /** The files and URLs in all fields with networks, as often as they are named. */
+    public static Stream<String> listsOf(GatewayConfig document) {
         return Stream.of(
                         document.policies().stream().flatMap(policy -> policy.networks().stream()),
                         document.listeners().stream().flatMap(listener -> listener.trusted().stream()),
@@ -66,5 +66,5 @@ public static Stream<String> listsOf(GatewayConfig document) {
                                 .flatMap(Route.Match::addressLists))
                 .flatMap(entries -> entries)
                 .filter(AddressPolicy::isList);
-}
+    }
 }

@@ -89,7 +89,17 @@ public sealed interface Credential {
         /** The same rules for one of the issuers. */
         public Jwt of(String issuer) {
             return new Jwt(
-                    List.of(issuer), audience, keys, algorithms, leeway, requiredClaims, maxAge, type, from, acceptsBound, mapping);
+                    List.of(issuer),
+                    audience,
+                    keys,
+                    algorithms,
+                    leeway,
+                    requiredClaims,
+                    maxAge,
+                    type,
+                    from,
+                    acceptsBound,
+                    mapping);
         }
     }
 

@@ -44,7 +44,7 @@ public final class ConfigText {
 
     private static final Set<String> EDITS = Set.of("set", "add", "remove", "rename");
 
- private static final Resolver RESOLVER = new Resolver();
+    private static final Resolver RESOLVER = new Resolver();
 
     private ConfigText() {}
 
@@ -154,7 +154,9 @@ public final class ConfigText {
         SyntaxNode.Entry at = mapping.entries().get(LITERALS.contains(field) ? "name" : "at");
         Map<String, SyntaxNode.Entry> entries = new LinkedHashMap<>(mapping.entries());
         entries.replaceAll((name, entry) -> {
-            boolean secret = at != null ? name.equals("value") || name.equals("regex") : LITERALS.contains(field) && isLiteral(name, entry.value());
+            boolean secret = at != null
+                    ? name.equals("value") || name.equals("regex")
+                    : LITERALS.contains(field) && isLiteral(name, entry.value());
             return new SyntaxNode.Entry(
                     entry.keyAt(), secret ? hidden(entry.value()) : withoutCredentials(name, entry.value()));
         });
@@ -162,12 +164,12 @@ public final class ConfigText {
     }
 
     /** The edits of a rewrite have {@code set} and {@code add} below {@code headers}, and list the names that they remove. */
- private static boolean isLiteral(String name, SyntaxNode value) {
- boolean isEdit = EDITS.contains(name) && !(value instanceof SyntaxNode.Scalar);
- return !isEdit && !isReference(value);
- }
+    private static boolean isLiteral(String name, SyntaxNode value) {
+        boolean isEdit = EDITS.contains(name) && !(value instanceof SyntaxNode.Scalar);
+        return !isEdit && !isReference(value);
+    }
 
- /** Whether it is {@code { from: "env:KEY" }}, which names a secret and does not contain it. */
+    /** Whether it is {@code { from: "env:KEY" }}, which names a secret and does not contain it. */
     private static boolean isReference(SyntaxNode value) {
         Map<String, SyntaxNode> fields = SyntaxNodes.fields(value);
         SyntaxNode from = fields.get("from");

@@ -1,6 +1,5 @@
 package io.weir.node.app;
 
-import io.weir.node.state.UnservedFiles;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.model.EnumNames;
@@ -52,6 +51,7 @@ import io.weir.node.state.RecentRequests;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.Thresholds;
+import io.weir.node.state.UnservedFiles;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.NodeClock;
 import io.weir.node.telemetry.Telemetry;
@@ -92,7 +92,12 @@ final class ControlWiring {
                 NodeServices.NONE
                         .with(NodeClock.class, process.scope.clock())
                         .with(Snapshots.class, snapshots)
-.with(UnservedFiles.class, UnservedFiles.of(process.settings, process.settingsFile, () -> snapshots.current().document()))
+                        .with(
+                                UnservedFiles.class,
+                                UnservedFiles.of(
+                                        process.settings,
+                                        process.settingsFile,
+                                        () -> snapshots.current().document()))
                         .with(ClusterCalls.class, calls)
                         .with(NodeCalls.class, calls)
                         .with(ExchangeObservers.class, telemetry)
@@ -166,7 +171,9 @@ final class ControlWiring {
                         snapshots.freshness(),
                         revocations.index().freshness(),
                         revocations.freshness(),
-                        refusesAlone, snapshots.isolation(), new ClusterResync(config),
+                        refusesAlone,
+                        snapshots.isolation(),
+                        new ClusterResync(config),
                         node.clock()));
         node.provide(
                 ExplainService.class,
@@ -181,11 +188,13 @@ final class ControlWiring {
                 node.get(AdminIssuer.class),
                 node.get(ClusterAudit.class),
                 node.get(Limiter.Limiters.class),
-                revocations.freshness(), snapshots.isolation(), node::isReady,
+                revocations.freshness(),
+                snapshots.isolation(),
+                node::isReady,
                 process.telemetry()::metricsText,
                 AdminParts.of(node.services())));
         followFile.run();
- process.telemetry().watchAdmin(admin::wrongCredentials);
+        process.telemetry().watchAdmin(admin::wrongCredentials);
     }
 
     private NodeInfo facts(NodeSettings settings, DataPlane dataPlane) {

@@ -36,7 +36,7 @@ final class GatewayStager implements Stager {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayStager.class);
 
     private static final int POLLS_PER_RETRY = 10;
- private static final String SECRET = "secret:";
+    private static final String SECRET = "secret:";
 
     private final NodeCertificates certificates;
     private final InstantSource clock;
@@ -148,10 +148,16 @@ final class GatewayStager implements Stager {
         unused = read.result().isPresent() ? read.rejected() : due;
         read.result().ifPresent(snapshot -> {
             snapshots.replace(snapshot);
-            LOG.info("files of revision {} were read again: {}", live.revision(), due.stream().filter(path -> !unused.contains(path)).toList());
+            LOG.info(
+                    "files of revision {} were read again: {}",
+                    live.revision(),
+                    due.stream().filter(path -> !unused.contains(path)).toList());
         });
         if (!changed.isEmpty() && !unused.isEmpty()) {
-            LOG.warn("changed files {} cannot be used, and the previous contents stay in use: {}", unused, read.reason());
+            LOG.warn(
+                    "changed files {} cannot be used, and the previous contents stay in use: {}",
+                    unused,
+                    read.reason());
         }
     }
 

@@ -1,6 +1,5 @@
 package io.weir.node.app;
 
-import io.weir.node.upgrade.ChangedRoutes;
 import io.weir.cli.EnvironmentText;
 import io.weir.config.formation.Setting;
 import io.weir.config.formation.SettingHelp;
@@ -16,6 +15,7 @@ import io.weir.node.certificates.local.CertCommand;
 import io.weir.node.plugins.Plugins;
 import io.weir.node.support.NetworkBudget;
 import io.weir.node.support.NodeEnvironment;
+import io.weir.node.upgrade.ChangedRoutes;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.PolicyModule;
 import java.io.IOException;
@@ -148,7 +148,9 @@ public final class Main {
         @Option(names = "--no-new-access", description = "With --against: fail if anyone gains access to a route.")
         private boolean noNewAccess;
 
-        @Option(names = "--update", description = "Name the routes that can behave otherwise than in the release before.")
+        @Option(
+                names = "--update",
+                description = "Name the routes that can behave otherwise than in the release before.")
         private boolean update;
 
         @Mixin

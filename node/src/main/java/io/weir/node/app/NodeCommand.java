@@ -154,7 +154,7 @@ final class NodeCommand implements Callable<Integer> {
             renamed.ifPresent(
                     warning -> LoggerFactory.getLogger(NodeCommand.class).warn("this node reports that {}", warning));
             node.startWarning = renamed;
- node.settingsFile = Optional.ofNullable(config);
+            node.settingsFile = Optional.ofNullable(config);
             node.options = new InvitationsModule.Options(InvitedSettings.kept(sets));
             if (settings.cluster().invited()) {
                 node.askWhileOutside(enrolment(settings)::revocation);

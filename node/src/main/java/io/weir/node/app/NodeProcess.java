@@ -1,6 +1,5 @@
 package io.weir.node.app;
 
-import java.nio.file.Path;
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.admin.NodeLifecycle;
 import io.weir.node.app.Main.BuildVersion;
@@ -25,6 +24,7 @@ import io.weir.node.support.Parallelism;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.node.warmup.WarmUp;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -350,7 +350,8 @@ final class NodeProcess {
     /** Closes the listeners, and completes when the running requests have ended. */
     CompletionStage<Void> drain() {
         return dataPlane()
-                .map(plane -> plane.drain(settings.shutdownGrace(), settings.shutdownGrace(), settings.shutdownMaxWait()))
+                .map(plane ->
+                        plane.drain(settings.shutdownGrace(), settings.shutdownGrace(), settings.shutdownMaxWait()))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 

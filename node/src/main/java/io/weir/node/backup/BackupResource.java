@@ -1,7 +1,7 @@
 package io.weir.node.backup;
 
-import io.weir.node.admin.AcceptedNames;
 import io.weir.cli.BackupFile;
+import io.weir.node.admin.AcceptedNames;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminRequest;
@@ -133,8 +133,8 @@ public final class BackupResource implements AdminExtension {
                             CompletionStage<RestoreReport.Rows> all =
                                     CompletableFuture.completedFuture(RestoreReport.Rows.NONE);
                             for (TablePage page : pages) {
-                                all = all.thenCompose(
-                                        sum -> backups.restore(page, AcceptedNames.of(call), dryRun).thenApply(sum::plus));
+                                all = all.thenCompose(sum -> backups.restore(page, AcceptedNames.of(call), dryRun)
+                                        .thenApply(sum::plus));
                             }
                             return all;
                         },
@@ -148,7 +148,8 @@ public final class BackupResource implements AdminExtension {
         requireAvailable();
         return body(call)
                 .thenApplyAsync(BackupResource::parse, blocking)
-                .thenCompose(backup -> backups.restore(backup, call.caller(), AcceptedNames.of(call), dryRun, call.query("plan"))
+                .thenCompose(backup -> backups.restore(
+                                backup, call.caller(), AcceptedNames.of(call), dryRun, call.query("plan"))
                         .thenCompose(report -> usage.restoreCrashes(dryRun ? List.of() : backup.crashes())
                                 .thenApply(done -> report)))
                 .thenApply(report -> {

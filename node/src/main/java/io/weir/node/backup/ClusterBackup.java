@@ -1,17 +1,15 @@
 package io.weir.node.backup;
 
-import io.weir.node.configuration.NewestLists;
-import io.weir.node.configuration.Consents;
-import io.weir.config.change.Consent;
-import io.weir.node.admin.AcceptedNames;
 import io.weir.config.change.ChangeEffects;
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
+import io.weir.config.change.Consent;
 import io.weir.config.change.PlanChanges;
 import io.weir.config.change.RestoredAccess;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.Parts;
+import io.weir.node.admin.AcceptedNames;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.node.admin.ConfigProblems;
@@ -23,7 +21,9 @@ import io.weir.node.auth.Revocations.Kind;
 import io.weir.node.auth.revocation.RevocationService;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
+import io.weir.node.configuration.Consents;
 import io.weir.node.configuration.LoggedRevision;
+import io.weir.node.configuration.NewestLists;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
@@ -32,7 +32,6 @@ import io.weir.node.quotas.QuotaRows;
 import io.weir.node.secrets.ClusterSecret;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.support.ReplicationResult;
-import io.weir.protocol.admin.AccessReport;
 import io.weir.protocol.admin.RestoreReport;
 import io.weir.protocol.hash.Sha256;
 import java.io.UncheckedIOException;
@@ -49,7 +48,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
@@ -141,8 +139,8 @@ public final class ClusterBackup implements BackupService {
         private final boolean dryRun;
         private final ConfigService.Origin origin;
         private final AcceptedNames names;
- private final List<Consent> consents = new ArrayList<>();
- private final RestorePlan plan;
+        private final List<Consent> consents = new ArrayList<>();
+        private final RestorePlan plan;
         private final String digest;
         /** Empty if the backup has no configuration. */
         private final Optional<Configuration> next;
@@ -153,9 +151,14 @@ public final class ClusterBackup implements BackupService {
         private ChangeEffects effects = ChangeEffects.NONE;
 
         /** Changes nothing. Blocks. */
-        Restore(Map<String, Map<String, String>> live, Backup backup, AdminCaller caller, AcceptedNames accepted, boolean dryRun) {
- this.dryRun = dryRun;
- this.names = accepted;
+        Restore(
+                Map<String, Map<String, String>> live,
+                Backup backup,
+                AdminCaller caller,
+                AcceptedNames accepted,
+                boolean dryRun) {
+            this.dryRun = dryRun;
+            this.names = accepted;
             origin = ConfigService.Origin.ofRollback(
                     caller.name(), "restored revision " + backup.revision() + " from " + backup, false);
             RestorePlan.Target target = new RestorePlan.Target(sealer, caller.name(), accepted);
@@ -176,7 +179,7 @@ public final class ClusterBackup implements BackupService {
             undone.addAll(plan.undoneAccess);
             next.ifPresent(wanted -> compare(wanted.document(), backup));
             undone.addAll(plan.undoneOther);
- undone.addAll(plan.withheld);
+            undone.addAll(plan.withheld);
         }
 
         /** No page of the backup would set back the quotas of a period that it does not have. */
@@ -197,8 +200,11 @@ public final class ClusterBackup implements BackupService {
         private Configuration configuration(String saved) {
             Parts live = base.configuration().parts();
             Parts earlier = Parts.of(saved);
-            Parts restored = (config.hasController() ? earlier.withControllersPartOf(live) : earlier).restoredOver(live);
- String text = new NewestLists(base.configuration(), restored, config.bundles()).kept().stored();
+            Parts restored =
+                    (config.hasController() ? earlier.withControllersPartOf(live) : earlier).restoredOver(live);
+            String text = new NewestLists(base.configuration(), restored, config.bundles())
+                    .kept()
+                    .stored();
             return new Configuration(text, config.read(text, Parts.MAIN).orThrow());
         }
 
@@ -221,8 +227,16 @@ public final class ClusterBackup implements BackupService {
                         base.document(), wanted, revoked, log.clock().instant());
                 access.compareWith(wanted);
                 undone.addAll(access.actions());
- // What this cluster has never had was not withdrawn here.
- consents.addAll(Consents.withHistory(new RestoredAccess(base.document(), wanted, revoked, log.clock().instant()).ofCallers(), config).consents());
+                // What this cluster has never had was not withdrawn here.
+                consents.addAll(Consents.withHistory(
+                                new RestoredAccess(
+                                                base.document(),
+                                                wanted,
+                                                revoked,
+                                                log.clock().instant())
+                                        .ofCallers(),
+                                config)
+                        .consents());
             }
             PlanChanges.warnings(base.document(), wanted).forEach(warning -> undone.add("change plans: " + warning));
             ConfigDiff.removedKeys(base.document(), wanted)
@@ -232,9 +246,9 @@ public final class ClusterBackup implements BackupService {
         private Predicate<String> revoked(Backup backup, Kind kind) {
             Map<String, String> saved = backup.sets().getOrDefault(RestorePlan.REVOCATIONS, Map.of());
             return value -> {
- String id = revocations.idOf(kind, value);
- return saved.containsKey(id) || revocations.find(id).isPresent();
- };
+                String id = revocations.idOf(kind, value);
+                return saved.containsKey(id) || revocations.find(id).isPresent();
+            };
         }
 
         CompletionStage<RestoreReport> run(Optional<String> approved) {
@@ -249,7 +263,7 @@ public final class ClusterBackup implements BackupService {
                 return propose().thenApply(outcome -> report(accepted(outcome), List.of()));
             }
             names.require(consents);
- List<Change> first = new ArrayList<>(plan.beforeRevision);
+            List<Change> first = new ArrayList<>(plan.beforeRevision);
             if (next.filter(wanted -> !wanted.document().backups().isEmpty()).isPresent()) {
                 first.add(ScheduledBackups.pause(log.clock().instant()));
             }
@@ -259,8 +273,7 @@ public final class ClusterBackup implements BackupService {
                             ? CompletableFuture.completedFuture(outcome)
                             : write(removalOf(plan.beforeRevision)).thenApply(done -> outcome))
                     .thenApply(this::accepted)
-                    .thenCompose(accepted -> write(
-                                    new Command(List.of(), plan.afterRevision, drops))
+                    .thenCompose(accepted -> write(new Command(List.of(), plan.afterRevision, drops))
                             // An empty command only collects the confirmations.
                             .thenCompose(done -> log.writeAndReport(Command.of(List.of())))
                             .thenApply(ReplicationResult::missing)
@@ -309,7 +322,9 @@ public final class ClusterBackup implements BackupService {
                     digest,
                     plan.warnings,
                     List.copyOf(all),
-                    effects.newAccess(), effects.lostCounts(), names.missing(consents));
+                    effects.newAccess(),
+                    effects.lostCounts(),
+                    names.missing(consents));
         }
     }
 

@@ -54,7 +54,8 @@ final class RestorePlan {
     private static final String AUTHORITY = "cluster-authority/";
 
     /** Only missing entries are added: revocations, bans, renewed certificates, issued cookies, current alerts and what has happened since stay. */
-    private static final Set<String> ONLY_ADDED = Set.of(VAULT, REVOCATIONS, "bans", "alerts", "audit", "cookie-keys", "error-notes");
+    private static final Set<String> ONLY_ADDED =
+            Set.of(VAULT, REVOCATIONS, "bans", "alerts", "audit", "cookie-keys", "error-notes");
 
     /** Additions that the configuration needs: its certificates, and the revocations of its keys. */
     final List<Change> beforeRevision = new ArrayList<>();
@@ -64,7 +65,7 @@ final class RestorePlan {
     final List<String> undoneAccess = new ArrayList<>();
 
     /** Access that stays withdrawn, although the backup has it. */
- final List<String> withheld = new ArrayList<>();
+    final List<String> withheld = new ArrayList<>();
 
     final List<String> undoneOther = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
@@ -73,9 +74,9 @@ final class RestorePlan {
     private final Target target;
 
     /**
- * @param caller keeps its admin token
- * @param accepted has the revoked admin tokens that become valid again
- */
+     * @param caller keeps its admin token
+     * @param accepted has the revoked admin tokens that become valid again
+     */
     record Target(Sealer sealer, String caller, AcceptedNames accepted) {}
 
     /** @param savedSecret the cluster secret in the backup; unavailable if it has none */
@@ -158,11 +159,12 @@ final class RestorePlan {
     /** The set also has the times of last use, which are not listed. */
     private void planToken(Change change, String before) {
         Optional<String> returning = ClusterTokens.nameOf(change.text());
- if (before.equals(ClusterTokens.REVOKED) && returning.filter(target.accepted::has).isEmpty()) {
- returning.ifPresent(name -> withheld.add("leave the admin token " + name + " revoked"));
- return;
- }
- Optional<String> deleted = ClusterTokens.nameOf(before);
+        if (before.equals(ClusterTokens.REVOKED)
+                && returning.filter(target.accepted::has).isEmpty()) {
+            returning.ifPresent(name -> withheld.add("leave the admin token " + name + " revoked"));
+            return;
+        }
+        Optional<String> deleted = ClusterTokens.nameOf(before);
         if (deleted.filter(target.caller::equals).isEmpty()) {
             afterRevision.add(change);
             deleted.ifPresent(name -> undoneAccess.add("delete the admin token " + name));

@@ -1,10 +1,10 @@
 package io.weir.node.backup;
 
-import io.weir.node.consumers.WithdrawnRows;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.admin.AdminException;
 import io.weir.node.audit.AuditRows;
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.consumers.WithdrawnRows;
 import io.weir.node.feature.BackupRules;
 import io.weir.node.log.Command;
 import io.weir.node.log.LogClient;
@@ -80,12 +80,17 @@ final class TableBackup {
             TablePage page, byte[] from, Supplier<WithdrawnRows> withdrawn, boolean dryRun, RestoreReport.Rows before) {
         return log.scan(page.table(), from, TablePage.size(page.table()))
                 .thenComposeAsync(
-                        live -> replace(page, TablePage.of(page.table(), from, live), withdrawn, dryRun, before), blocking);
+                        live -> replace(page, TablePage.of(page.table(), from, live), withdrawn, dryRun, before),
+                        blocking);
     }
 
     /** The table may have many more rows in the range than the backup. */
     private CompletionStage<RestoreReport.Rows> replace(
-            TablePage page, TablePage live, Supplier<WithdrawnRows> withdrawn, boolean dryRun, RestoreReport.Rows before) {
+            TablePage page,
+            TablePage live,
+            Supplier<WithdrawnRows> withdrawn,
+            boolean dryRun,
+            RestoreReport.Rows before) {
         boolean more = live.until().length > 0 && page.isBeforeEnd(live.until());
         byte[] end = more ? live.until() : page.until();
         TablePage.Difference difference = page.within(live.from(), end)

@@ -1,10 +1,10 @@
 package io.weir.node.backup;
 
 import io.weir.config.parse.ConsumerJson;
-import io.weir.node.consumers.WithdrawnRows;
 import io.weir.node.audit.AuditRows;
 import io.weir.node.consumers.PortalRows;
 import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.consumers.WithdrawnRows;
 import io.weir.node.feature.BackupRules;
 import io.weir.node.log.Change;
 import io.weir.node.log.Row;
@@ -99,17 +99,19 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
         for (Map.Entry<byte[], byte[]> row : wanted.entrySet()) {
             byte[] before = now.getOrDefault(row.getKey(), Row.NONE);
             if (Arrays.equals(before, row.getValue())) {
- continue;
- }
- byte[] after = table.equals(StoredConsumers.TABLE) ? withdrawn.restored(row.getKey(), before, row.getValue()) : row.getValue();
- if (!Arrays.equals(after, row.getValue()) && StoredConsumers.isConsumer(row.getKey())) {
- List<String> name = List.of(ConsumerJson.read(after).name());
- effects = effects.plus(new RestoreReport.Rows(0, 0, 0, 0, 0, 0, 0, List.of(), 1, name));
- }
- if (!Arrays.equals(before, after)) {
- puts.add(new Row(row.getKey(), after));
- effects = effects.plus(effect(row.getKey(), before, after));
- }
+                continue;
+            }
+            byte[] after = table.equals(StoredConsumers.TABLE)
+                    ? withdrawn.restored(row.getKey(), before, row.getValue())
+                    : row.getValue();
+            if (!Arrays.equals(after, row.getValue()) && StoredConsumers.isConsumer(row.getKey())) {
+                List<String> name = List.of(ConsumerJson.read(after).name());
+                effects = effects.plus(new RestoreReport.Rows(0, 0, 0, 0, 0, 0, 0, List.of(), 1, name));
+            }
+            if (!Arrays.equals(before, after)) {
+                puts.add(new Row(row.getKey(), after));
+                effects = effects.plus(effect(row.getKey(), before, after));
+            }
         }
         return new Difference(puts, effects);
     }
@@ -127,14 +129,16 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
             // An earlier team can have members, owners and invitations that were removed since.
             return PortalRows.ownerOfTeam(key)
                     .filter(any -> before.length > 0)
-                    .map(name -> new RestoreReport.Rows(0, 0, 0, 0, 0, 0, 1, List.of(name + " (its team)"), 0, List.of()))
+                    .map(name ->
+                            new RestoreReport.Rows(0, 0, 0, 0, 0, 0, 1, List.of(name + " (its team)"), 0, List.of()))
                     .orElse(RestoreReport.Rows.NONE);
         }
         int added = before.length == 0 ? 1 : 0;
         int deleted = after.length == 0 ? 1 : 0;
         List<String> regaining =
                 StoredConsumers.gainingAccess(before, after).stream().toList();
-        return new RestoreReport.Rows(added, 1 - added - deleted, deleted, 0, 0, 0, regaining.size(), regaining, 0, List.of());
+        return new RestoreReport.Rows(
+                added, 1 - added - deleted, deleted, 0, 0, 0, regaining.size(), regaining, 0, List.of());
     }
 
     /** The part of this page from one key up to another. */

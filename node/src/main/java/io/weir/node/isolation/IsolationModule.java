@@ -55,7 +55,9 @@ public final class IsolationModule implements NodeModule {
                 .gauge(
                         "weir.credentials.accepted.seconds",
                         "How long this node still accepts credentials if it gets no revocations",
-                        () -> limit.left().orElse(node.settings().maxIsolation()).toSeconds());
+                        () -> limit.left()
+                                .orElse(node.settings().maxIsolation())
+                                .toSeconds());
     }
 
     private static void rememberContact(NodeContext node, IsolationLimit limit) throws IOException {
@@ -70,7 +72,9 @@ public final class IsolationModule implements NodeModule {
         });
         // An edge node starts with the state of its core node, so that state is as old as it is there.
         Function<Boolean, CompletionStage<Long>> ofCore = node.calls()
-                .onCore(CUT_OFF_MILLIS, any -> CompletableFuture.completedFuture(limit.cutOff().toMillis()));
+                .onCore(
+                        CUT_OFF_MILLIS,
+                        any -> CompletableFuture.completedFuture(limit.cutOff().toMillis()));
         AtomicBoolean asked = new AtomicBoolean();
         node.snapshots().onActivate(snapshot -> {
             if (snapshot.revision() > 0 && !asked.getAndSet(true)) {

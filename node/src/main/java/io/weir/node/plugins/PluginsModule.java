@@ -24,8 +24,11 @@ public final class PluginsModule implements NodeModule {
                 NodeScope.of(node.system()).mailbox("weir-plugin-watch").scheduler(), node.clock());
         node.provide(LoopWatch.class, watch);
         node.addWarnings(watch::recent);
-        ClusterPolicyStates states =
-                new ClusterPolicyStates(node.system(), node.get(Limiter.Limiters.class), node.clock(), node.settings().dataDir());
+        ClusterPolicyStates states = new ClusterPolicyStates(
+                node.system(),
+                node.get(Limiter.Limiters.class),
+                node.clock(),
+                node.settings().dataDir());
         states.registerMetrics(node.metrics());
         node.provide(PolicyStates.class, states);
         // A revision that is decided is staged in any case, so that nodes can get a new jar one after the other.

@@ -1,10 +1,10 @@
 package io.weir.node.upgrade;
 
-import io.weir.config.model.RequestKey;
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
+import io.weir.config.model.RequestKey;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.PolicyKind;
@@ -23,7 +23,10 @@ public final class ChangedRoutes {
                     route -> has(route, "cache") && (has(route, "rewrite") || isAdapted(route)),
                     "an edit of the response no longer makes an error or a private response cacheable"),
             new Change(
-                    route -> has(route, "cache") && forward(route).filter(to -> to.targets().size() > 1).isPresent(),
+                    route -> has(route, "cache")
+                            && forward(route)
+                                    .filter(to -> to.targets().size() > 1)
+                                    .isPresent(),
                     "each upstream has its own cached responses"),
             new Change(
                     route -> has(route, "transform") || isAdapted(route),
@@ -31,15 +34,17 @@ public final class ChangedRoutes {
             new Change(route -> has(route, "transform"), "values of XML are texts, unless xml.types is inferred"),
             new Change(route -> has(route, "validate"), "patterns with look-around are checked"),
             new Change(
-                    route -> forward(route).filter(to -> !to.mirrors().isEmpty()).isPresent()
-                            || has(route, "models")
-                            || has(route, "accel-redirect"),
+                    route ->
+                            forward(route).filter(to -> !to.mirrors().isEmpty()).isPresent()
+                                    || has(route, "models")
+                                    || has(route, "accel-redirect"),
                     "mirrors, further providers and internal upstreams no longer get credentials that are meant for another server"),
             new Change(ChangedRoutes::keepsSlash, "the path that equals the prefix keeps its final slash"),
             new Change(
                     route -> !route.match().extras().not().isEmpty()
                             || route.policies(Policy.Authorize.class)
-                                    .anyMatch(policy -> policy.rule().pathTexts().isPresent()),
+                                    .anyMatch(
+                                            policy -> policy.rule().pathTexts().isPresent()),
                     "a condition on the path also applies to its other spellings"),
             new Change(
                     route -> route.route().flatMap(Route::files).isPresent(),
@@ -69,13 +74,15 @@ public final class ChangedRoutes {
     public static List<String> of(GatewayConfig config) {
         return RouteDescription.of(config).stream()
                 .flatMap(route -> CHANGES.stream()
-                        .filter(change -> change.concerns.test(route) || route.branches().stream().anyMatch(change.concerns))
+                        .filter(change -> change.concerns.test(route)
+                                || route.branches().stream().anyMatch(change.concerns))
                         .map(change -> route.label() + ": " + change.text))
                 .toList();
     }
 
     private static boolean has(RouteDescription route, String kind) {
-        return route.allPolicies().stream().anyMatch(policy -> PolicyKind.of(policy).word().equals(kind));
+        return route.allPolicies().stream()
+                .anyMatch(policy -> PolicyKind.of(policy).word().equals(kind));
     }
 
     private static boolean isAdapted(RouteDescription route) {
@@ -89,8 +96,13 @@ public final class ChangedRoutes {
     private static boolean keepsSlash(RouteDescription route) {
         Optional<Route.Rewrite> rewrite = route.action() instanceof Route.Action.Redirect redirect
                 ? redirect.parts().flatMap(Route.Action.UrlParts::prefix)
-                : route.route().flatMap(Route::rewrite).or(() -> route.version().flatMap(version -> version.backend().rewrite()));
-        return rewrite.filter(rule -> rule.prefix().endsWith("/") && !rule.replacement().endsWith("/")).isPresent();
+                : route.route()
+                        .flatMap(Route::rewrite)
+                        .or(() -> route.version()
+                                .flatMap(version -> version.backend().rewrite()));
+        return rewrite.filter(rule ->
+                        rule.prefix().endsWith("/") && !rule.replacement().endsWith("/"))
+                .isPresent();
     }
 
     private static Stream<Credential> credentials(RouteDescription route) {
@@ -99,17 +111,22 @@ public final class ChangedRoutes {
 
     /** Anonymous callers of a limit by consumer count by their addresses too. */
     private static boolean limitsAddresses(Policy policy) {
-        return List.of("rate-limit", "concurrency").contains(PolicyKind.of(policy).word())
+        return List.of("rate-limit", "concurrency")
+                        .contains(PolicyKind.of(policy).word())
                 && policy.requestKeys().stream()
-                        .anyMatch(key -> key.kind() == RequestKey.Kind.ADDRESS || key.kind() == RequestKey.Kind.CONSUMER);
+                        .anyMatch(
+                                key -> key.kind() == RequestKey.Kind.ADDRESS || key.kind() == RequestKey.Kind.CONSUMER);
     }
 
     private static boolean lacksAudience(Credential credential) {
         return (credential instanceof Credential.Jwt jwt && jwt.audience().isEmpty())
-                || (credential instanceof Credential.Introspection asked && asked.audience().isEmpty());
+                || (credential instanceof Credential.Introspection asked
+                        && asked.audience().isEmpty());
     }
 
     private static boolean hasClaims(Credential credential) {
-        return credential instanceof Credential.Jwt || credential instanceof Credential.Introspection || credential instanceof Credential.Oidc;
+        return credential instanceof Credential.Jwt
+                || credential instanceof Credential.Introspection
+                || credential instanceof Credential.Oidc;
     }
 }

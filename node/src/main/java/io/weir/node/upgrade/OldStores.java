@@ -1,17 +1,16 @@
 package io.weir.node.upgrade;
 
-import io.weir.node.isolation.IsolationModule;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.isolation.IsolationModule;
 import io.weir.node.support.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -41,7 +40,7 @@ public final class OldStores {
     private static final String FOLDER = "durable";
     private static final String DATABASE = FOLDER + "/data.mdb";
     private static final String OUTDATED = "durable-outdated";
-    
+
     /** A copy of {@link DurableDataAge#mergedMarker} beside the data that it describes. It outlasts the loss of the log's folder. */
     private static final String MERGED_COPY = FOLDER + "/merged";
 
@@ -149,7 +148,8 @@ public final class OldStores {
         if (hasData(dataDir)) {
             Runnable record = () -> {
                 if (Members.of(system).isCore() && view.up() && !view.isolated()) {
-                    IsolationModule.recordContact(dataDir, NodeScope.clock(system).instant());
+                    IsolationModule.recordContact(
+                            dataDir, NodeScope.clock(system).instant());
                 }
             };
             Periodic.start(
@@ -161,5 +161,4 @@ public final class OldStores {
                     system.dispatchers().lookup(DispatcherSelector.blocking()));
         }
     }
-
 }

@@ -92,7 +92,10 @@ class BypassesTest {
                   - {name: hidden, match: {path: /admin/**}, respond: {status: 403}}
                   - {name: way, match: {path: /v1/**}, path-rewrite: {strip-prefix: /v1}, to: app}
                 """;
-        assertThat(stored(text.replace("to: app", "files: {root: /srv}")).document().closed()).containsOnlyKeys("way");
+        assertThat(stored(text.replace("to: app", "files: {root: /srv}"))
+                        .document()
+                        .closed())
+                .containsOnlyKeys("way");
         String third = "  - {name: third, match: {path: /v1/admin/**%s}, respond: {status: 403}}\n";
 
         assertThat(stored(text).document().closed()).containsOnlyKeys("way");
@@ -108,7 +111,10 @@ class BypassesTest {
                 + "  - {name: way, match: {path: /v1/**}, policies: [key, staff], path-rewrite: {strip-prefix: /v1}, to: app}\n";
 
         assertThat(stored(text).document().closed().toString()).contains("way=", "tests /v1/shop/admin/ too");
-        assertThat(stored(text.replace("/')", "/') && !request.path.startsWith('/v1/shop/admin/')")).document().closed()).isEmpty();
+        assertThat(stored(text.replace("/')", "/') && !request.path.startsWith('/v1/shop/admin/')"))
+                        .document()
+                        .closed())
+                .isEmpty();
     }
 
     @Test

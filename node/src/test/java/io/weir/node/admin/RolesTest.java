@@ -47,7 +47,7 @@ class RolesTest {
         "POST /v1/invitations: admin",
         "DELETE /v1/invitations/{id}: admin",
         "GET /v1/nodes/self: viewer",
-"POST /v1/nodes/self/isolation: admin",
+        "POST /v1/nodes/self/isolation: admin",
         "GET /v1/cluster/load: viewer",
         "GET /v1/config: viewer",
         "PUT /v1/config: admin",

@@ -1,6 +1,5 @@
 package io.weir.node.app;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.certificates.local.CertFolder;
@@ -17,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -166,7 +166,7 @@ class DayEndToEndTest {
         assertThat(refused.statusCode()).as(refused.body()).isEqualTo(503);
         assertThat(refused.body()).contains("cannot reach a majority of the cluster. Nothing was changed.");
         assertThat(cluster.isReady(2)).as("it takes traffic").isTrue();
- twoHoursAlone(cluster);
+        twoHoursAlone(cluster);
         cluster.startUnready(1);
         cluster.startAgain(0);
         cluster.awaitReady(1);
@@ -175,18 +175,20 @@ class DayEndToEndTest {
     }
 
     private static void twoHoursAlone(EmbeddedCluster cluster) {
- Await.until(() -> "the key is accepted", () -> status(cluster, 2, "/keys?key=kept") == 200);
- assertThat(cluster.get(2, "/v1/status")).containsPattern("rejects credentials in 5\\d min");
- cluster.clock.setTo(cluster.clock.instant().plus(Duration.ofHours(2)));
- Await.until(() -> "the time has passed", () -> log(cluster, 2).contains("so it rejects credentials"));
- assertThat(status(cluster, 2, "/keys?key=kept")).isEqualTo(503);
- assertThat(status(cluster, 2, "/")).isEqualTo(200);
- assertThat(cluster.get(2, "/metrics")).containsPattern("weir_credentials_accepted_seconds(\\{.*})? 0");
- assertThat(cluster.post(2, "/v1/nodes/self/isolation?for=4h", "", cluster.token()).statusCode()).isEqualTo(200);
- Await.until(() -> "the key is accepted again", () -> status(cluster, 2, "/keys?key=kept") == 200);
- }
+        Await.until(() -> "the key is accepted", () -> status(cluster, 2, "/keys?key=kept") == 200);
+        assertThat(cluster.get(2, "/v1/status")).containsPattern("rejects credentials in 5\\d min");
+        cluster.clock.setTo(cluster.clock.instant().plus(Duration.ofHours(2)));
+        Await.until(() -> "the time has passed", () -> log(cluster, 2).contains("so it rejects credentials"));
+        assertThat(status(cluster, 2, "/keys?key=kept")).isEqualTo(503);
+        assertThat(status(cluster, 2, "/")).isEqualTo(200);
+        assertThat(cluster.get(2, "/metrics")).containsPattern("weir_credentials_accepted_seconds(\\{.*})? 0");
+        assertThat(cluster.post(2, "/v1/nodes/self/isolation?for=4h", "", cluster.token())
+                        .statusCode())
+                .isEqualTo(200);
+        Await.until(() -> "the key is accepted again", () -> status(cluster, 2, "/keys?key=kept") == 200);
+    }
 
- private void cut(EmbeddedCluster cluster) {
+    private void cut(EmbeddedCluster cluster) {
         String before = log(cluster, 0);
         cluster.links.isolate(1);
         Await.until(

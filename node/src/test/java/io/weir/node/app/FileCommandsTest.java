@@ -53,6 +53,7 @@ class FileCommandsTest {
     void checkReadsListsAndCertificates(String section, String content, boolean valid) throws IOException {
         Files.writeString(folder.resolve("weir.yaml"), "weir: 1\n" + section + "\n");
         Files.writeString(Files.createDirectory(folder.resolve("files")).resolve("x"), content);
-        assertThat(new CommandLine(Main.class).execute("check", folder.toString())).isEqualTo(valid ? 0 : 1);
+        assertThat(new CommandLine(Main.class).execute("check", folder.toString()))
+                .isEqualTo(valid ? 0 : 1);
     }
 }

@@ -105,7 +105,14 @@ class FirstStartTest {
         Files.writeString(Files.createDirectory(folder.resolve("responses")).resolve("segment"), "response");
         try (EmbeddedNode node = start(file.toString(), "--config", settings.toString())) {
             awaitBody("/", "page");
-            for (String path : List.of("data/admin-token", "data/log-synced",  "weir.yaml", "node.conf", "keys.txt", "users", "responses/segment")) {
+            for (String path : List.of(
+                    "data/admin-token",
+                    "data/log-synced",
+                    "weir.yaml",
+                    "node.conf",
+                    "keys.txt",
+                    "users",
+                    "responses/segment")) {
                 assertThat(folder.resolve(path)).exists();
                 assertThat(body("/" + path)).as(path).contains("no-file");
             }
@@ -168,7 +175,7 @@ class FirstStartTest {
             assertThat(node.output()).doesNotContain("weir reload");
 
             assertThat(cli("reload --yes")).contains("was changed in another way", "--take-over");
- assertThat(cli("reload --yes --take-over")).contains("Revision 3 is live.");
+            assertThat(cli("reload --yes --take-over")).contains("Revision 3 is live.");
             assertThat(body("/")).isEqualTo("sample");
             assertThat(cli("history")).contains("reload of " + file + " on ");
 

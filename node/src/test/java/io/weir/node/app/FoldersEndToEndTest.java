@@ -313,18 +313,18 @@ class FoldersEndToEndTest {
         write("tls/clients.crl", authority.crl(Instant.now().minus(Duration.ofDays(2)), Duration.ofDays(1)));
         assertThat(first.cli(2, "apply tls --yes")).contains("listener public: bundle:clients.crl", "expired");
         String earlier = authority.crl(Instant.now().minus(Duration.ofHours(1)), Duration.ofDays(2));
- write("tls/clients.crl", earlier);
- first.cli(0, "apply tls --yes");
- String later = authority.crl(Instant.now().minus(Duration.ofMinutes(1)), Duration.ofDays(2));
- write("tls/clients.crl", later);
- write("tls/weir.yaml", Files.readString(folder.resolve("tls/weir.yaml")) + "# a mistake\n");
- first.cli(0, "apply tls --yes");
- first.cli(0, "rollback --yes");
- assertThat(first.cli(0, "show")).doesNotContain("# a mistake");
- first.cli(0, "show --to after-rollback");
- assertThat(folder.resolve("after-rollback/clients.crl")).hasContent(later);
- write("tls/clients.crl", earlier);
- assertThat(first.cli(2, "apply tls --yes")).contains("older revocation list", "--accept clients.crl");
+        write("tls/clients.crl", earlier);
+        first.cli(0, "apply tls --yes");
+        String later = authority.crl(Instant.now().minus(Duration.ofMinutes(1)), Duration.ofDays(2));
+        write("tls/clients.crl", later);
+        write("tls/weir.yaml", Files.readString(folder.resolve("tls/weir.yaml")) + "# a mistake\n");
+        first.cli(0, "apply tls --yes");
+        first.cli(0, "rollback --yes");
+        assertThat(first.cli(0, "show")).doesNotContain("# a mistake");
+        first.cli(0, "show --to after-rollback");
+        assertThat(folder.resolve("after-rollback/clients.crl")).hasContent(later);
+        write("tls/clients.crl", earlier);
+        assertThat(first.cli(2, "apply tls --yes")).contains("older revocation list", "--accept clients.crl");
     }
 
     @Test

@@ -104,15 +104,15 @@ class InvoiceScriptTest {
 
     private void assertEachLineIsInvoicedOnce() {
         assertThat(items)
-                .map(item -> item.path("amount").asText() + " on " + item.path("invoice").asText())
+                .map(item -> item.path("amount").asText() + " on "
+                        + item.path("invoice").asText())
                 .containsExactlyInAnyOrder("100 on in_a", "100 on in_a", "300 on in_b");
         assertThat(invoices).containsExactlyInAnyOrder("a", "b");
     }
 
     private static String line(String id, String customer, String currency, String amount) {
         return """
-                {"id":"%s","externalId":"%s","plan":"p","corrects":"","units":1,"currency":"%s","amount":"%s"}"""
-                .formatted(id, customer, currency, amount);
+                {"id":"%s","externalId":"%s","plan":"p","corrects":"","units":1,"currency":"%s","amount":"%s"}""".formatted(id, customer, currency, amount);
     }
 
     /** Requires the exit status, and returns the output. */
@@ -125,7 +125,9 @@ class InvoiceScriptTest {
         ProcessBuilder command = new ProcessBuilder(
                         "python3",
                         "-c",
-                        script.replace(STRIPE, "http://127.0.0.1:" + stripe.getAddress().getPort()))
+                        script.replace(
+                                STRIPE,
+                                "http://127.0.0.1:" + stripe.getAddress().getPort()))
                 .redirectInput(Files.writeString(folder.resolve("bill"), bill).toFile())
                 .redirectErrorStream(true);
         command.command().addAll(List.of(options));

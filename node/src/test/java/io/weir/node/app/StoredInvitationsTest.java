@@ -2,6 +2,7 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.model.HostPort;
 import io.weir.node.app.InvitedMachines.Machine;
 import io.weir.node.invitations.JoinException;
 import io.weir.node.invitations.JoinToken;
@@ -9,7 +10,6 @@ import io.weir.node.testkit.PreviousRelease;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.upgrade.StoredData;
 import io.weir.policy.api.testkit.Await;
-import io.weir.config.model.HostPort;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;

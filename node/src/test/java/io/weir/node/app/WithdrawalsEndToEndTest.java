@@ -1,13 +1,13 @@
 package io.weir.node.app;
 
-import io.weir.node.testkit.NeedsFeature;
-import io.weir.node.testkit.Hashes;
-import io.weir.node.testkit.WireClient;
 import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.EmbeddedCluster;
+import io.weir.node.testkit.Hashes;
+import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.TestCli;
+import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -75,7 +75,9 @@ class WithdrawalsEndToEndTest {
     }
 
     private static String with(String consumer, String key) {
-        return BASE + "consumers: [{ name: %s, api-keys: [{ name: k, sha256: \"%s\" }] }]\n".formatted(consumer, Hashes.sha256(key));
+        return BASE
+                + "consumers: [{ name: %s, api-keys: [{ name: k, sha256: \"%s\" }] }]\n"
+                        .formatted(consumer, Hashes.sha256(key));
     }
 
     @Test
@@ -121,12 +123,15 @@ class WithdrawalsEndToEndTest {
         assertThat(rejected.statusCode()).isEqualTo(409);
         assertThat(rejected.body()).contains("not-accepted", "--accept ann");
         assertThat(get("/api?key=removed-by-an-edit")).isEqualTo(401);
-        assertThat(cluster.post(0, restore + "?accept=ann", "", cluster.token()).statusCode()).isEqualTo(200);
+        assertThat(cluster.post(0, restore + "?accept=ann", "", cluster.token()).statusCode())
+                .isEqualTo(200);
         assertThat(get("/api?key=removed-by-an-edit")).isEqualTo(200);
 
         cli(0, "key delete ann k --yes");
         assertThat(cluster.post(0, restore, "", cluster.token()).statusCode()).isEqualTo(200);
-        assertThat(get("/api?key=removed-by-an-edit")).as("deleting has revoked it").isEqualTo(401);
+        assertThat(get("/api?key=removed-by-an-edit"))
+                .as("deleting has revoked it")
+                .isEqualTo(401);
     }
 
     @Test
@@ -141,7 +146,8 @@ class WithdrawalsEndToEndTest {
         apply(0, paid, " --accept *");
         cli(0, "budget top-up prepaid bob 25 --id payment-1");
         String before = revision();
-        assertThat(apply(2, paid.replace("prepaid", "credit"), "")).contains("balances of the budget prepaid", "--accept prepaid");
+        assertThat(apply(2, paid.replace("prepaid", "credit"), ""))
+                .contains("balances of the budget prepaid", "--accept prepaid");
         assertThat(apply(2, paid.replace("name: bob", "name: robert"), "")).contains("--accept bob");
         assertThat(revision()).isEqualTo(before);
 
@@ -153,7 +159,8 @@ class WithdrawalsEndToEndTest {
 
     @Test
     void aBrokenFileKeepsNoKeyAndNoAddressValid() throws IOException {
-        Path keys = Files.writeString(folder.resolve("keys.txt"), "one:" + Hashes.sha256("one") + "\ntwo:" + Hashes.sha256("two") + "\n");
+        Path keys = Files.writeString(
+                folder.resolve("keys.txt"), "one:" + Hashes.sha256("one") + "\ntwo:" + Hashes.sha256("two") + "\n");
         Path page = Files.writeString(folder.resolve("page.html"), "sorry");
         Path office = Files.writeString(folder.resolve("office.txt"), "127.0.0.1\n");
         Path bad = Files.writeString(folder.resolve("bad.txt"), "");

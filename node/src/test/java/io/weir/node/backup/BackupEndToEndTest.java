@@ -225,14 +225,11 @@ class BackupEndToEndTest {
         long before = revision(cluster);
 
         assertThat(weir(cluster, 2, "restore saved"))
-                .contains(
-                        "leave the admin token deploy revoked", "set back 1 quota count, by 1 request", "add --yes")
+                .contains("leave the admin token deploy revoked", "set back 1 quota count, by 1 request", "add --yes")
                 .doesNotContain("valid again");
         assertThat(weir(cluster, 2, "restore saved --yes --no-new-access"))
-                .contains(
-                        "the consumer acme with an API key",
-                        
-                        "nothing was changed");
+                .contains("the consumer acme with an API key", "nothing was changed");
+
         assertThat(status("/private", acme)).isEqualTo(401);
         String state =
                 cluster.post(0, "/v1/backup", "", cluster.token()).body().replaceAll("\\{\"(usage|rows).*\n", "");

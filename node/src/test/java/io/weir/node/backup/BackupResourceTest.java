@@ -1,9 +1,9 @@
 package io.weir.node.backup;
 
-import io.weir.node.admin.AcceptedNames;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.cli.BackupFile;
+import io.weir.node.admin.AcceptedNames;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.testkit.Secret;
@@ -69,8 +69,11 @@ class BackupResourceTest {
         assertThat(admin.post("/v1/restore", stored).statusCode()).isEqualTo(200);
 
         BackupService.Backup backup = node.get(FakeBackups.class).restored.get(0);
-        RestorePlan plan =
-                new RestorePlan(Map.of(), backup.sets(), backup.secret(), new RestorePlan.Target(Secret.of(2), "me", AcceptedNames.NONE));
+        RestorePlan plan = new RestorePlan(
+                Map.of(),
+                backup.sets(),
+                backup.secret(),
+                new RestorePlan.Target(Secret.of(2), "me", AcceptedNames.NONE));
         byte[] restored = Base64.getDecoder().decode(plan.beforeRevision.get(0).text());
         assertThat(Secret.of(2).open("kind", "name", restored)).asString().isEqualTo("a key");
 

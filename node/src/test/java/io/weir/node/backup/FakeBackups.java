@@ -54,8 +54,8 @@ public final class FakeBackups implements BackupService {
     public CompletionStage<RestoreReport> restore(
             Backup backup, AdminCaller caller, AcceptedNames accepted, boolean dryRun, Optional<String> approved) {
         restored.add(backup);
-        return CompletableFuture.completedFuture(
-                new RestoreReport(1, dryRun, List.of(), List.of(), "", List.of(), List.of(), List.of(), List.of(), List.of()));
+        return CompletableFuture.completedFuture(new RestoreReport(
+                1, dryRun, List.of(), List.of(), "", List.of(), List.of(), List.of(), List.of(), List.of()));
     }
 
     @Override

@@ -1,12 +1,12 @@
 package io.weir.node.backup;
 
-import io.weir.node.consumers.StoredConsumers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
+import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
@@ -46,7 +46,8 @@ class PolicyBackupTest {
         try (InProcessCluster cluster = InProcessCluster.of(1, folder)) {
             ClusterLog log = ClusterLog.get(cluster.system(0));
             TableBackup backup = new TableBackup(log, () -> GatewayConfig.EMPTY, Runnable::run);
-            ClusterState state = new ClusterPolicyStates(cluster.system(0), FakePorts.NO_LIMITS, InstantSource.system(), folder)
+            ClusterState state = new ClusterPolicyStates(
+                            cluster.system(0), FakePorts.NO_LIMITS, InstantSource.system(), folder)
                     .of(new Named("p"));
             long room = (SAVED + 2L) * (VALUE_BYTES + ClusterRecords.OVERHEAD_BYTES);
             ClusterRecords records =
@@ -94,11 +95,13 @@ class PolicyBackupTest {
             ClusterState.Reservation running =
                     result(state.reserve("sum", 1, 10, end)).orElseThrow();
             result(log.writeRows(put(spend, Row.counts(2, 3)), ClusterLog.TIMEOUT));
-            pages.forEach(page -> result(backup.restore(page, () -> StoredConsumers.NONE.withdrawnRows(name -> false), true)));
+            pages.forEach(page ->
+                    result(backup.restore(page, () -> StoredConsumers.NONE.withdrawnRows(name -> false), true)));
             assertThat(result(records.get("o", "saved-1"))).isEmpty();
 
             for (int repeated = 0; repeated < 2; repeated++) {
-                pages.forEach(page -> result(backup.restore(page, () -> StoredConsumers.NONE.withdrawnRows(name -> false), false)));
+                pages.forEach(page ->
+                        result(backup.restore(page, () -> StoredConsumers.NONE.withdrawnRows(name -> false), false)));
             }
 
             assertThat(result(records.get("o", "later"))).isPresent();

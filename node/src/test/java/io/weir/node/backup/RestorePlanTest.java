@@ -1,16 +1,16 @@
 package io.weir.node.backup;
 
-import java.util.Set;
-import io.weir.node.tokens.ClusterTokens;
-import io.weir.node.admin.AcceptedNames;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.admin.AcceptedNames;
 import io.weir.node.log.Change;
 import io.weir.node.secrets.ClusterVault;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.testkit.Secret;
+import io.weir.node.tokens.ClusterTokens;
 import java.util.Base64;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,7 +19,10 @@ class RestorePlanTest {
 
     private static RestorePlan plan(String set, Map<String, String> live, Map<String, String> saved) {
         return new RestorePlan(
-                Map.of(set, live), Map.of(set, saved), Sealer.UNAVAILABLE, new RestorePlan.Target(Secret.of(1), "me", AcceptedNames.NONE));
+                Map.of(set, live),
+                Map.of(set, saved),
+                Sealer.UNAVAILABLE,
+                new RestorePlan.Target(Secret.of(1), "me", AcceptedNames.NONE));
     }
 
     @Test
@@ -93,7 +96,11 @@ class RestorePlanTest {
                 "kind/current", sealed(2, "current"),
                 "kind/former", sealed(3, "former"),
                 "kind/foreign", sealed(4, "foreign"));
-        return new RestorePlan(Map.of(), Map.of("vault", saved), Secret.of(2, 3), new RestorePlan.Target(target, "me", AcceptedNames.NONE));
+        return new RestorePlan(
+                Map.of(),
+                Map.of("vault", saved),
+                Secret.of(2, 3),
+                new RestorePlan.Target(target, "me", AcceptedNames.NONE));
     }
 
     @ParameterizedTest
@@ -128,7 +135,9 @@ class RestorePlanTest {
     @Test
     void aRevokedTokenReturnsOnlyByItsName() {
         RestorePlan plan = new RestorePlan(
-                Map.of("admin-tokens", Map.of("1", ClusterTokens.REVOKED, "2", ClusterTokens.REVOKED, "3", ClusterTokens.REVOKED)),
+                Map.of(
+                        "admin-tokens",
+                        Map.of("1", ClusterTokens.REVOKED, "2", ClusterTokens.REVOKED, "3", ClusterTokens.REVOKED)),
                 Map.of("admin-tokens", Map.of("1", token("leaked"), "2", token("wanted"))),
                 Sealer.UNAVAILABLE,
                 new RestorePlan.Target(Secret.of(1), "me", new AcceptedNames(Set.of("wanted"))));

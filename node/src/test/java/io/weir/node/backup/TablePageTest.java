@@ -1,9 +1,9 @@
 package io.weir.node.backup;
 
-import io.weir.node.consumers.WithdrawnRows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.consumers.StoredConsumers;
+import io.weir.node.consumers.WithdrawnRows;
 import io.weir.node.log.Row;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -19,8 +19,12 @@ class TablePageTest {
         TablePage saved = TablePage.of(StoredConsumers.TABLE, Row.NONE, team("owner and member"));
 
         WithdrawnRows accepted = new WithdrawnRows(key -> new byte[1], name -> true);
- assertThat(saved.compare(team("owner"), accepted).effects().regaining()).containsExactly("portal-1 (its team)");
- assertThat(saved.compare(team("owner and member"), accepted).effects().regaining()).isEmpty();
- assertThat(saved.compare(team("owner"), new WithdrawnRows(key -> new byte[1], name -> false)).puts()).as("a removed member stays out").isEmpty();
+        assertThat(saved.compare(team("owner"), accepted).effects().regaining()).containsExactly("portal-1 (its team)");
+        assertThat(saved.compare(team("owner and member"), accepted).effects().regaining())
+                .isEmpty();
+        assertThat(saved.compare(team("owner"), new WithdrawnRows(key -> new byte[1], name -> false))
+                        .puts())
+                .as("a removed member stays out")
+                .isEmpty();
     }
 }

@@ -243,7 +243,8 @@ class RightCallerEndToEndTest {
             """);
 
         assertThat(Stream.of("2001:db8:0:1::a", "2001:db8:0:1::b", "2001:db8:0:2::a")
-                        .map(address -> gateway.get("/limited", CallerGateway.sentBy(address)).status()))
+                        .map(address -> gateway.get("/limited", CallerGateway.sentBy(address))
+                                .status()))
                 .containsExactly(200, 429, 200);
     }
 

@@ -373,10 +373,14 @@ class ProcessKubernetesTest {
             route("outer");
             policy("office", "HTTPRoute", "outer", office);
             awaitOnAll("/outer", answer -> answer.status() == 403);
-            Await.until(() -> "its status", () -> api.get(POLICIES + "office").path("status").toString().contains("outer"));
+            Await.until(
+                    () -> "its status",
+                    () -> api.get(POLICIES + "office").path("status").toString().contains("outer"));
 
             policy("office", "HTTPRoute", "typo", office);
-            Await.until(() -> "its status", () -> api.get(POLICIES + "office").path("status").toString().contains("FormerTarget"));
+            Await.until(
+                    () -> "its status",
+                    () -> api.get(POLICIES + "office").path("status").toString().contains("FormerTarget"));
             assertThat(get(EDGE, "/outer", "").status()).isEqualTo(403);
 
             policy("office", "HTTPRoute", "outer, sectionName: typo", office);

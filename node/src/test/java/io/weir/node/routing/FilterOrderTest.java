@@ -136,7 +136,8 @@ class FilterOrderTest {
                                 + " UpgradeBodyFilter AccelRedirectFilter FaultFilter IdempotencyFilter ModelsFilter ModelListFilter BudgetFilter QuestionFilter ToolListFilter StickyFilter");
         assertThat(filters(document, "GET /other"))
                 .as("beside it")
-                .isEqualTo("StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter UnmarkingFilter StickyFilter");
+                .isEqualTo(
+                        "StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter UnmarkingFilter StickyFilter");
     }
 
     @Test

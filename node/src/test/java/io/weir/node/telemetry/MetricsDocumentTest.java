@@ -102,7 +102,8 @@ class MetricsDocumentTest {
             NodeScope.of(system).timers().registerMetrics(metrics);
             RegionFigures.registerMetrics(system, "eu", metrics);
             ClusterLimits.start(system).registerMetrics(metrics);
-            new ClusterPolicyStates(system, FakePorts.NO_LIMITS, InstantSource.system(), folder).registerMetrics(metrics);
+            new ClusterPolicyStates(system, FakePorts.NO_LIMITS, InstantSource.system(), folder)
+                    .registerMetrics(metrics);
             new ClusterConcurrency(system).registerMetrics(metrics);
             ClusterSessions.start(system, ClusterCalls.start(system), snapshots, folder)
                     .registerMetrics(metrics);

@@ -17,7 +17,8 @@ class ChangedRoutesTest {
                 "path-rewrite: { prefix: /, replacement: /base } | keeps its final slash"
             })
     void onlyTheRoutesThatChangeAreNamed(String fields, String change) {
-        List<String> lines = ChangedRoutes.of(ConfigReader.read("""
+        List<String> lines = ChangedRoutes.of(
+                ConfigReader.read("""
                         weir: 1
                         upstreams: [{ name: a, endpoints: ["10.0.0.1:80"] }, { name: b, endpoints: ["10.0.0.2:80"] }]
                         policies:
@@ -26,9 +27,10 @@ class ChangedRoutesTest {
                         routes:
                           - { name: same, match: { hosts: [a.example.com] }, to: a }
                           - { name: changed, match: { hosts: [b.example.com] }, to: b, %s }
-                        """.formatted(fields), "weir.yaml")
-                .orThrow());
+                        """.formatted(fields), "weir.yaml").orThrow());
 
-        assertThat(lines).allMatch(line -> line.startsWith("route \"changed\": ")).anyMatch(line -> line.contains(change));
+        assertThat(lines)
+                .allMatch(line -> line.startsWith("route \"changed\": "))
+                .anyMatch(line -> line.contains(change));
     }
 }

@@ -1,9 +1,9 @@
 package io.weir.node.upgrade;
 
-import io.weir.node.isolation.IsolationModule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.cluster.DurableDataAge;
+import io.weir.node.isolation.IsolationModule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

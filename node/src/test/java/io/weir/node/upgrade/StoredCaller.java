@@ -60,8 +60,7 @@ enum StoredCaller {
 
     /** The body of its only top-up. */
     String topUp() {
-        return "{\"key\":\"%s\",\"amount\":\"%d\",\"id\":\"paid-by-%s\"}"
-                .formatted(word(), 10 * requests, word());
+        return "{\"key\":\"%s\",\"amount\":\"%d\",\"id\":\"paid-by-%s\"}".formatted(word(), 10 * requests, word());
     }
 
     /** The path for its top-ups. */

@@ -231,7 +231,10 @@ public final class StoredData implements AutoCloseable {
 
     WireMessage completeWith(String path, String header) {
         return send(
-                0, "POST " + path + "/chat/completions", header, "{\"model\":\"m\",\"max_tokens\":100,\"messages\":[]}");
+                0,
+                "POST " + path + "/chat/completions",
+                header,
+                "{\"model\":\"m\",\"max_tokens\":100,\"messages\":[]}");
     }
 
     WireMessage pay(String key, String idempotencyKey, String body) {
@@ -265,7 +268,8 @@ public final class StoredData implements AutoCloseable {
             throws GeneralSecurityException {
         Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
         String claims = "{\"iss\":\"%s\",\"sub\":\"%s\",\"email\":\"%<s@example.com\",\"jti\":\"%s\",\"exp\":%d}"
-                .formatted(issuer, subject, id, WRITTEN.plus(Duration.ofDays(365)).getEpochSecond());
+                .formatted(
+                        issuer, subject, id, WRITTEN.plus(Duration.ofDays(365)).getEpochSecond());
         String signed =
                 base64.encodeToString(bytes("{\"alg\":\"HS256\"}")) + "." + base64.encodeToString(bytes(claims));
         Mac mac = Mac.getInstance("HmacSHA256");

@@ -608,13 +608,16 @@ class StoredDataTest {
                         "PAUL: wallet 1.25 53.75, bill [10 2.50]",
                         "QUINN: wallet 1.50 63.50, bill [12 3.00]");
         assertThat(spent(data, 0, "subjects", "sam")).isEqualTo(2);
-        assertThat(bill(data, accountOf(data, "rita"))).as("a login of the portal").containsExactly("7 1.75");
+        assertThat(bill(data, accountOf(data, "rita")))
+                .as("a login of the portal")
+                .containsExactly("7 1.75");
 
         List<String> calls = new ArrayList<>();
         for (StoredCaller caller : StoredCaller.values()) {
             data.admin(0, "POST", caller.topUps(), caller.topUp()); // a repetition
             for (String header : caller.credentials()) {
-                String limit = data.requestWith("/calls", header).field("RateLimit").orElseThrow();
+                String limit =
+                        data.requestWith("/calls", header).field("RateLimit").orElseThrow();
                 calls.add(caller + " " + limit.replaceFirst(".*;r=(\\d+).*", "$1"));
                 for (String budget : caller.budgets()) {
                     assertThat(data.completeWith("/" + budget, header).status()).isEqualTo(200);
@@ -673,8 +676,7 @@ class StoredDataTest {
     /** The policy has banned each caller with its first credential, and an admin the name {@code tess}. */
     private static void assertBansOfCallers(StoredData data) throws GeneralSecurityException {
         assertThat(rows(data.get(0, "/v1/bans?policy=misuse").path("bans"), "client"))
-                .containsExactlyInAnyOrder(
-                        "sam", "kim", "ines", "olga", "paul", "quinn", "tess");
+                .containsExactlyInAnyOrder("sam", "kim", "ines", "olga", "paul", "quinn", "tess");
         List<String> banned = new ArrayList<>(List.of(bearer(ISSUER, "tess"), bearer(OTHER_ISSUER, "tess")));
         for (StoredCaller caller : StoredCaller.values()) {
             banned.addAll(caller.credentials());
@@ -682,8 +684,9 @@ class StoredDataTest {
         String spared = bearer(OTHER_ISSUER, "kim");
         banned.remove(spared);
         assertThat(banned)
-                .allSatisfy(header ->
-                        assertThat(data.requestWith("/misuse", header).problem()).isEqualTo("banned"));
+                .allSatisfy(
+                        header -> assertThat(data.requestWith("/misuse", header).problem())
+                                .isEqualTo("banned"));
         assertThat(data.requestWith("/misuse", spared).status())
                 .as("the same subject of another issuer")
                 .isEqualTo(404);

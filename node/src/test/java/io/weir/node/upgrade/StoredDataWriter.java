@@ -237,8 +237,9 @@ class StoredDataWriter {
             cluster.configure("weir: 1\nlisteners: [{ name: public, address: '127.0.0.1:1' }]\n");
             writeFolder(data, "first");
 
-            String invitation = "{\"nodes\":2,\"expires\":\"2026-06-11T00:00:00Z\",\"address\":\"127.0.0.1\",\"port\":%d}"
-                    .formatted(cluster.clusterPort(0));
+            String invitation =
+                    "{\"nodes\":2,\"expires\":\"2026-06-11T00:00:00Z\",\"address\":\"127.0.0.1\",\"port\":%d}"
+                            .formatted(cluster.clusterPort(0));
             String token = data.admin(0, "POST", "/v1/invitations", invitation)
                     .path("token")
                     .asText();

@@ -1,13 +1,13 @@
 package io.weir.policy.api;
 
 import io.weir.config.model.SecretRef;
-import java.util.Optional;
 import io.weir.config.parse.NamedFiles;
 import io.weir.protocol.bundle.Bundle;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -71,19 +71,19 @@ public record ConfigFiles(
     }
 
     /** For {@code weir check}. Empty unless it is a file that this machine can read, because only the nodes may have it. */
- public Optional<byte[]> ifPresent(SecretRef source, int maxBytes) {
- if (source.kind() != SecretRef.Kind.FILE && source.kind() != SecretRef.Kind.BUNDLE) {
- return Optional.empty();
- }
- String reference = source.kind() == SecretRef.Kind.FILE ? SCHEME + source.name() : source.name();
- try {
- return Files.isRegularFile(path(reference)) ? Optional.of(read(reference, maxBytes)) : Optional.empty();
- } catch (StagingException unreadable) {
- return Optional.empty();
- }
- }
+    public Optional<byte[]> ifPresent(SecretRef source, int maxBytes) {
+        if (source.kind() != SecretRef.Kind.FILE && source.kind() != SecretRef.Kind.BUNDLE) {
+            return Optional.empty();
+        }
+        String reference = source.kind() == SecretRef.Kind.FILE ? SCHEME + source.name() : source.name();
+        try {
+            return Files.isRegularFile(path(reference)) ? Optional.of(read(reference, maxBytes)) : Optional.empty();
+        } catch (StagingException unreadable) {
+            return Optional.empty();
+        }
+    }
 
- /** Resolves a reference to a path. */
+    /** Resolves a reference to a path. */
     public Path path(String reference) {
         if (Bundle.isResolved(reference)) {
             return bundled.apply(reference);

@@ -39,7 +39,8 @@ public record ConfigReport(
         @Nullable List<String> unknownNames,
         @Nullable List<String> hiddenValues,
         @Nullable List<AccessReport.Gain> newAccess,
-        @Nullable List<String> lostCounts, @Nullable List<Consent> toAccept) {
+        @Nullable List<String> lostCounts,
+        @Nullable List<Consent> toAccept) {
     public ConfigReport {
         missing = List.copyOf(missing);
         warnings = List.copyOf(warnings);
@@ -50,7 +51,8 @@ public record ConfigReport(
     public static ConfigReport unchanged(long revision, String hash, boolean dryRun) {
         List<String> none = List.of();
         return new ConfigReport(
-                revision, hash, dryRun, none, none, none, List.of(), "", null, List.of(), null, null, null, null, null, null);
+                revision, hash, dryRun, none, none, none, List.of(), "", null, List.of(), null, null, null, null, null,
+                null);
     }
 
     /**
@@ -61,9 +63,9 @@ public record ConfigReport(
     public record RemovedKey(String consumer, String key, String sha256) {}
 
     /** @param name the value of the parameter accept */
- public record Consent(String name, String effect) {}
+    public record Consent(String name, String effect) {}
 
- /** @param change "added", "changed" or "removed" */
+    /** @param change "added", "changed" or "removed" */
     public record ObjectChange(String section, String name, String change) {}
 
     /**

@@ -25,15 +25,16 @@ public record RestoreReport(
         List<String> warnings,
         List<String> missing,
         List<AccessReport.Gain> newAccess,
-        List<String> lostCounts, List<ConfigReport.Consent> toAccept) {
+        List<String> lostCounts,
+        List<ConfigReport.Consent> toAccept) {
 
     /**
      * {@code POST /v1/restore/rows}: what happens to stored consumers and to the counts of quotas.
      *
      * @param consumersRegaining get a credential or attributes back, or are enabled again
      * @param regaining the first of their names
- * @param consumersWithheld do not get back the access that was withdrawn since the backup
- * @param withheld the first of their names
+     * @param consumersWithheld do not get back the access that was withdrawn since the backup
+     * @param withheld the first of their names
      */
     @Schema(name = "RestoredRows")
     public record Rows(
@@ -44,7 +45,9 @@ public record RestoreReport(
             long requestsLowered,
             long countsRaised,
             long consumersRegaining,
-            List<String> regaining, long consumersWithheld, List<String> withheld) {
+            List<String> regaining,
+            long consumersWithheld,
+            List<String> withheld) {
         public static final int MAX_NAMES = 100;
         public static final Rows NONE = new Rows(0, 0, 0, 0, 0, 0, 0, List.of(), 0, List.of());
 
@@ -57,12 +60,18 @@ public record RestoreReport(
                     requestsLowered + other.requestsLowered,
                     countsRaised + other.countsRaised,
                     consumersRegaining + other.consumersRegaining,
-                    first(regaining, other.regaining), consumersWithheld + other.consumersWithheld, first(withheld, other.withheld));
- }
+                    first(regaining, other.regaining),
+                    consumersWithheld + other.consumersWithheld,
+                    first(withheld, other.withheld));
+        }
 
- private static List<String> first(List<String> names, List<String> more) {
- return names.size() == MAX_NAMES || more.isEmpty() ? names : Stream.concat(names.stream(), more.stream()).limit(MAX_NAMES).toList();
- }
+        private static List<String> first(List<String> names, List<String> more) {
+            return names.size() == MAX_NAMES || more.isEmpty()
+                    ? names
+                    : Stream.concat(names.stream(), more.stream())
+                            .limit(MAX_NAMES)
+                            .toList();
+        }
     }
 
     /**

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The time that most core nodes have passed. What has expired is deleted by this time, so one clock that steps deletes nothing. Thread-safe. */
 final class MajorityClock implements Extension {
-    private static final NodeCalls.Topic<Boolean, Long> MILLIS = new NodeCalls.Topic<>("clock", Boolean.class, Long.class);
+    private static final NodeCalls.Topic<Boolean, Long> MILLIS =
+            new NodeCalls.Topic<>("clock", Boolean.class, Long.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final ExtensionId<MajorityClock> ID = new ExtensionId<>() {
         @Override
@@ -34,7 +35,8 @@ final class MajorityClock implements Extension {
     }
 
     void serve(NodeCalls others) {
-        others.serve(MILLIS, any -> CompletableFuture.completedFuture(others.clock().millis()));
+        others.serve(
+                MILLIS, any -> CompletableFuture.completedFuture(others.clock().millis()));
         calls = others;
     }
 
@@ -48,11 +50,15 @@ final class MajorityClock implements Extension {
         List<String> cores = others.cores();
         return others.gather(cores, core -> others.call(core, MILLIS, true, TIMEOUT))
                 .thenApply(replies -> own.minusMillis(Math.max(
-                        0, asked - passed(replies.byNode().values(), cores.size()).orElseThrow())));
+                        0,
+                        asked - passed(replies.byNode().values(), cores.size()).orElseThrow())));
     }
 
     /** The latest time that more than half of {@code cores} have passed. */
     static Optional<Long> passed(Collection<Long> readings, int cores) {
-        return readings.stream().sorted(Comparator.reverseOrder()).skip(cores / 2).findFirst();
+        return readings.stream()
+                .sorted(Comparator.reverseOrder())
+                .skip(cores / 2)
+                .findFirst();
     }
 }

@@ -35,7 +35,7 @@ public final class PauseDetector {
     private final StalenessGuard operators;
     private final boolean rejectsWhenIsolated;
     private final IsolationLimit limit;
- private final Resync cluster;
+    private final Resync cluster;
     private boolean begun;
     private long lastNanos;
     private long lastMillis;
@@ -85,7 +85,9 @@ public final class PauseDetector {
             StalenessGuard configuration,
             StalenessGuard credentials,
             StalenessGuard operators,
-            boolean refusesAlone, IsolationLimit limit, Resync cluster,
+            boolean refusesAlone,
+            IsolationLimit limit,
+            Resync cluster,
             NodeClock clock) {
         this.clock = clock;
         this.configuration = configuration;
@@ -93,7 +95,7 @@ public final class PauseDetector {
         this.operators = operators;
         this.rejectsWhenIsolated = refusesAlone;
         this.limit = limit;
- this.cluster = cluster;
+        this.cluster = cluster;
     }
 
     /**
@@ -114,7 +116,7 @@ public final class PauseDetector {
             cluster.wasAway(Duration.ofNanos(passed + Math.max(0, slept)));
         }
         Duration sinceTick = Duration.ofNanos(begun ? passed + (slept > AWAY_NANOS ? slept : 0) : 0);
- wokeNanos = begun ? wokeNanos : nowNanos;
+        wokeNanos = begun ? wokeNanos : nowNanos;
         wasCutOff |= !begun && rejectsWhenIsolated && !cluster.areEntriesSynced(); // a region can start alone
         begun = true;
         lastNanos = nowNanos;
@@ -143,18 +145,20 @@ public final class PauseDetector {
         apply(operators, entriesSynced || presumed, nowNanos);
         wasCutOff = (alone || isolated && connects) && rejectsWhenIsolated || wasCutOff && !cluster.areEntriesSynced();
         boolean wasEnforced = limit.isEnforced();
- limit.pass(sinceTick, !isolated && cluster.areEntriesSynced(), !entriesSynced);
- if (limit.isEnforced() && !wasEnforced) {
- LOG.warn("this node has had no revocations for {} s, so it rejects credentials", limit.cutOff().toSeconds());
- }
- if (alone && rejectsWhenIsolated) {
- credentials.timeOut(nowNanos); // requests would wait too long
- } else if (limit.isEnforced()) {
- credentials.expire(nowNanos);
- credentials.timeOut(nowNanos);
- } else {
- apply(credentials, (entriesSynced || presumed) && !wasCutOff && !limit.hasPassed(), nowNanos);
- }
+        limit.pass(sinceTick, !isolated && cluster.areEntriesSynced(), !entriesSynced);
+        if (limit.isEnforced() && !wasEnforced) {
+            LOG.warn(
+                    "this node has had no revocations for {} s, so it rejects credentials",
+                    limit.cutOff().toSeconds());
+        }
+        if (alone && rejectsWhenIsolated) {
+            credentials.timeOut(nowNanos); // requests would wait too long
+        } else if (limit.isEnforced()) {
+            credentials.expire(nowNanos);
+            credentials.timeOut(nowNanos);
+        } else {
+            apply(credentials, (entriesSynced || presumed) && !wasCutOff && !limit.hasPassed(), nowNanos);
+        }
     }
 
     private void holdFrom(long nowNanos) {

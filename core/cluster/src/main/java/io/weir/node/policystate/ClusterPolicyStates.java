@@ -1,6 +1,5 @@
 package io.weir.node.policystate;
 
-import java.nio.file.Path;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.node.cluster.ClusterLog;
@@ -15,6 +14,7 @@ import io.weir.policy.api.ClusterState;
 import io.weir.protocol.hash.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

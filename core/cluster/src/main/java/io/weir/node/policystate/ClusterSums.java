@@ -1,6 +1,5 @@
 package io.weir.node.policystate;
 
-import java.nio.file.Path;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
@@ -15,6 +14,7 @@ import io.weir.node.policystate.decide.SumLedger;
 import io.weir.node.policystate.decide.SumTerms;
 import io.weir.policy.api.ClusterState;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

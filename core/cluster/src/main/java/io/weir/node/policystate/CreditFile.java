@@ -2,9 +2,8 @@ package io.weir.node.policystate;
 
 import io.weir.node.policystate.decide.SumCounter;
 import io.weir.node.policystate.decide.SumKey;
-import io.weir.protocol.hash.Sha256;
 import io.weir.node.support.PrivateFiles;
-import java.util.Objects;
+import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -26,6 +25,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,7 +74,8 @@ final class CreditFile {
             byte[] identity = identity();
             ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.nativeOrder());
             Files.delete(file);
-            boolean current = bytes.limit() >= SLOT && Arrays.equals(identity, Arrays.copyOf(bytes.array(), identity.length));
+            boolean current =
+                    bytes.limit() >= SLOT && Arrays.equals(identity, Arrays.copyOf(bytes.array(), identity.length));
             for (int at = SLOT; current && at + SLOT <= bytes.limit(); at += SLOT) {
                 long credit = bytes.getLong(at + CREDIT);
                 long unreported = bytes.getLong(at + UNREPORTED);
@@ -118,16 +119,21 @@ final class CreditFile {
                 new Mapped(slot.chunk, slot.offset + UNREPORTED, owner));
         pair.credit().getAndSet(0);
         pair.unreported().getAndSet(0);
-        slot.chunk.putLong(slot.offset, key.high()).putLong(slot.offset + 8, key.low()).putLong(slot.offset + 16, key.endMillis());
+        slot.chunk
+                .putLong(slot.offset, key.high())
+                .putLong(slot.offset + 8, key.low())
+                .putLong(slot.offset + 16, key.endMillis());
         return pair;
     }
 
     /** All blocks are written now, because a full disk would fail a later store. */
     private void grow() {
-        Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        Set<StandardOpenOption> options =
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try (FileChannel channel = FileChannel.open(file, options, PrivateFiles.attributes(file))) {
             PrivateFiles.write(channel.position(length), ByteBuffer.allocate(CHUNK));
-            ByteBuffer chunk = channel.map(FileChannel.MapMode.READ_WRITE, length, CHUNK).order(ByteOrder.nativeOrder());
+            ByteBuffer chunk =
+                    channel.map(FileChannel.MapMode.READ_WRITE, length, CHUNK).order(ByteOrder.nativeOrder());
             if (length == 0) {
                 chunk.put(0, identity());
             }

@@ -134,7 +134,8 @@ class MembershipTest {
         assertThat(only.view().up()).isTrue();
         assertThat(Cluster.get(MemberSystem.of(only.system())).selfMember().getRoles())
                 .as("what nodes of earlier releases check")
-                .contains("quiet", "serves-edges", "refreshes", "log", "release:0.5.0", "release:0.6.0", "release:0.7.0");
+                .contains(
+                        "quiet", "serves-edges", "refreshes", "log", "release:0.5.0", "release:0.6.0", "release:0.7.0");
         assertThat(only.view().members()).singleElement().satisfies(member -> {
             assertThat(member.name()).isEqualTo("only");
             assertThat(member.address()).isEqualTo("127.0.0.1:" + port(only));

@@ -1,8 +1,8 @@
 package io.weir.node.membership;
 
-import io.weir.node.state.IsolationLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.state.IsolationLimit;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.support.NodeClock;
 import java.time.Duration;
@@ -17,7 +17,7 @@ final class PauseDetectorTest {
     private final StalenessGuard credentials = new StalenessGuard();
     private final StalenessGuard operators = new StalenessGuard();
     private final IsolationLimit limit = new IsolationLimit();
- private final List<String> goneOn = new ArrayList<>();
+    private final List<String> goneOn = new ArrayList<>();
     private long nowMillis = 5_000;
     private int absences;
     private boolean configurationKnown;
@@ -33,7 +33,9 @@ final class PauseDetectorTest {
                 configuration,
                 credentials,
                 operators,
-                refusesAlone, limit, new PauseDetector.Resync() {
+                refusesAlone,
+                limit,
+                new PauseDetector.Resync() {
                     @Override
                     public void wasAway(Duration length) {
                         lastAbsence = length;

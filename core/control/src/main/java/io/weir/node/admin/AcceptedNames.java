@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
-import io.weir.protocol.admin.ConfigReport;
 import io.weir.config.change.Consent;
+import io.weir.protocol.admin.ConfigReport;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -24,9 +24,12 @@ public record AcceptedNames(Set<String> names) {
     }
 
     /** Those that it lacks. */
- public List<ConfigReport.Consent> missing(List<Consent> needed) {
- return needed.stream().filter(one -> !has(one.name())).map(one -> new ConfigReport.Consent(one.name(), one.effect())).toList();
- }
+    public List<ConfigReport.Consent> missing(List<Consent> needed) {
+        return needed.stream()
+                .filter(one -> !has(one.name()))
+                .map(one -> new ConfigReport.Consent(one.name(), one.effect()))
+                .toList();
+    }
 
     /** @throws AdminException 409 if it lacks one */
     public void require(List<Consent> needed) {
@@ -40,10 +43,18 @@ public record AcceptedNames(Set<String> names) {
                 "not-accepted",
                 "The change has an effect that it does not name",
                 "Nothing was changed, because "
-                        + shown.stream().map(ConfigReport.Consent::effect).distinct().collect(Collectors.joining(", and "))
-                        + (open.size() > shown.size() ? ", and a dry run lists " + (open.size() - shown.size()) + " more" : "")
+                        + shown.stream()
+                                .map(ConfigReport.Consent::effect)
+                                .distinct()
+                                .collect(Collectors.joining(", and "))
+                        + (open.size() > shown.size()
+                                ? ", and a dry run lists " + (open.size() - shown.size()) + " more"
+                                : "")
                         + ". If that is meant, add "
-                        + shown.stream().map(one -> "--accept " + one.name()).distinct().collect(Collectors.joining(" "))
+                        + shown.stream()
+                                .map(one -> "--accept " + one.name())
+                                .distinct()
+                                .collect(Collectors.joining(" "))
                         + ", or the query parameter accept.");
     }
 }

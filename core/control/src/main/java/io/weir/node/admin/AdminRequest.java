@@ -51,11 +51,14 @@ public record AdminRequest(
     }
 
     /** The values of a parameter that may be repeated. */
- public List<String> queries(String name) {
- return parameters().stream().filter(parameter -> parameter.first().equals(name)).map(Pair::second).toList();
- }
+    public List<String> queries(String name) {
+        return parameters().stream()
+                .filter(parameter -> parameter.first().equals(name))
+                .map(Pair::second)
+                .toList();
+    }
 
- public String requiredQuery(String name, String expected) {
+    public String requiredQuery(String name, String expected) {
         return query(name)
                 .filter(value -> !value.isEmpty())
                 .orElseThrow(() -> AdminException.badRequest(name, "The query parameter is missing.", expected));

@@ -104,11 +104,13 @@ final class AdminRequestHandler {
     }
 
     /** The cluster revokes neither client certificates nor the token of a node's file. */
- private boolean mayBeRevoked(HttpRequest request, AdminCaller caller) {
- return ports.isolation().isEnforced() && request.getHeader("Authorization").isPresent() && !caller.name().equals(AdminTokens.NODE_HOLDER);
- }
+    private boolean mayBeRevoked(HttpRequest request, AdminCaller caller) {
+        return ports.isolation().isEnforced()
+                && request.getHeader("Authorization").isPresent()
+                && !caller.name().equals(AdminTokens.NODE_HOLDER);
+    }
 
- /** After an absence the node might accept a revoked token, so it synchronizes first. */
+    /** After an absence the node might accept a revoked token, so it synchronizes first. */
     private CompletionStage<Done> currentTokens() {
         StalenessGuard freshness = ports.tokenFreshness();
         long now = System.nanoTime();
@@ -129,10 +131,11 @@ final class AdminRequestHandler {
     private CompletionStage<HttpResponse> dispatch(
             HttpRequest request, AdminRoutes.Found found, AdminCaller caller, AuditEventBuilder attempt) {
         attempt.by(caller);
- if (mayBeRevoked(request, caller)) {
- throw new AdminException(ProblemReport.of(StalenessGuard.OUT_OF_DATE.withDetail("It has had no revocations for too long, so it accepts only the token of its own file.")));
- }
- Resource resource = found.resource();
+        if (mayBeRevoked(request, caller)) {
+            throw new AdminException(ProblemReport.of(StalenessGuard.OUT_OF_DATE.withDetail(
+                    "It has had no revocations for too long, so it accepts only the token of its own file.")));
+        }
+        Resource resource = found.resource();
         if (resource == null) {
             throw found.methods().isEmpty() ? noSuchPath(request) : noSuchMethod(found);
         }
@@ -153,7 +156,11 @@ final class AdminRequestHandler {
         return resource.handler()
                 .handle(call)
                 .thenApply(response -> AdminStreams.whileAllowed(
-                        response, () -> currentTokens().thenCompose(current -> mayBeRevoked(request, caller) ? CompletableFuture.completedFuture(false) : callers.isStillValid(request))));
+                        response,
+                        () -> currentTokens()
+                                .thenCompose(current -> mayBeRevoked(request, caller)
+                                        ? CompletableFuture.completedFuture(false)
+                                        : callers.isStillValid(request))));
     }
 
     private CompletionStage<HttpResponse> audit(AuditEventBuilder attempt, HttpResponse response) {

@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
-import io.weir.node.state.IsolationLimit;
 import io.weir.node.cluster.ClusterView;
+import io.weir.node.state.IsolationLimit;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.StalenessGuard;
 import io.weir.protocol.admin.NodeReport;
@@ -24,7 +24,8 @@ public record AdminServices(
         AdminIssuer issuer,
         AuditLog audit,
         Limiters limiters,
-        StalenessGuard tokenFreshness, IsolationLimit isolation,
+        StalenessGuard tokenFreshness,
+        IsolationLimit isolation,
         BooleanSupplier caughtUp,
         Metrics metrics,
         AdminExtension resources) {

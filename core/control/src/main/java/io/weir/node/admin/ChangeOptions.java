@@ -24,7 +24,9 @@ import java.util.regex.Pattern;
 public record ChangeOptions(
         AdminCaller caller,
         boolean dryRun,
-        boolean noNewAccess, AcceptedNames accepted, Optional<Duration> confirm,
+        boolean noNewAccess,
+        AcceptedNames accepted,
+        Optional<Duration> confirm,
         String message,
         OptionalLong revision,
         String ifMatch,
@@ -55,7 +57,8 @@ public record ChangeOptions(
         return new ChangeOptions(
                 call.caller(),
                 call.flag("dry-run"),
-                call.flag("no-new-access"), AcceptedNames.of(call),
+                call.flag("no-new-access"),
+                AcceptedNames.of(call),
                 call.query("confirm").map(ChangeOptions::readConfirm),
                 call.header("X-Weir-Message").map(ChangeOptions::readMessage).orElse(defaultMessage),
                 revision,
@@ -107,10 +110,11 @@ public record ChangeOptions(
     }
 
     public ChangeOptions acceptingAll() {
- return new ChangeOptions(caller, dryRun, noNewAccess, AcceptedNames.ALL, confirm, message, revision, ifMatch, mustBeNew);
- }
+        return new ChangeOptions(
+                caller, dryRun, noNewAccess, AcceptedNames.ALL, confirm, message, revision, ifMatch, mustBeNew);
+    }
 
- /** For changes that are not about one part or object. */
+    /** For changes that are not about one part or object. */
     public ChangeOptions ofRevision() {
         if (mustBeNew || ifMatch.length() > 1) {
             throw AdminException.badRequest(

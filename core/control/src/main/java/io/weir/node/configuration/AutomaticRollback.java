@@ -177,7 +177,9 @@ final class AutomaticRollback {
         Configuration next = live.configuration();
         boolean pending = Parts.pendingOf(next.text()).equals(watched);
         if (pending) {
-            String text = new NewestLists(next, next.parts().rolledBack(), config.bundles()).kept().stored();
+            String text = new NewestLists(next, next.parts().rolledBack(), config.bundles())
+                    .kept()
+                    .stored();
             next = new Configuration(text, config.read(text, Parts.MAIN).orThrow());
         }
         Outcome outcome = config.put(

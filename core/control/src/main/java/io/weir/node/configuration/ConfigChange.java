@@ -75,7 +75,8 @@ record ConfigChange(
     private boolean isPlain() {
         return target.isPresent()
                 && !options.dryRun()
-                && !options.noNewAccess() && options.accepted().names().isEmpty()
+                && !options.noNewAccess()
+                && options.accepted().names().isEmpty()
                 && options.confirm().isEmpty()
                 && options.revision().isEmpty();
     }

@@ -1,11 +1,10 @@
 package io.weir.node.configuration;
 
-import io.weir.node.admin.AcceptedNames;
-import io.weir.config.change.Consent;
 import io.weir.config.change.AffectedRoutes;
 import io.weir.config.change.ChangeEffects;
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
+import io.weir.config.change.Consent;
 import io.weir.config.change.ErrorRate;
 import io.weir.config.change.PlanChanges;
 import io.weir.config.change.RestoredAccess;
@@ -19,6 +18,7 @@ import io.weir.config.parse.Parts;
 import io.weir.config.parse.Parts.Pending;
 import io.weir.config.parse.StoredMistakes;
 import io.weir.config.parse.UnknownNames;
+import io.weir.node.admin.AcceptedNames;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminRequest;
 import io.weir.node.admin.AdminRequest.AdminCaller;
@@ -74,8 +74,8 @@ public final class ConfigChanges {
     private final PartIndex index;
     private final Executor blocking;
     private final ChangeQueue<Waiting> queue;
- private final InheritedState inherited;
- private final Consents consents;
+    private final InheritedState inherited;
+    private final Consents consents;
 
     /** @param usage by route before the change, if it is to be confirmed */
     private record Waiting(
@@ -103,10 +103,11 @@ public final class ConfigChanges {
         this.config = config;
         this.index = index;
         this.blocking = blocking;
-        inherited = new InheritedState(ports.checks(), ports.usage(), ports.consumers().consumers(), clock);
- consents = new Consents(config, inherited);
- ports.startFiles().checkWith(consents);
- queue = new ChangeQueue<>(
+        inherited = new InheritedState(
+                ports.checks(), ports.usage(), ports.consumers().consumers(), clock);
+        consents = new Consents(config, inherited);
+        ports.startFiles().checkWith(consents);
+        queue = new ChangeQueue<>(
                 clock, blocking, (one, other) -> one.change.canShareRevisionWith(other.change), this::apply);
     }
 
@@ -340,9 +341,9 @@ public final class ConfigChanges {
             throw ConfigProblems.stale(base.revision(), options.revision());
         }
         if (first.change.restores()) {
- after = new NewestLists(base.configuration(), after, config.bundles()).kept();
- }
- Configuration next = validate(options.caller(), base, after);
+            after = new NewestLists(base.configuration(), after, config.bundles()).kept();
+        }
+        Configuration next = validate(options.caller(), base, after);
         if (!first.change.restores()) {
             StoredMistakes.requireNoNew(base.document(), next, Parts.MAIN);
             ConsumerMove.requireNoConflict(ports.consumers().consumers(), base.document(), next.document());
@@ -351,14 +352,15 @@ public final class ConfigChanges {
             requireNoNewAccess(effects(
                             base.configuration(),
                             next,
-                            Consents.withHistory(restored(base.configuration(), next).ofCredentials(), config))
+                            Consents.withHistory(
+                                    restored(base.configuration(), next).ofCredentials(), config))
                     .newAccess());
         }
         if (!options.dryRun()) {
- options.accepted().require(consents(first.change, base.configuration(), next));
- }
- if (after.pending().isPresent()) {
- requireValidRollback(after.pending().get(), after.rolledBack());
+            options.accepted().require(consents(first.change, base.configuration(), next));
+        }
+        if (after.pending().isPresent()) {
+            requireValidRollback(after.pending().get(), after.rolledBack());
         }
         if (options.confirm().isEmpty() || after.equals(before)) {
             return Optional.of(next);
@@ -499,7 +501,9 @@ public final class ConfigChanges {
         if (change.options().accepted().equals(AcceptedNames.ALL)) {
             return List.of();
         }
-        return change.restores() ? consents.ofRollback(before, after, restored(before, after)) : consents.ofChange(before, after);
+        return change.restores()
+                ? consents.ofRollback(before, after, restored(before, after))
+                : consents.ofChange(before, after);
     }
 
     /** Blocks in a dry run. */
@@ -507,20 +511,22 @@ public final class ConfigChanges {
         if (!options.dryRun()) {
             return applied.warnings();
         }
-        List<String> more = inherited.warnings(applied.before().document(), applied.after().document())
+        List<String> more = inherited
+                .warnings(applied.before().document(), applied.after().document())
                 .join();
         return Stream.concat(applied.warnings().stream(), more.stream()).toList();
     }
 
     private HttpResponse response(
             AdminRequest call, ConfigChange change, Applied applied, List<String> missing, List<String> notes) {
- ChangeOptions options = change.options();
+        ChangeOptions options = change.options();
         List<String> lines =
                 applied.changes().stream().map(ResourceChange::toString).toList();
         call.attempt().changed(lines);
         long revision = applied.accepted().revision();
         Set<String> own = applied.consumers();
-        RestoredAccess restored = options.dryRun() ? Consents.withHistory(restored(applied.before(), applied.after()), config) : null;
+        RestoredAccess restored =
+                options.dryRun() ? Consents.withHistory(restored(applied.before(), applied.after()), config) : null;
         ChangeEffects effects = restored == null ? null : effects(applied.before(), applied.after(), restored);
         HttpResponse response = AdminResponses.json(
                 200,
@@ -557,7 +563,9 @@ public final class ConfigChanges {
                                 : null,
                         effects == null ? null : effects.newAccess(),
                         effects == null ? null : effects.lostCounts(),
- options.dryRun() ? options.accepted().missing(consents(change, applied.before(), applied.after())) : null));
+                        options.dryRun()
+                                ? options.accepted().missing(consents(change, applied.before(), applied.after()))
+                                : null));
         return options.dryRun()
                 ? response
                 : response.addHeader(AdminResponses.header("ETag", ChangeOptions.entityTag(revision)));

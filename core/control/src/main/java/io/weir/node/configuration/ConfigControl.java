@@ -232,14 +232,14 @@ public final class ConfigControl implements ConfigService {
 
     /** Returns what begins to follow {@code weir.node.document}, if it is set. */
     public Runnable watchStartFile(NodeSettings settings, StartFiles all) {
- if (settings.document().isEmpty()) {
- return () -> {};
- }
-            StartFile file = new StartFile(settings, appliedParts, this, NodeScope.clock(system));
-            FileFollower following = new FileFollower(file, settings.documentMode(), initialHashes, this, all::consents);
-            all.setOwn(following);
-            system.getWhenTerminated().thenRun(file::close);
-            return () -> Periodic.startBlocking(system, "start-file", WatchedFiles.INTERVAL, following::poll);
+        if (settings.document().isEmpty()) {
+            return () -> {};
+        }
+        StartFile file = new StartFile(settings, appliedParts, this, NodeScope.clock(system));
+        FileFollower following = new FileFollower(file, settings.documentMode(), initialHashes, this, all::consents);
+        all.setOwn(following);
+        system.getWhenTerminated().thenRun(file::close);
+        return () -> Periodic.startBlocking(system, "start-file", WatchedFiles.INTERVAL, following::poll);
     }
 
     /**

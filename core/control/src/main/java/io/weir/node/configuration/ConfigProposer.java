@@ -4,7 +4,6 @@ import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.GatewayConfig;
-import io.weir.config.model.Route;
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Origin;

@@ -41,7 +41,8 @@ public final class Consents {
     /** Reads the earlier manual revisions, if the change grants anything. */
     public static RestoredAccess withHistory(RestoredAccess access, ConfigService config) {
         if (access.needsHistory()) {
-            for (ConfigService.Revision earlier : config.history().toCompletableFuture().join()) {
+            for (ConfigService.Revision earlier :
+                    config.history().toCompletableFuture().join()) {
                 if (access.needsHistory() && !earlier.byController()) {
                     config.revision(earlier.id())
                             .toCompletableFuture()

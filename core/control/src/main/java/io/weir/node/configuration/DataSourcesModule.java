@@ -1,19 +1,19 @@
 package io.weir.node.configuration;
 
-import io.weir.node.networks.ListCheck;
-import java.util.List;
-import io.weir.policy.api.ConfigFiles;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigChecker;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
+import io.weir.node.networks.ListCheck;
 import io.weir.node.state.DataSource;
 import io.weir.node.state.DataSources;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.WatchedFiles;
+import io.weir.policy.api.ConfigFiles;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -23,12 +23,12 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 /** Keeps the address lists and databases of the live revision current, and reports those that fail. */
 public final class DataSourcesModule implements NodeModule {
     @Override
- public ConfigChecker.Findings checkFiles(GatewayConfig configuration, ConfigFiles files) {
- return new ConfigChecker.Findings(ListCheck.mistakes(configuration, files), List.of());
- }
+    public ConfigChecker.Findings checkFiles(GatewayConfig configuration, ConfigFiles files) {
+        return new ConfigChecker.Findings(ListCheck.mistakes(configuration, files), List.of());
+    }
 
- @Override
- public void start(NodeContext node) {
+    @Override
+    public void start(NodeContext node) {
         DataSources sources = node.provide(
                 DataSources.class, new DataSources(node.settings().dataDir().resolve("sources")));
         sources.shareOver(node.get(NodeCalls.class), node.system().dispatchers().lookup(DispatcherSelector.blocking()));
@@ -43,7 +43,7 @@ public final class DataSourcesModule implements NodeModule {
                 WatchedFiles.INTERVAL,
                 () -> sources.poll(node.clock().instant()));
         node.readyWhen(sources::isComplete);
- AtomicBoolean reported = new AtomicBoolean();
+        AtomicBoolean reported = new AtomicBoolean();
         node.snapshots().onActivate(snapshot -> {
             if (snapshot.revision() > 0) {
                 sources.activate(snapshot);

@@ -1,7 +1,6 @@
 package io.weir.node.configuration;
 
 import io.weir.config.change.Consent;
-import java.util.function.BiFunction;
 import io.weir.config.formation.NodeSettings.DocumentMode;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.Parts;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +39,7 @@ final class FileFollower {
     private final Path path;
     private final DocumentMode mode;
     private final ConfigService config;
- private final BiFunction<Configuration, Configuration, List<Consent>> consents;
+    private final BiFunction<Configuration, Configuration, List<Consent>> consents;
 
     /** The hashes of the files when this node started. Empty until it has read them. */
     private Map<String, String> atStart;
@@ -68,8 +68,13 @@ final class FileFollower {
     private volatile String warning = "";
 
     /** @param atStart the hashes of the {@linkplain StartFile#initial first configuration}, if there was one */
-    FileFollower(StartFile file, DocumentMode mode, Map<String, String> atStart, ConfigService config, BiFunction<Configuration, Configuration, List<Consent>> consents) {
- this.consents = consents;
+    FileFollower(
+            StartFile file,
+            DocumentMode mode,
+            Map<String, String> atStart,
+            ConfigService config,
+            BiFunction<Configuration, Configuration, List<Consent>> consents) {
+        this.consents = consents;
         this.file = file;
         path = file.path;
         this.mode = mode;
@@ -160,11 +165,11 @@ final class FileFollower {
             return;
         }
         Optional<String> overtaken = reading.overtaken(awaited.keySet());
- if (overtaken.isPresent()) {
- holdBack(overtaken.get() + ". Bring that into the file, and run: weir reload --take-over");
- return;
- }
- Map<String, String> replaced =
+        if (overtaken.isPresent()) {
+            holdBack(overtaken.get() + ". Bring that into the file, and run: weir reload --take-over");
+            return;
+        }
+        Map<String, String> replaced =
                 awaited.keySet().stream().collect(Collectors.toMap(part -> part, parts::content));
         base = Optional.of(base.orElse(replaced));
         Configuration wanted = file.edited(reading, live);
@@ -173,14 +178,15 @@ final class FileFollower {
         if (isAutomatic && base.get().equals(replaced)) {
             StoredMistakes.requireNoNew(live.document(), wanted, path.toString());
             if (waitsForWriter(reading, live, wanted)) {
- return;
- }
- List<Consent> needed = consents.apply(live.configuration(), wanted);
- if (needed.isEmpty()) {
- apply(reading, live, wanted);
- } else {
- holdBack(needed.get(0).effect() + ". If that is meant: weir reload --accept " + needed.get(0).name());
- }
+                return;
+            }
+            List<Consent> needed = consents.apply(live.configuration(), wanted);
+            if (needed.isEmpty()) {
+                apply(reading, live, wanted);
+            } else {
+                holdBack(needed.get(0).effect() + ". If that is meant: weir reload --accept "
+                        + needed.get(0).name());
+            }
         } else if (wanted.document().equals(live.document())) {
             warning = "";
         } else {
@@ -190,11 +196,11 @@ final class FileFollower {
     }
 
     private void holdBack(String reason) {
- warning = path + " has changed, and is not in force, because " + reason;
- log(Level.WARN, warning);
- }
+        warning = path + " has changed, and is not in force, because " + reason;
+        log(Level.WARN, warning);
+    }
 
- private boolean waitsForWriter(Reading reading, ConfigService.Live live, Configuration wanted) {
+    private boolean waitsForWriter(Reading reading, ConfigService.Live live, Configuration wanted) {
         Optional<Path> unfinished = live.revision() == 0 ? Optional.empty() : file.unfinished(awaited.keySet());
         Optional<String> risk = unfinished.flatMap(any -> file.risk(reading, live, wanted));
         if (risk.isPresent()) {

@@ -277,7 +277,9 @@ final class HistoryResource {
         return changes.submit(
                 call,
                 ConfigChange.restoring(
-                        ChangeOptions.of(call, verb + " the change after revision " + shown).ofRevision().acceptingAll(),
+                        ChangeOptions.of(call, verb + " the change after revision " + shown)
+                                .ofRevision()
+                                .acceptingAll(),
                         OptionalLong.of(shown),
                         parts -> {
                             Pending pending = parts.pending()

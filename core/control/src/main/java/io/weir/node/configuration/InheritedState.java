@@ -1,12 +1,10 @@
 package io.weir.node.configuration;
 
-import java.util.OptionalLong;
-import io.weir.node.admin.ConfigService;
-import io.weir.node.admin.ConfigProblems;
-import java.util.concurrent.CompletionException;
 import io.weir.config.change.Consent;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
+import io.weir.node.admin.ConfigProblems;
+import io.weir.node.admin.ConfigService;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.feature.ChangeChecks;
 import io.weir.node.support.NodeClock;
@@ -17,8 +15,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
@@ -32,31 +32,35 @@ record InheritedState(ChangeChecks checks, ClusterUsage usage, StoredConsumers s
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Of all new consumers. Blocks, but only if there are budgets. */
- List<Consent> balances(GatewayConfig before, GatewayConfig after) {
- List<Consumer> all = before.consumers().equals(after.consumers()) ? List.of() : newcomers(before, after);
- List<Consent> found = new ArrayList<>();
- for (int from = 0; from < all.size(); from += MAX_CONSUMERS) {
- List<Consumer> some = all.subList(from, Math.min(all.size(), from + MAX_CONSUMERS));
- List<CompletableFuture<List<String>>> replies = some.stream()
- .map(consumer -> concat(checks.balances().stream().flatMap(kept -> kept.of(consumer, after))))
- .toList();
- for (int i = 0; i < some.size(); i++) {
- String name = some.get(i).name();
- await(replies.get(i)).forEach(balance -> found.add(new Consent(name, "the consumer " + name + " would inherit " + balance)));
- }
- }
- return found;
- }
+    List<Consent> balances(GatewayConfig before, GatewayConfig after) {
+        List<Consumer> all = before.consumers().equals(after.consumers()) ? List.of() : newcomers(before, after);
+        List<Consent> found = new ArrayList<>();
+        for (int from = 0; from < all.size(); from += MAX_CONSUMERS) {
+            List<Consumer> some = all.subList(from, Math.min(all.size(), from + MAX_CONSUMERS));
+            List<CompletableFuture<List<String>>> replies = some.stream()
+                    .map(consumer -> concat(checks.balances().stream().flatMap(kept -> kept.of(consumer, after))))
+                    .toList();
+            for (int i = 0; i < some.size(); i++) {
+                String name = some.get(i).name();
+                await(replies.get(i))
+                        .forEach(balance ->
+                                found.add(new Consent(name, "the consumer " + name + " would inherit " + balance)));
+            }
+        }
+        return found;
+    }
 
- private List<String> await(CompletableFuture<List<String>> reply) {
- try {
- return (reply.isDone() ? reply : clock.orTimeout(reply, TIMEOUT)).join();
- } catch (CompletionException e) {
- throw ConfigProblems.of(new ConfigService.Outcome.Unavailable("the balances of the new consumers cannot be read"), OptionalLong.empty());
- }
- }
+    private List<String> await(CompletableFuture<List<String>> reply) {
+        try {
+            return (reply.isDone() ? reply : clock.orTimeout(reply, TIMEOUT)).join();
+        } catch (CompletionException e) {
+            throw ConfigProblems.of(
+                    new ConfigService.Outcome.Unavailable("the balances of the new consumers cannot be read"),
+                    OptionalLong.empty());
+        }
+    }
 
- /** Never fails or blocks. */
+    /** Never fails or blocks. */
     CompletableFuture<List<String>> warnings(GatewayConfig before, GatewayConfig after) {
         List<Consumer> all = newcomers(before, after);
         if (all.isEmpty()) {
@@ -98,8 +102,8 @@ record InheritedState(ChangeChecks checks, ClusterUsage usage, StoredConsumers s
     }
 
     private CompletableFuture<List<String>> counts(Consumer consumer, GatewayConfig config) {
-        return concat(
-                checks.counts().stream().flatMap(counts -> counts.of(consumer, config).limit(MAX_POLICIES)));
+        return concat(checks.counts().stream()
+                .flatMap(counts -> counts.of(consumer, config).limit(MAX_POLICIES)));
     }
 
     private static List<String> warning(Consumer consumer, List<String> counts, Set<String> withUsage) {

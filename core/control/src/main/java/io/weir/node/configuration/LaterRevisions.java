@@ -1,11 +1,11 @@
 package io.weir.node.configuration;
 
-import java.util.Comparator;
 import io.weir.config.parse.Parts;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Revision;
 import io.weir.protocol.hash.Sha256;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,17 +49,18 @@ final class LaterRevisions {
     }
 
     /** Whether the first revision that had this text was made from the file of a node. */
- synchronized boolean cameFromFile(String part, String hash) {
- return config.history().toCompletableFuture().join().stream()
- .filter(revision -> revision.state() != ConfigService.RevisionState.APART && !revision.byController())
- .sorted(Comparator.comparingLong(Revision::number))
- .filter(revision -> has(hashes.computeIfAbsent(revision, this::read), part, hash))
- .findFirst()
- .filter(first -> first.author().equals(StartFile.SETTING) || first.note().message().startsWith(StartFile.RELOAD))
- .isPresent();
- }
+    synchronized boolean cameFromFile(String part, String hash) {
+        return config.history().toCompletableFuture().join().stream()
+                .filter(revision -> revision.state() != ConfigService.RevisionState.APART && !revision.byController())
+                .sorted(Comparator.comparingLong(Revision::number))
+                .filter(revision -> has(hashes.computeIfAbsent(revision, this::read), part, hash))
+                .findFirst()
+                .filter(first -> first.author().equals(StartFile.SETTING)
+                        || first.note().message().startsWith(StartFile.RELOAD))
+                .isPresent();
+    }
 
- private static boolean has(Map<String, String> parts, String part, String hash) {
+    private static boolean has(Map<String, String> parts, String part, String hash) {
         return !parts.isEmpty() && parts.getOrDefault(part, Sha256.hex("")).equals(hash);
     }
 

@@ -36,7 +36,8 @@ public final class NewestLists {
             if (list.kind() == SecretRef.Kind.BUNDLE) {
                 String path = Bundle.path(list.name());
                 read(before, path)
-                        .flatMap(now -> read(next.files(), path).flatMap(other -> RevocationLists.withNewer(other, now)))
+                        .flatMap(
+                                now -> read(next.files(), path).flatMap(other -> RevocationLists.withNewer(other, now)))
                         .ifPresent(text -> newest.put(path, text));
             }
         }
@@ -53,7 +54,8 @@ public final class NewestLists {
     /** For a change that brings its own files. */
     List<Consent> consents() {
         return newest.keySet().stream()
-                .map(path -> new Consent(path, Bundle.SCHEME + path + " has an older revocation list than the live revision"))
+                .map(path -> new Consent(
+                        path, Bundle.SCHEME + path + " has an older revocation list than the live revision"))
                 .toList();
     }
 
@@ -66,7 +68,8 @@ public final class NewestLists {
                 bundles.store(file.getValue(), BundleService.Uploader.ADMIN);
             }
             for (String part : next.files().keySet()) {
-                SortedMap<String, Manifest.Content> files = new TreeMap<>(kept.files(part).files());
+                SortedMap<String, Manifest.Content> files =
+                        new TreeMap<>(kept.files(part).files());
                 files.replace(file.getKey(), content);
                 kept = kept.withFiles(part, new Manifest(files, kept.files(part).folders()));
             }

@@ -1,8 +1,6 @@
 package io.weir.node.configuration;
 
 import io.weir.config.parse.Parts;
-import java.util.HashMap;
-import java.util.Set;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminRequest;
 import io.weir.node.admin.AdminResponses;
@@ -16,8 +14,10 @@ import io.weir.node.support.Failures;
 import io.weir.node.support.WatchedFiles;
 import io.weir.protocol.admin.ConfigReport;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -131,11 +131,15 @@ final class ReloadResource {
         }
         Map<String, String> texts = call.flag("if-changed") ? comparison.edited() : reading.texts();
         boolean takesOver = call.flag("take-over");
- reading.overtaken(texts.keySet()).filter(any -> !takesOver).ifPresent(reason -> {
- throw AdminException.of(409, "other-source", "Another source has changed the part",
- "Nothing was changed, because " + reason + ". Only --take-over replaces that with " + file.name() + ". To compare them: weir reload --take-over --dry-run");
- });
- if (texts.isEmpty()) { // needs no other node
+        reading.overtaken(texts.keySet()).filter(any -> !takesOver).ifPresent(reason -> {
+            throw AdminException.of(
+                    409,
+                    "other-source",
+                    "Another source has changed the part",
+                    "Nothing was changed, because " + reason + ". Only --take-over replaces that with " + file.name()
+                            + ". To compare them: weir reload --take-over --dry-run");
+        });
+        if (texts.isEmpty()) { // needs no other node
             return CompletableFuture.completedFuture(
                     AdminResponses.json(200, ConfigReport.unchanged(live.revision(), live.hash(), options.dryRun()))
                             .addHeader(AdminResponses.header("ETag", ChangeOptions.entityTag(live.revision()))));
@@ -145,10 +149,12 @@ final class ReloadResource {
         });
         return changes.submit(call, new ConfigChange(options, Optional.empty(), parts -> {
                     texts.keySet().forEach(part -> ConfigChanges.requireSettled(call, parts, part));
-                    if (!takesOver && parts.changedSince(live.configuration().parts()).stream().anyMatch(texts::containsKey)) {
- throw ConfigProblems.stale(config.newest().revision(), options.revision());
- }
- return (takesOver ? withoutSources(parts, texts.keySet()) : parts).with(texts);
+                    if (!takesOver
+                            && parts.changedSince(live.configuration().parts()).stream()
+                                    .anyMatch(texts::containsKey)) {
+                        throw ConfigProblems.stale(config.newest().revision(), options.revision());
+                    }
+                    return (takesOver ? withoutSources(parts, texts.keySet()) : parts).with(texts);
                 }))
                 .handleAsync(
                         (response, failure) -> {
@@ -164,12 +170,19 @@ final class ReloadResource {
     }
 
     private static Parts withoutSources(Parts parts, Set<String> names) {
- Map<String, String> sources = new HashMap<>(parts.sources());
- sources.keySet().removeAll(names);
- return new Parts(parts.texts(), parts.pending(), parts.fallback(), parts.rollouts(), parts.files(), parts.fallbackFiles(), sources);
- }
+        Map<String, String> sources = new HashMap<>(parts.sources());
+        sources.keySet().removeAll(names);
+        return new Parts(
+                parts.texts(),
+                parts.pending(),
+                parts.fallback(),
+                parts.rollouts(),
+                parts.files(),
+                parts.fallbackFiles(),
+                sources);
+    }
 
- private static RuntimeException withFileNames(Throwable failure, StartFile.Reading reading) {
+    private static RuntimeException withFileNames(Throwable failure, StartFile.Reading reading) {
         Throwable cause = ConfigProblems.translate(Failures.unwrap(failure));
         if (cause instanceof AdminException problem
                 && !problem.report().errors().isEmpty()) {

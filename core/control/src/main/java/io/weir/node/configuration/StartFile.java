@@ -41,8 +41,8 @@ public final class StartFile {
     private static final Logger LOG = LoggerFactory.getLogger(StartFile.class);
     static final String SETTING = "weir.node.document";
 
- /** Begins the usual message of a reload. */
- static final String RELOAD = "reload of ";
+    /** Begins the usual message of a reload. */
+    static final String RELOAD = "reload of ";
 
     final Path path;
     private final String node;
@@ -60,14 +60,22 @@ public final class StartFile {
     /**
      * @param texts the {@linkplain Parts#content content} of each part; that of a part whose file has been deleted is empty
      * @param knowsHistory false if a revision that this node lacks may have had the edited texts
- * @param overtaken the differing parts that another source has applied since their files were in force, each with a clause that says so
+     * @param overtaken the differing parts that another source has applied since their files were in force, each with a clause that says so
      */
-    record Reading(PartFiles files, Map<String, String> texts, FileComparison comparison, boolean knowsHistory, Map<String, String> overtaken) {
- /** Why the files of these parts must not replace them; empty if they may. */
- Optional<String> overtaken(Set<String> parts) {
- return parts.stream().sorted().flatMap(part -> Stream.ofNullable(overtaken.get(part))).findFirst();
- }
- }
+    record Reading(
+            PartFiles files,
+            Map<String, String> texts,
+            FileComparison comparison,
+            boolean knowsHistory,
+            Map<String, String> overtaken) {
+        /** Why the files of these parts must not replace them; empty if they may. */
+        Optional<String> overtaken(Set<String> parts) {
+            return parts.stream()
+                    .sorted()
+                    .flatMap(part -> Stream.ofNullable(overtaken.get(part)))
+                    .findFirst();
+        }
+    }
 
     /** @param files those that it bundles */
     public record Initial(Configuration configuration, Collection<BundleFolder.Content> files) {}
@@ -210,22 +218,34 @@ public final class StartFile {
             }
         }
         applied.remember(comparison.inForce());
-        return new Reading(files, texts, comparison, knowsHistory, live.revision() == 0 ? Map.of() : overtaken(comparison, applied.read(Map::of), parts));
- }
+        return new Reading(
+                files,
+                texts,
+                comparison,
+                knowsHistory,
+                live.revision() == 0 ? Map.of() : overtaken(comparison, applied.read(Map::of), parts));
+    }
 
- /** An edited file may follow a text of a node's file, as after a rollback or after the edit of another node's copy. */
- private Map<String, String> overtaken(FileComparison comparison, Map<String, String> known, Parts live) {
- Map<String, String> reasons = new HashMap<>();
- for (String part : comparison.differing().keySet()) {
- String hash = Sha256.hex(live.content(part));
- if (live.sources().containsKey(part)) {
- reasons.put(part, "the part " + part + " comes from the source " + live.sources().get(part));
- } else if (!hash.equals(known.getOrDefault(part, Sha256.hex(""))) && !(comparison.edited().containsKey(part) && later.cameFromFile(part, hash))) {
- reasons.put(part, "the part " + part + " was changed in another way since its file was in force (see weir history)");
- }
- }
- return reasons;
- }
+    /** An edited file may follow a text of a node's file, as after a rollback or after the edit of another node's copy. */
+    private Map<String, String> overtaken(FileComparison comparison, Map<String, String> known, Parts live) {
+        Map<String, String> reasons = new HashMap<>();
+        for (String part : comparison.differing().keySet()) {
+            String hash = Sha256.hex(live.content(part));
+            if (live.sources().containsKey(part)) {
+                reasons.put(
+                        part,
+                        "the part " + part + " comes from the source "
+                                + live.sources().get(part));
+            } else if (!hash.equals(known.getOrDefault(part, Sha256.hex("")))
+                    && !(comparison.edited().containsKey(part) && later.cameFromFile(part, hash))) {
+                reasons.put(
+                        part,
+                        "the part " + part
+                                + " was changed in another way since its file was in force (see weir history)");
+            }
+        }
+        return reasons;
+    }
 
     /** An edit comes after the text that it has replaced was in force. */
     private Instant lastChange(PartFiles files, String part) {

@@ -38,15 +38,15 @@ public final class PortalRows {
     }
 
     /** The link that exists if only an invitation can bring the login back into the account. */
- public static String removedLink(String login, String consumer) {
- return login + '/' + consumer;
- }
+    public static String removedLink(String login, String consumer) {
+        return login + '/' + consumer;
+    }
 
- static boolean isLink(byte[] key) {
- return key[0] == 'l';
- }
+    static boolean isLink(byte[] key) {
+        return key[0] == 'l';
+    }
 
- static byte[] teamKey(String consumer) {
+    static byte[] teamKey(String consumer) {
         return ('t' + consumer).getBytes(StandardCharsets.UTF_8);
     }
 

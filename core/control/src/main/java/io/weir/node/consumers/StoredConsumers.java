@@ -105,10 +105,10 @@ public final class StoredConsumers {
     }
 
     public WithdrawnRows withdrawnRows(Predicate<String> accepted) {
- return new WithdrawnRows(table()::get, accepted);
- }
+        return new WithdrawnRows(table()::get, accepted);
+    }
 
- public PortalRows portalRows() {
+    public PortalRows portalRows() {
         return new PortalRows(table()::get);
     }
 

@@ -53,14 +53,21 @@ public final class WithdrawnRows {
                 saved.name(),
                 common(saved.groups(), present.groups(), Object::equals),
                 saved.plan(),
-                common(saved.apiKeys(), present.apiKeys(), (one, other) -> one.sha256().equals(other.sha256())),
-                present.basic().filter(basic -> saved.basic().filter(old -> old.username().equals(basic.username())).isPresent()),
+                common(
+                        saved.apiKeys(),
+                        present.apiKeys(),
+                        (one, other) -> one.sha256().equals(other.sha256())),
+                present.basic()
+                        .filter(basic -> saved.basic()
+                                .filter(old -> old.username().equals(basic.username()))
+                                .isPresent()),
                 common(saved.tokens(), present.tokens(), Object::equals),
                 common(saved.certificates(), present.certificates(), Object::equals),
                 common(
                         saved.signatureKeys(),
                         present.signatureKeys(),
-                        (one, other) -> one.id().equals(other.id()) && one.material().equals(other.material())),
+                        (one, other) ->
+                                one.id().equals(other.id()) && one.material().equals(other.material())),
                 saved.externalId(),
                 saved.disabled() || present.disabled() || now.isEmpty(),
                 saved.metadata(),
@@ -72,7 +79,8 @@ public final class WithdrawnRows {
     /** In their present form, so that a key does not get an earlier expiry or scope back. */
     private static <T> List<T> common(List<T> saved, List<T> present, BiPredicate<T, T> isSame) {
         return saved.stream()
-                .flatMap(old -> present.stream().filter(one -> isSame.test(old, one)).limit(1))
+                .flatMap(old ->
+                        present.stream().filter(one -> isSame.test(old, one)).limit(1))
                 .toList();
     }
 
@@ -81,7 +89,8 @@ public final class WithdrawnRows {
         try {
             return team.length > 0
                     && JSON.readTree(team).path("members").findValuesAsText("id").stream()
-                            .anyMatch(login -> live.apply(PortalRows.linkKey(PortalRows.removedLink(login, owner))).length > 0);
+                            .anyMatch(login ->
+                                    live.apply(PortalRows.linkKey(PortalRows.removedLink(login, owner))).length > 0);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public final class ChangeChecks {
     private final List<BiFunction<GatewayConfig, GatewayConfig, List<String>>> warnings = new ArrayList<>();
     private final List<Counts> counts = new ArrayList<>();
- private final List<Counts> balances = new ArrayList<>();
+    private final List<Counts> balances = new ArrayList<>();
     private RestoredAccess.Revoked revoked = new RestoredAccess.Revoked(name -> false, hash -> false, id -> false);
 
     /** Finds what a module keeps under the name of a consumer. */
@@ -39,15 +39,15 @@ public final class ChangeChecks {
     }
 
     /** Those of the counts that are money which somebody has paid. */
- public void addBalances(Counts kept) {
- balances.add(kept);
- }
+    public void addBalances(Counts kept) {
+        balances.add(kept);
+    }
 
- public List<Counts> balances() {
- return Collections.unmodifiableList(balances);
- }
+    public List<Counts> balances() {
+        return Collections.unmodifiableList(balances);
+    }
 
- public List<Counts> counts() {
+    public List<Counts> counts() {
         return Collections.unmodifiableList(counts);
     }
 

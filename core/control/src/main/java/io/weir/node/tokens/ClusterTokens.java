@@ -41,9 +41,9 @@ public final class ClusterTokens implements AdminTokens {
     private static final int SALT_BYTES = 16;
     private static final int MAX_LENGTH = 100;
     /** Takes the place of a revoked token, so that no restore brings it back. Part of the stored format. */
- public static final String REVOKED = "revoked";
+    public static final String REVOKED = "revoked";
 
- private static final String USED = "/used";
+    private static final String USED = "/used";
     private static final Duration USE_TOLD_EVERY = Duration.ofMinutes(5);
 
     private final SecureRandom random = new SecureRandom();

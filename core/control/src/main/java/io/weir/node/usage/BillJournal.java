@@ -128,7 +128,8 @@ final class BillJournal {
             while (empty.hasRemaining()) {
                 channel.write(empty);
             }
-            layout = new Layout(channel.map(FileChannel.MapMode.READ_WRITE, 0, empty.capacity()), rings.size(), ringSize);
+            layout = new Layout(
+                    channel.map(FileChannel.MapMode.READ_WRITE, 0, empty.capacity()), rings.size(), ringSize);
         } catch (IOException e) {
             Files.deleteIfExists(file);
             throw e;
@@ -231,7 +232,9 @@ final class BillJournal {
             return Optional.empty();
         }
         Layout from = new Layout(bytes, bytes.getInt(RINGS), bytes.getInt(RING_SIZE));
-        if (from.rings < 1 || Integer.bitCount(from.ringSize) != 1 || Layout.length(from.rings, from.ringSize) != bytes.capacity()) {
+        if (from.rings < 1
+                || Integer.bitCount(from.ringSize) != 1
+                || Layout.length(from.rings, from.ringSize) != bytes.capacity()) {
             return Optional.empty();
         }
         int at = from.state(bytes.get(VALID_STATE) & 1);
@@ -254,7 +257,8 @@ final class BillJournal {
         long day = from.number(ring, position + 2, 2);
         long units = from.number(ring, position + 4, 4);
         String consumer = from.text(ring, position + RECORD_HEAD, (int) from.number(ring, position + 8, 1));
-        String plan = from.text(ring, position + RECORD_HEAD + consumer.length(), (int) from.number(ring, position + 9, 1));
+        String plan =
+                from.text(ring, position + RECORD_HEAD + consumer.length(), (int) from.number(ring, position + 9, 1));
         if (plan.isEmpty() || (int) from.number(ring, position, 2) != check(position, day, consumer, plan, units)) {
             return -1;
         }

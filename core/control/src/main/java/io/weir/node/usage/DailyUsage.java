@@ -1,10 +1,8 @@
 package io.weir.node.usage;
 
-import io.weir.config.model.Plan;
-import io.weir.config.model.GatewayConfig;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.weir.config.model.Consumer;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Plan;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.log.Change;
@@ -38,6 +36,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The exact counts of each consumer and key for each UTC day, in tables of the log. The tables of {@link UsageStore} merge rare
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 public final class DailyUsage {
     private static final Logger LOG = LoggerFactory.getLogger(DailyUsage.class);
 
-/** Two whole months, and time to write the bills. */
+    /** Two whole months, and time to write the bills. */
     static final int KEPT_DAYS = 70;
 
     private static final String KIND = "usage";
@@ -80,20 +80,20 @@ public final class DailyUsage {
     private final ClusterLog log;
     private final InstantSource clock;
     private final UnsentCounts unsent;
- private final Path folder;
- private final BillJournal journal;
+    private final Path folder;
+    private final BillJournal journal;
 
- /** See {@link PlanCounts#withPrices}. */
- private volatile Map<String, String> prices = Map.of();
+    /** See {@link PlanCounts#withPrices}. */
+    private volatile Map<String, String> prices = Map.of();
 
     private Map<Subject, long[]> pending = new HashMap<>();
     private CompletableFuture<Boolean> written = CompletableFuture.completedFuture(true);
     private @Nullable Command underWay;
     /** Whether a file has the batch that is under way. */
- private boolean isSaved;
+    private boolean isSaved;
 
- private boolean savingFails;
- private boolean closed;
+    private boolean savingFails;
+    private boolean closed;
     private boolean queued;
     private long lastDay;
     private long dropped;
@@ -112,69 +112,80 @@ public final class DailyUsage {
 
     /** Reads the counts that the last stop has left in the folder. Blocks. */
     public DailyUsage(Path folder, ClusterLog log, InstantSource clock) throws IOException {
- this(folder, log, clock, BillJournal.USUAL_SIZE);
- }
+        this(folder, log, clock, BillJournal.USUAL_SIZE);
+    }
 
- DailyUsage(Path folder, ClusterLog log, InstantSource clock, int journalSize) throws IOException {
- this.folder = folder;
- unsent = new UnsentCounts(folder, log);
- journal = new BillJournal(folder, unsent.process, journalSize);
+    DailyUsage(Path folder, ClusterLog log, InstantSource clock, int journalSize) throws IOException {
+        this.folder = folder;
+        unsent = new UnsentCounts(folder, log);
+        journal = new BillJournal(folder, unsent.process, journalSize);
         this.log = log;
         this.clock = clock;
     }
 
     /** Call it before a revision becomes live. Blocks. */
- void prepare(GatewayConfig config) {
- try {
- if (Plan.areBilled(config.plans())) {
- journal.open();
- }
- } catch (IOException e) {
- LOG.warn("a crash of this node would lose its last billed requests, because {} cannot be written: {}", folder, e.toString());
- }
- }
+    void prepare(GatewayConfig config) {
+        try {
+            if (Plan.areBilled(config.plans())) {
+                journal.open();
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "a crash of this node would lose its last billed requests, because {} cannot be written: {}",
+                    folder,
+                    e.toString());
+        }
+    }
 
- void activate(GatewayConfig config) {
- prices = PlanCounts.withPrices(config);
- }
+    void activate(GatewayConfig config) {
+        prices = PlanCounts.withPrices(config);
+    }
 
- /** For one event loop. */
- Billing newBilling() {
- return new Billing(journal.newRing());
- }
+    /** For one event loop. */
+    Billing newBilling() {
+        return new Billing(journal.newRing());
+    }
 
- /** What an event loop does for a billed request. It takes no lock, and allocates nothing. */
- final class Billing {
- private final BillJournal.Ring ring;
+    /** What an event loop does for a billed request. It takes no lock, and allocates nothing. */
+    final class Billing {
+        private final BillJournal.Ring ring;
 
- private Billing(BillJournal.Ring ring) {
- this.ring = ring;
- }
+        private Billing(BillJournal.Ring ring) {
+            this.ring = ring;
+        }
 
- String withPrice(String plan) {
- return prices.getOrDefault(plan, plan);
- }
+        String withPrice(String plan) {
+            return prices.getOrDefault(plan, plan);
+        }
 
- /** Returns the position for {@link #add}. */
- long record(String consumer, String plan, long units) {
- return ring.append(clock.millis() / 1000 / DAY_SECONDS, consumer, plan, units);
- }
+        /** Returns the position for {@link #add}. */
+        long record(String consumer, String plan, long units) {
+            return ring.append(clock.millis() / 1000 / DAY_SECONDS, consumer, plan, units);
+        }
 
- /** On the thread that counts. If the log takes nothing for long, it moves the counts to a file, which blocks. */
- void add(UsageTable.Key key, String plan, long units, long bytesIn, long bytesOut, long cost, long nowSeconds, long position) {
- synchronized (DailyUsage.this) {
- DailyUsage.this.add(key, plan, units, bytesIn, bytesOut, cost, nowSeconds);
- int quarters = position == 0 ? 0 : ring.counted(position);
- if (quarters >= 2 && !savingFails) {
- savingFails = !save();
- } else if (quarters >= 1 && written.getNow(false)) {
- flush();
- }
- }
- }
- }
+        /** On the thread that counts. If the log takes nothing for long, it moves the counts to a file, which blocks. */
+        void add(
+                UsageTable.Key key,
+                String plan,
+                long units,
+                long bytesIn,
+                long bytesOut,
+                long cost,
+                long nowSeconds,
+                long position) {
+            synchronized (DailyUsage.this) {
+                DailyUsage.this.add(key, plan, units, bytesIn, bytesOut, cost, nowSeconds);
+                int quarters = position == 0 ? 0 : ring.counted(position);
+                if (quarters >= 2 && !savingFails) {
+                    savingFails = !save();
+                } else if (quarters >= 1 && written.getNow(false)) {
+                    flush();
+                }
+            }
+        }
+    }
 
- public static boolean isTable(String name) {
+    public static boolean isTable(String name) {
         return name.startsWith(Change.UNFOLLOWED + KIND + '@');
     }
 
@@ -229,8 +240,10 @@ public final class DailyUsage {
             CompletableFuture<Boolean> before = written;
             CompletableFuture<Boolean> next = new CompletableFuture<>();
             written = next;
-            before.thenCompose(done -> unsent.hasOwn() ? unsent.send().exceptionally(failure -> false) : CompletableFuture.completedFuture(true))
-.thenCompose(done -> write())
+            before.thenCompose(done -> unsent.hasOwn()
+                            ? unsent.send().exceptionally(failure -> false)
+                            : CompletableFuture.completedFuture(true))
+                    .thenCompose(done -> write())
                     .thenCompose(done -> done ? unsent.send() : CompletableFuture.completedFuture(false))
                     .whenComplete((done, failure) -> next.complete(failure == null && done));
         }
@@ -253,7 +266,7 @@ public final class DailyUsage {
             log.dropExpired(clock.instant());
         }
         Command command = begin(batch);
- underWay = command;
+        underWay = command;
         // An isolated node has not sent it. Otherwise the log repeats it without counting twice, however long that
         // takes.
         return log.writeRows(command, ClusterLog.UNTIL_WRITTEN).handle((done, failure) -> {
@@ -272,10 +285,10 @@ public final class DailyUsage {
                 .map(day -> Rows.add(table(day.getKey()), day.getValue(), SUMS, WIDTH))
                 .toArray(Rows[]::new);
         Command command = unsent.withReceipt(Command.of(parts).plus(billed(batch)));
- if (UnsentCounts.hasReceipt(command)) {
- journal.sending(UnsentCounts.numberOf(command), UnsentCounts.monthOf(command));
- }
- return command;
+        if (UnsentCounts.hasReceipt(command)) {
+            journal.sending(UnsentCounts.numberOf(command), UnsentCounts.monthOf(command));
+        }
+        return command;
     }
 
     /** Saves what the log may lack for the next start, and writes nothing more. Blocks. */

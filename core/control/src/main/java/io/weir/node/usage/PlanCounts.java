@@ -1,7 +1,5 @@
 package io.weir.node.usage;
 
-import java.util.Optional;
-import java.util.HashMap;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
 import io.weir.node.consumers.ConsumerKeys;
@@ -18,8 +16,10 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -74,35 +74,38 @@ public final class PlanCounts {
     }
 
     /** For a row under {@link #atPrice}. They are in a column that bills nothing by itself, since such a plan is never offered. */
- public long unitsAtPrice() {
- return columns[USED];
- }
+    public long unitsAtPrice() {
+        return columns[USED];
+    }
 
- /** Part of the stored format: the plan under which the units of a plan are counted once more, by the price that they had. */
- public static String atPrice(String plan, Plan.Price price, String currency) {
- return '@' + plan + '/' + price.unit() + '/' + price.per() + '/' + currency;
- }
+    /** Part of the stored format: the plan under which the units of a plan are counted once more, by the price that they had. */
+    public static String atPrice(String plan, Plan.Price price, String currency) {
+        return '@' + plan + '/' + price.unit() + '/' + price.per() + '/' + currency;
+    }
 
- /** The reverse of {@link #atPrice}. Empty for the rows of other plans and currencies. */
- public static Optional<Plan.Price> priceOf(String row, String plan, String currency) {
- String[] parts = row.split("/", 4);
- return parts.length == 4 && parts[0].equals('@' + plan) && parts[3].equals(currency)
- ? Optional.of(new Plan.Price(0, 0, Long.parseLong(parts[1]), Long.parseLong(parts[2])))
- : Optional.empty();
- }
+    /** The reverse of {@link #atPrice}. Empty for the rows of other plans and currencies. */
+    public static Optional<Plan.Price> priceOf(String row, String plan, String currency) {
+        String[] parts = row.split("/", 4);
+        return parts.length == 4 && parts[0].equals('@' + plan) && parts[3].equals(currency)
+                ? Optional.of(new Plan.Price(0, 0, Long.parseLong(parts[1]), Long.parseLong(parts[2])))
+                : Optional.empty();
+    }
 
- /** What {@link Additions#use} takes for each plan of a revision, so that units keep their price. */
- static Map<String, String> withPrices(GatewayConfig config) {
- Map<String, String> plans = new HashMap<>();
- Plan.prices(config.plans()).forEach((plan, price) -> plans.put(plan, plan + '\0' + atPrice(plan, price, config.defaults().currency())));
- return plans;
- }
+    /** What {@link Additions#use} takes for each plan of a revision, so that units keep their price. */
+    static Map<String, String> withPrices(GatewayConfig config) {
+        Map<String, String> plans = new HashMap<>();
+        Plan.prices(config.plans())
+                .forEach((plan, price) -> plans.put(
+                        plan,
+                        plan + '\0' + atPrice(plan, price, config.defaults().currency())));
+        return plans;
+    }
 
- static String table(YearMonth month) {
- return table(KIND, month);
- }
+    static String table(YearMonth month) {
+        return table(KIND, month);
+    }
 
- /** A table that is kept as long as the counts of that month. */
+    /** A table that is kept as long as the counts of that month. */
     public static String table(String kind, YearMonth month) {
         return Table.expiring(
                 kind, month.plusMonths(KEPT_MONTHS).atDay(1).atStartOfDay().toEpochSecond(ZoneOffset.UTC));
@@ -128,15 +131,15 @@ public final class PlanCounts {
         private final Map<YearMonth, List<Row>> byMonth = new TreeMap<>();
 
         /** @param plan its name, which may be followed by a zero byte and {@link #atPrice} */
- public void use(LocalDate day, String consumer, String plan, long requests, long units) {
- int end = plan.indexOf('\0');
- if (end >= 0) {
- add(day, consumer, plan.substring(end + 1), new long[] {0, 0, units});
- }
+        public void use(LocalDate day, String consumer, String plan, long requests, long units) {
+            int end = plan.indexOf('\0');
+            if (end >= 0) {
+                add(day, consumer, plan.substring(end + 1), new long[] {0, 0, units});
+            }
             long[] columns = onDay(USED, day, requests);
             columns[REQUESTS] = requests;
             columns[UNITS] = units;
- add(day, consumer, end < 0 ? plan : plan.substring(0, end), columns);
+            add(day, consumer, end < 0 ? plan : plan.substring(0, end), columns);
         }
 
         public void enter(LocalDate day, String consumer, String plan) {

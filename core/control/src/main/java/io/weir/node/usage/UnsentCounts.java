@@ -1,8 +1,5 @@
 package io.weir.node.usage;
 
-import java.io.UncheckedIOException;
-import java.time.YearMonth;
-import java.nio.file.Files;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.log.Command;
@@ -13,9 +10,12 @@ import io.weir.node.support.FileCheck;
 import io.weir.node.support.Quarantine;
 import io.weir.node.support.SealedFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.YearMonth;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -47,17 +47,17 @@ final class UnsentCounts {
     private final Queue<Saved> saved = new ConcurrentLinkedQueue<>();
 
     /** @param own whether this process has made it, so that no later batch may overtake it */
- private record Saved(SealedFile file, boolean own) {}
+    private record Saved(SealedFile file, boolean own) {}
 
     /** Reads what earlier processes have left. Blocks. */
     UnsentCounts(Path folder, ClusterLog log) throws IOException {
         this.folder = folder;
         this.log = log;
         recoverJournal();
- for (SealedFile file : files(folder)) {
- try {
- file.read();
- saved.add(new Saved(file, false));
+        for (SealedFile file : files(folder)) {
+            try {
+                file.read();
+                saved.add(new Saved(file, false));
             } catch (DamagedException e) {
                 Quarantine.beside(folder)
                         .setAside(file.path(), e.getMessage() + ", so bills lack the requests before the last stop");
@@ -66,29 +66,34 @@ final class UnsentCounts {
     }
 
     /** The file of a batch that exists already is the more complete one. */
- private void recoverJournal() throws IOException {
- Optional<BillJournal.Left> left = BillJournal.read(folder);
- for (BillJournal.Batch batch : left.map(BillJournal.Left::batches).orElse(List.of())) {
- List<Rows> rows = batch.counts().rows();
- SealedFile file = file(left.orElseThrow().process(), batch.number());
- if (!rows.isEmpty() && Files.notExists(file.path())) {
- YearMonth month = batch.month();
- String table = month == null ? rows.get(rows.size() - 1).table() : PlanCounts.table(month);
- write(file, Command.of(rows.toArray(Rows[]::new)).plus(receipt(table, left.get().process(), batch.number())));
- }
- }
- BillJournal.delete(folder);
- }
+    private void recoverJournal() throws IOException {
+        Optional<BillJournal.Left> left = BillJournal.read(folder);
+        for (BillJournal.Batch batch : left.map(BillJournal.Left::batches).orElse(List.of())) {
+            List<Rows> rows = batch.counts().rows();
+            SealedFile file = file(left.orElseThrow().process(), batch.number());
+            if (!rows.isEmpty() && Files.notExists(file.path())) {
+                YearMonth month = batch.month();
+                String table = month == null ? rows.get(rows.size() - 1).table() : PlanCounts.table(month);
+                write(
+                        file,
+                        Command.of(rows.toArray(Rows[]::new))
+                                .plus(receipt(table, left.get().process(), batch.number())));
+            }
+        }
+        BillJournal.delete(folder);
+    }
 
- private SealedFile file(long ofProcess, long batch) {
- return file(folder, PREFIX + HexFormat.of().toHexDigits(ofProcess) + HexFormat.of().toHexDigits(batch));
- }
+    private SealedFile file(long ofProcess, long batch) {
+        return file(
+                folder,
+                PREFIX + HexFormat.of().toHexDigits(ofProcess) + HexFormat.of().toHexDigits(batch));
+    }
 
- private static void write(SealedFile file, Command batch) throws IOException {
- file.write(new ObjectMapper().writeValueAsBytes(batch));
- }
+    private static void write(SealedFile file, Command batch) throws IOException {
+        file.write(new ObjectMapper().writeValueAsBytes(batch));
+    }
 
- /** Those of one process are in the order of their numbers. */
+    /** Those of one process are in the order of their numbers. */
     private static List<SealedFile> files(Path folder) {
         return Stream.of(Objects.requireNonNullElse(folder.toFile().list(), new String[0]))
                 .filter(name -> name.startsWith(PREFIX) && !name.contains("."))
@@ -170,7 +175,8 @@ final class UnsentCounts {
             return CompletableFuture.completedFuture(true);
         }
         return CompletableFuture.supplyAsync(() -> read(next.file))
-                .thenCompose(batch -> batch.map(this::sendOnce).orElseGet(() -> CompletableFuture.completedFuture(true)))
+                .thenCompose(
+                        batch -> batch.map(this::sendOnce).orElseGet(() -> CompletableFuture.completedFuture(true)))
                 .thenComposeAsync(stored -> {
                     if (stored) {
                         next.file.path().toFile().delete();
@@ -184,7 +190,9 @@ final class UnsentCounts {
     private static Optional<Command> read(SealedFile file) {
         try {
             Optional<byte[]> json = file.read();
-            return json.isEmpty() ? Optional.empty() : Optional.of(new ObjectMapper().readValue(json.get(), Command.class));
+            return json.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new ObjectMapper().readValue(json.get(), Command.class));
         } catch (DamagedException e) {
             LOG.error("{}, so bills lack its requests", e.getMessage());
             return Optional.empty();

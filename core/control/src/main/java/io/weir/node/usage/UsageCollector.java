@@ -66,13 +66,13 @@ final class UsageCollector {
             encodedRequests = 0;
         }
         for (UsageQueue queue : queues) {
- queue.drain((key, plan, units, bytesIn, bytesOut, micros, cost) -> {
- if (queue.billing != null && !key.consumer().isEmpty()) {
- queue.billing.add(key, plan, units, bytesIn, bytesOut, cost, second, queue.recorded);
- }
- add(key, bytesIn, bytesOut, micros, cost);
- });
- }
+            queue.drain((key, plan, units, bytesIn, bytesOut, micros, cost) -> {
+                if (queue.billing != null && !key.consumer().isEmpty()) {
+                    queue.billing.add(key, plan, units, bytesIn, bytesOut, cost, second, queue.recorded);
+                }
+                add(key, bytesIn, bytesOut, micros, cost);
+            });
+        }
     }
 
     /** Drains, and returns whether a request was counted since the last call. */
@@ -84,7 +84,7 @@ final class UsageCollector {
     }
 
     private void add(UsageTable.Key key, long bytesIn, long bytesOut, long micros, long cost) {
- counted = true;
+        counted = true;
         current.add(key, false, bytesIn, bytesOut, micros, cost, second);
         for (int i = 0; i < taps.size(); i++) {
             taps.get(i).add(key, true, bytesIn, bytesOut, micros, cost, second);

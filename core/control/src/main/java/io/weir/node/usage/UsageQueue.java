@@ -1,6 +1,5 @@
 package io.weir.node.usage;
 
-import org.jspecify.annotations.Nullable;
 import static io.weir.node.usage.ClusterUsage.OTHER;
 
 import io.weir.config.model.Route.Action;
@@ -16,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Passes ended requests from one event loop to one reader. It allocates only while the reader falls behind. */
 final class UsageQueue implements Consumer<ExchangeRecord> {
@@ -37,16 +37,16 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
     private volatile long read;
 
     private final Runnable onWork;
- final DailyUsage.@Nullable Billing billing;
+    final DailyUsage.@Nullable Billing billing;
 
- /** The position in the journal of the request that {@link #drain} passes on; 0 if it is not there. */
- long recorded;
+    /** The position in the journal of the request that {@link #drain} passes on; 0 if it is not there. */
+    long recorded;
 
     /** @param onWork called on the loop after each request */
     UsageQueue(Runnable onWork, DailyUsage.@Nullable Billing billing) {
- this.onWork = onWork;
- this.billing = billing;
- }
+        this.onWork = onWork;
+        this.billing = billing;
+    }
 
     interface Reader {
         /** @param plan that the request is billed under, or empty */
@@ -79,8 +79,8 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
         writing.numbers[at + 3] = isRejected(exchange, outcome) ? 0 : Math.max(1, exchange.cost);
         writing.numbers[at + 4] = exchange.units < 0 ? 1 : exchange.units;
         writing.numbers[at + 5] = bill(writing.texts, slot * Chunk.TEXTS, writing.numbers[at + 4]);
- if (slot == CHUNK - 1) {
- Chunk free = spare.poll();
+        if (slot == CHUNK - 1) {
+            Chunk free = spare.poll();
             writing.next = free == null ? new Chunk() : free;
             writing = writing.next;
         }
@@ -89,14 +89,14 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
     }
 
     private long bill(String[] texts, int at, long units) {
- if (billing == null || texts[at + 9].isEmpty()) {
- return 0;
- }
- texts[at + 9] = billing.withPrice(texts[at + 9]);
- return billing.record(isTooLong(texts[at + 4]) ? OTHER : texts[at + 4], texts[at + 9], units);
- }
+        if (billing == null || texts[at + 9].isEmpty()) {
+            return 0;
+        }
+        texts[at + 9] = billing.withPrice(texts[at + 9]);
+        return billing.record(isTooLong(texts[at + 4]) ? OTHER : texts[at + 4], texts[at + 9], units);
+    }
 
- /** A 503 is a rejection if a policy has sent it, or if the node had no time for the request or for one of its policies. */
+    /** A 503 is a rejection if a policy has sent it, or if the node had no time for the request or for one of its policies. */
     private static boolean isRejected(ExchangeRecord exchange, Outcome outcome) {
         return outcome == Outcome.DENIED
                 || outcome == Outcome.UNROUTED
@@ -182,8 +182,8 @@ final class UsageQueue implements Consumer<ExchangeRecord> {
                     texts[at + 11]);
             String plan = texts[at + 9];
             at = slot * Chunk.NUMBERS;
- recorded = reading.numbers[at + 5];
- to.add(
+            recorded = reading.numbers[at + 5];
+            to.add(
                     key,
                     plan,
                     reading.numbers[at + 4],

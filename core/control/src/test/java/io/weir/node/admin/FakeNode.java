@@ -1,6 +1,5 @@
 package io.weir.node.admin;
 
-import io.weir.node.state.IsolationLimit;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.ConfigReader;
@@ -17,6 +16,7 @@ import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.secrets.NamedSecrets;
+import io.weir.node.state.IsolationLimit;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.state.NodeServices;
 import io.weir.node.state.PolicyStates;
@@ -105,7 +105,8 @@ public final class FakeNode implements ClusterView, ConfigService {
 
     /** Holds the callers of the admin API back. */
     public volatile StalenessGuard freshness = new StalenessGuard();
- public final IsolationLimit isolation = new IsolationLimit();
+
+    public final IsolationLimit isolation = new IsolationLimit();
 
     private final List<BooleanSupplier> readiness = new ArrayList<>(List.of(tokens::caughtUp));
     private NodeServices services = NodeServices.NONE
@@ -170,7 +171,9 @@ public final class FakeNode implements ClusterView, ConfigService {
                 tokens,
                 token -> issuer.holder(token),
                 audit,
-                policy -> guessLimit, freshness, isolation,
+                policy -> guessLimit,
+                freshness,
+                isolation,
                 () -> readiness.stream().allMatch(BooleanSupplier::getAsBoolean),
                 openMetrics -> "weir_requests_total 1\n",
                 AdminParts.of(all));

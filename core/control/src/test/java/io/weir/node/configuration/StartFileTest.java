@@ -1,9 +1,9 @@
 package io.weir.node.configuration;
 
-import io.weir.config.change.CountChanges;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weir.config.change.CountChanges;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
@@ -88,7 +88,12 @@ class StartFileTest {
         NodeSettings settings = settings(path, mode);
         StartFile opens = new StartFile(settings, new AppliedParts(dataDir), node, () -> now);
         opened.add(opens);
-        return new FileFollower(opens, settings.documentMode(), atStart, node, (before, after) -> CountChanges.consents(before.document(), after.document(), name -> false));
+        return new FileFollower(
+                opens,
+                settings.documentMode(),
+                atStart,
+                node,
+                (before, after) -> CountChanges.consents(before.document(), after.document(), name -> false));
     }
 
     /** The files count as written long ago. */
@@ -382,10 +387,11 @@ class StartFileTest {
     void aFileThatDiffersAtTheStart(String mode, boolean wasInForce, boolean proposed, boolean warns) throws Exception {
         Path path = Files.writeString(dataDir.resolve("weir.yaml"), "weir: 1\n");
         if (wasInForce) {
- new AppliedParts(dataDir).remember(StartFile.hashes(node.live.configuration().parts().contents()));
- }
- FileFollower follower = follow(path, mode);
- follower.poll();
+            new AppliedParts(dataDir)
+                    .remember(StartFile.hashes(node.live.configuration().parts().contents()));
+        }
+        FileFollower follower = follow(path, mode);
+        follower.poll();
 
         assertThat(node.lastIfMatch.isPresent()).isEqualTo(proposed);
         assertThat(follower.warning().isPresent()).isEqualTo(warns);

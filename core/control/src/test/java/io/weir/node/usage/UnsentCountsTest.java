@@ -1,26 +1,26 @@
 package io.weir.node.usage;
 
-import io.weir.node.log.Row;
-import io.weir.policy.api.testkit.Await;
-import io.weir.policy.api.testkit.Seeds;
-import io.weir.config.parse.ConfigReader;
-import io.weir.config.model.GatewayConfig;
-import java.time.YearMonth;
-import java.util.stream.Stream;
-import java.util.concurrent.CompletableFuture;
-import java.util.Random;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.log.Command;
+import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
 import io.weir.node.testkit.InProcessCluster;
+import io.weir.policy.api.testkit.Await;
+import io.weir.policy.api.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.YearMonth;
 import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,7 +101,8 @@ class UnsentCountsTest {
                 synchronized (killed) {
                     total += request(loops, random, now) + 1;
                     underWay = killed.flush();
-                    assertThat(loops.get(0).record("acme", loops.get(0).withPrice("gold"), 1)).isPositive();
+                    assertThat(loops.get(0).record("acme", loops.get(0).withPrice("gold"), 1))
+                            .isPositive();
                     for (Path file : filesOf(usage)) {
                         Files.copy(file, disk.resolve(file.getFileName()));
                     }
@@ -114,7 +115,9 @@ class UnsentCountsTest {
 
                 assertThat(new DailyUsage(disk, log, () -> now).flush().join()).isTrue();
                 assertThat(disk).isEmptyDirectory();
-                List<Row> rows = log.scan(PlanCounts.table(YearMonth.of(2127, 4)), new byte[] {'a'}, 3).toCompletableFuture().join();
+                List<Row> rows = log.scan(PlanCounts.table(YearMonth.of(2127, 4)), new byte[] {'a'}, 3)
+                        .toCompletableFuture()
+                        .join();
                 assertThat(PlanCounts.of(rows.get(0).value()).unitsAtPrice()).isEqualTo(total);
                 assertThat(PlanCounts.of(rows.get(1).value()).units()).isEqualTo(total);
             }

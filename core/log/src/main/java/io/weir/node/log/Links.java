@@ -62,7 +62,8 @@ final class Links {
                 unheardMillis = loop.millis();
             }
         }
-        // A node that is too old reports nothing. It must not keep this one from joining, and from naming it as the cause.
+        // A node that is too old reports nothing. It must not keep this one from joining, and from naming it as the
+        // cause.
         Frame.Reach reach = Objects.requireNonNullElse(hello.reach(), new Frame.Reach(List.of(from), List.of()));
         Report before = reports.put(from, new Report(reach, loop.millis()));
         return news || before == null || !isFresh(before.atMillis) || !reach.equals(before.reach);

@@ -373,7 +373,9 @@ public final class DataPlane implements EndpointObservations, Probes {
             int open = counts.stream().mapToInt(CompletableFuture::join).sum();
             if (open == 0) {
                 done.complete(null);
-            } else if (deadline.hasPassed(System.nanoTime(), traffic.stream().mapToLong(LoopExchanges::sentParts).sum())) {
+            } else if (deadline.hasPassed(
+                    System.nanoTime(),
+                    traffic.stream().mapToLong(LoopExchanges::sentParts).sum())) {
                 abort();
                 done.complete(null);
             } else {

@@ -1,6 +1,5 @@
 package io.weir.node.routing;
 
-import java.util.function.UnaryOperator;
 import io.weir.config.model.BodyFormat;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -19,6 +18,7 @@ import io.weir.protocol.http.value.MediaType;
 import java.time.InstantSource;
 import java.util.Locale;
 import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +74,8 @@ public final class EntityTagFilter implements Filter {
     }
 
     private static void unmark(UpstreamRequest request, @Nullable String digest) {
-        Preconditions.map(request, Preconditions.IF_NONE_MATCH, digest == null ? ANY_DIGEST : tag -> toBackend(tag, digest));
+        Preconditions.map(
+                request, Preconditions.IF_NONE_MATCH, digest == null ? ANY_DIGEST : tag -> toBackend(tag, digest));
         rewriteIfMatch(request, digest);
     }
 

@@ -25,21 +25,30 @@ final class FileGuards {
     FileGuards(GatewayConfig document, PathGuards paths, List<GuardedRoute> routes, List<RoutePlan> plans) {
         this.paths = paths;
         this.routes = routes;
-        Set<String> withFiles = document.routes().stream().filter(route -> route.files().isPresent()).map(Route::name).collect(Collectors.toSet());
-        limits = withFiles.isEmpty() ? Set.of() : document.policies().stream()
-                .filter(policy -> PolicyKind.of(policy).has(PolicyKind.Rule.ONLY_LIMITS))
-                .map(Policy::name)
+        Set<String> withFiles = document.routes().stream()
+                .filter(route -> route.files().isPresent())
+                .map(Route::name)
                 .collect(Collectors.toSet());
+        limits = withFiles.isEmpty()
+                ? Set.of()
+                : document.policies().stream()
+                        .filter(policy -> PolicyKind.of(policy).has(PolicyKind.Rule.ONLY_LIMITS))
+                        .map(Policy::name)
+                        .collect(Collectors.toSet());
         for (RoutePlan plan : withFiles.isEmpty() ? List.<RoutePlan>of() : plans) {
             Set<String> guards = routes.get(plan.id()).guards();
-            guarding.set(plan.id(), withFiles.contains(plan.name())
-                    ? !limits.containsAll(guards)
-                    : guards.contains(GuardedRoute.Guards.REJECTS) && !plan.path().equals("/**"));
+            guarding.set(
+                    plan.id(),
+                    withFiles.contains(plan.name())
+                            ? !limits.containsAll(guards)
+                            : guards.contains(GuardedRoute.Guards.REJECTS)
+                                    && !plan.path().equals("/**"));
         }
     }
 
     boolean isGuarded(int route, String path, RequestHead head) {
-        return !guarding.isEmpty() && paths.anyRouteOf(path, route, head, other -> guarding.get(other) && lacks(route, other));
+        return !guarding.isEmpty()
+                && paths.anyRouteOf(path, route, head, other -> guarding.get(other) && lacks(route, other));
     }
 
     private boolean lacks(int route, int other) {

@@ -141,7 +141,8 @@ final class RouteCompiler {
         addRoutes();
         document.apis().forEach(this::add);
         sideRoutes.values().forEach(this::add);
-        chain.service(ListOpener.class).openMatched(specs.stream()
+        chain.service(ListOpener.class)
+                .openMatched(specs.stream()
                         .map(RouteSpec::match)
                         .filter(Match::mayHaveAddressLists)
                         .flatMap(Match::addressLists)
@@ -572,7 +573,7 @@ final class RouteCompiler {
         private final RouteTable table;
         private final PathGuards guards;
         private final SentPathGuards sentPaths;
- private final FileGuards files;
+        private final FileGuards files;
         private final RoutePlan[] plans;
 
         /** Indexed like {@link #plans}; null if no route has branches. */
@@ -613,7 +614,7 @@ final class RouteCompiler {
             this.plans = plans.toArray(RoutePlan[]::new);
             this.splits = splits.isEmpty() ? null : SplitPlan.byPlan(splits.values(), plans.size());
             this.closed = closed;
- this.files = new FileGuards(document, lookup.guards, lookup.guarded, plans);
+            this.files = new FileGuards(document, lookup.guards, lookup.guarded, plans);
             this.ambiguousPath = ambiguousPath;
             this.listenerPages = listenerPages;
             this.listenerGuard = listenerGuard;

@@ -2,10 +2,9 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
-import io.weir.node.testkit.FakePorts;
 import io.weir.config.change.SecretRecipients;
 import io.weir.config.parse.ConfigReader;
+import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.GrpcBackend;
 import io.weir.node.testkit.NoLeaks;
@@ -14,6 +13,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
@@ -187,7 +187,8 @@ final class MirrorTest {
         try (TestBackend main = TestBackend.saying("main");
                 TestBackend shadow = TestBackend.saying("shadow");
                 TestGateway gateway = TestGateway.start(
-                        ports -> FakePorts.with(ports, ref -> "s3cret".getBytes(StandardCharsets.US_ASCII), ports.workers()),
+                        ports -> FakePorts.with(
+                                ports, ref -> "s3cret".getBytes(StandardCharsets.US_ASCII), ports.workers()),
                         config(at(main.address()), at(shadow.address()), "share: 100%")
                                 .replace("X-Edit: a", "X-Edit: a, X-Api-Key: text, X-Pass: { from: 'env:KEY' }"));
                 WireClient client = gateway.client()) {

@@ -1,9 +1,6 @@
 package io.weir.node.testkit;
 
 import io.weir.config.model.GatewayConfig;
-import java.util.Optional;
-import java.util.List;
-import io.weir.node.state.UnservedFiles;
 import io.weir.node.routing.CompilerPorts;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.CookieSigner;
@@ -20,11 +17,14 @@ import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Spending;
 import io.weir.node.state.Thresholds;
+import io.weir.node.state.UnservedFiles;
 import io.weir.node.support.NodeClock;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.ConfigFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -62,7 +62,8 @@ public final class FakePorts {
     };
 
     /** Those of a node without settings and secrets. */
-    public static final UnservedFiles UNSERVED = new UnservedFiles(Path.of(""), Path.of(""), List.of(), Optional.empty(), () -> GatewayConfig.EMPTY);
+    public static final UnservedFiles UNSERVED =
+            new UnservedFiles(Path.of(""), Path.of(""), List.of(), Optional.empty(), () -> GatewayConfig.EMPTY);
 
     private FakePorts() {}
 
@@ -93,7 +94,7 @@ public final class FakePorts {
                         .with(NodeClock.class, new TestClock())
                         .with(PolicyStates.class, FakeServices.localStates())
                         .with(UnservedFiles.class, UNSERVED)
-.with(Spending.class, Spending.NONE)
+                        .with(Spending.class, Spending.NONE)
                         .with(Thresholds.class, use -> {})
                         .with(Limiters.class, limiters)
                         .with(

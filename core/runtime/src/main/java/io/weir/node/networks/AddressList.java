@@ -1,8 +1,8 @@
 package io.weir.node.networks;
 
-import io.weir.node.state.decide.AddressSet;
 import io.weir.node.state.AddressLists;
 import io.weir.node.state.DataSource;
+import io.weir.node.state.decide.AddressSet;
 import java.time.Instant;
 import java.util.List;
 

@@ -50,7 +50,6 @@ final class AddressListParser {
     AddressListParser(String name, boolean quotes) {
         this.name = name;
         this.quotes = quotes;
-        
     }
 
     /** @throws StagingException if it is no valid list */
@@ -70,15 +69,15 @@ final class AddressListParser {
     }
 
     /** The list has no networks, and does not say that this is meant. Its writer may have failed, or removed the last network. */
- static final class BlankException extends IOException {
- private static final long serialVersionUID = 1L;
+    static final class BlankException extends IOException {
+        private static final long serialVersionUID = 1L;
 
- BlankException(String name) {
- super(name + ": has no networks (expected at least one, or the line \"" + EMPTY + "\")");
- }
- }
+        BlankException(String name) {
+            super(name + ": has no networks (expected at least one, or the line \"" + EMPTY + "\")");
+        }
+    }
 
- private static byte[] peek(InputStream in) throws IOException {
+    private static byte[] peek(InputStream in) throws IOException {
         in.mark(2);
         byte[] start = in.readNBytes(2);
         in.reset();

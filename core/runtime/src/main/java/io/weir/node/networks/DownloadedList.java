@@ -53,14 +53,12 @@ final class DownloadedList extends AddressList {
     private static final int MAX_REDIRECTS = 5;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
-    
     private final InstantSource clock;
     private final URI url;
     private final Path copy;
     private final Path partial;
     private final HttpCalls.Downloads calls;
     private final SourceCopies others;
-    
 
     /** The headers that make a request conditional on the contents in use. */
     private volatile Map<String, String> conditions = Map.of();
@@ -85,8 +83,8 @@ final class DownloadedList extends AddressList {
     DownloadedList(
             String name, URI url, Path copy, HttpCalls.Downloads calls, SourceCopies others, InstantSource clock) {
         super(name);
- this.others = others;
- this.clock = clock;
+        this.others = others;
+        this.clock = clock;
         this.url = url;
         this.copy = copy;
         partial = Path.of(copy + ".part");
@@ -94,9 +92,9 @@ final class DownloadedList extends AddressList {
     }
 
     @Override
- public boolean isComplete() {
- return isKnown();
- }
+    public boolean isComplete() {
+        return isKnown();
+    }
 
     @Override
     public synchronized void open(Purpose purpose) {
@@ -121,9 +119,9 @@ final class DownloadedList extends AddressList {
     private boolean readCopy() {
         try {
             AddressSet read = parse(copy);
- sha256 = digest(copy);
- attempted = Files.getLastModifiedTime(copy).toInstant();
- use(read, attempted);
+            sha256 = digest(copy);
+            attempted = Files.getLastModifiedTime(copy).toInstant();
+            use(read, attempted);
             return true;
         } catch (IOException | StagingException missingOrDamaged) {
             return false;
@@ -196,9 +194,9 @@ final class DownloadedList extends AddressList {
 
     private void failed(StagingException cause) {
         failures++;
- if (!isBlank()) {
- status.failed(cause.getMessage());
- }
+        if (!isBlank()) {
+            status.failed(cause.getMessage());
+        }
     }
 
     private CompletableFuture<HttpCalls.Reply> download(URI from, Duration timeout, int redirects) {
@@ -255,13 +253,13 @@ final class DownloadedList extends AddressList {
         try {
             fetched.join().use(now);
             failures = 0;
- } catch (AddressListParser.BlankException e) {
- // The next download must bring the whole list, also if it is the earlier one again.
- conditions = Map.of();
- sha256 = "";
- becomeBlank(e);
- throw new StagingException(String.valueOf(e.getMessage()));
- } catch (IOException | CompletionException e) {
+        } catch (AddressListParser.BlankException e) {
+            // The next download must bring the whole list, also if it is the earlier one again.
+            conditions = Map.of();
+            sha256 = "";
+            becomeBlank(e);
+            throw new StagingException(String.valueOf(e.getMessage()));
+        } catch (IOException | CompletionException e) {
             throw new StagingException(status.name() + ": cannot be downloaded: "
                     + reason(e instanceof CompletionException ? Objects.requireNonNullElse(e.getCause(), e) : e));
         } finally {

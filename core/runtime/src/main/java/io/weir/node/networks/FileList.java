@@ -14,12 +14,11 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 
 /** A list in a file. */
 final class FileList extends AddressList {
-    
+
     private final InstantSource clock;
     private final Path path;
     private final FileSource file;
@@ -30,11 +29,9 @@ final class FileList extends AddressList {
     /** Exists while the copy is older than a blank file, and so must grant nothing. */
     private final Path blankMark;
 
-    
-
     FileList(String name, Path path, Path copy, InstantSource clock) {
         super(name);
- this.clock = clock;
+        this.clock = clock;
         this.path = path;
         this.copy = copy;
         blankMark = Path.of(copy + ".blank");
@@ -112,11 +109,11 @@ final class FileList extends AddressList {
             return;
         }
         try {
- file.load(true);
- if (!isKnown()) {
- useCopy();
- }
- } catch (StagingException broken) {
+            file.load(true);
+            if (!isKnown()) {
+                useCopy();
+            }
+        } catch (StagingException broken) {
             if (!useCopy()) {
                 throw broken;
             }
@@ -137,9 +134,7 @@ final class FileList extends AddressList {
         }
     }
 
-    
-
- private boolean useCopy() {
+    private boolean useCopy() {
         try {
             use(new AddressListParser(status.name(), true).read(copy), clock.instant());
             if (Files.exists(blankMark)) {
@@ -160,6 +155,4 @@ final class FileList extends AddressList {
     public void poll(Instant now, Duration refresh) {
         file.poll();
     }
-
-    
 }

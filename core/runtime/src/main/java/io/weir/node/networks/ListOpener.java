@@ -1,11 +1,7 @@
 package io.weir.node.networks;
 
-import io.weir.config.model.Route;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.Set;
-import java.util.function.Function;
 import io.weir.config.model.AddressPolicy;
+import io.weir.config.model.Route;
 import io.weir.config.parse.ServerUrls;
 import io.weir.config.parse.ValueParsers;
 import io.weir.node.state.AddressLists;
@@ -22,6 +18,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Opens the lists of networks of one compilation, which has it as a service. Blocks; not thread-safe. */
 public final class ListOpener {
@@ -50,31 +50,40 @@ public final class ListOpener {
     public AddressLists.Networks openDenied(List<String> entries, Duration refresh) {
         return open(entries, entry -> {
             AddressList list = list(entry, refresh);
-            if (list.isBlank() && !list.isKnown() && gateway.service(DataSources.OfRevision.class).isNew(list)) {
-                throw new StagingException(String.valueOf(new AddressListParser.BlankException(list.status().name()).getMessage()));
+            if (list.isBlank()
+                    && !list.isKnown()
+                    && gateway.service(DataSources.OfRevision.class).isNew(list)) {
+                throw new StagingException(String.valueOf(
+                        new AddressListParser.BlankException(list.status().name()).getMessage()));
             }
             return list;
         });
     }
 
     /** For the lists in {@code match}. One counts as denying if a route rejects its clients, or serves only the others. */
- public void openMatched(List<String> entries) {
- if (entries.isEmpty()) {
- return;
- }
- Set<String> denying = gateway.configuration().routes().stream()
- .filter(route -> route.match().mayHaveAddressLists())
- .flatMap(route -> denying(route.match(), route.files().isEmpty() && route.action() instanceof Route.Action.Respond fixed && fixed.status() >= 400))
- .collect(Collectors.toSet());
- openDenied(entries.stream().filter(denying::contains).toList(), AddressPolicy.REFRESH);
- open(entries.stream().filter(entry -> !denying.contains(entry)).toList());
- }
+    public void openMatched(List<String> entries) {
+        if (entries.isEmpty()) {
+            return;
+        }
+        Set<String> denying = gateway.configuration().routes().stream()
+                .filter(route -> route.match().mayHaveAddressLists())
+                .flatMap(route -> denying(
+                        route.match(),
+                        route.files().isEmpty()
+                                && route.action() instanceof Route.Action.Respond fixed
+                                && fixed.status() >= 400))
+                .collect(Collectors.toSet());
+        openDenied(entries.stream().filter(denying::contains).toList(), AddressPolicy.REFRESH);
+        open(entries.stream().filter(entry -> !denying.contains(entry)).toList());
+    }
 
- private static Stream<String> denying(Route.Match match, boolean rejects) {
- return Stream.concat(rejects ? match.extras().addresses().stream() : Stream.empty(), match.extras().not().stream().flatMap(negated -> denying(negated, !rejects)));
- }
+    private static Stream<String> denying(Route.Match match, boolean rejects) {
+        return Stream.concat(
+                rejects ? match.extras().addresses().stream() : Stream.empty(),
+                match.extras().not().stream().flatMap(negated -> denying(negated, !rejects)));
+    }
 
- private AddressLists.Networks open(List<String> entries, Function<String, AddressLists.Source> opener) {
+    private AddressLists.Networks open(List<String> entries, Function<String, AddressLists.Source> opener) {
         Map<String, AddressLists.Source> own = new HashMap<>();
         for (String entry : entries) {
             if (AddressPolicy.isList(entry)) {

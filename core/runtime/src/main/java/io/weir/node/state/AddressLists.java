@@ -25,11 +25,11 @@ public record AddressLists(Map<String, Source> byEntry) implements ParsedRequest
         /** The last good contents. Does not block. */
         AddressSet networks();
 
- /** False while it has never had good contents. */
- default boolean isKnown() {
- return true;
- }
- }
+        /** False while it has never had good contents. */
+        default boolean isKnown() {
+            return true;
+        }
+    }
 
     @Override
     public boolean contains(String entry, byte[] address) {
@@ -62,16 +62,16 @@ public record AddressLists(Map<String, Source> byEntry) implements ParsedRequest
         }
 
         /** Whether all lists have had good contents. */
- public boolean isKnown() {
- for (Source list : lists) {
- if (!list.isKnown()) {
- return false;
- }
- }
- return true;
- }
+        public boolean isKnown() {
+            for (Source list : lists) {
+                if (!list.isKnown()) {
+                    return false;
+                }
+            }
+            return true;
+        }
 
- /** Leaves out countries and autonomous systems. */
+        /** Leaves out countries and autonomous systems. */
         public boolean contains(byte[] address) {
             return inline.networks().contains(address) || isListed(address);
         }

@@ -39,10 +39,10 @@ public interface DataSource {
 
     Status status();
 
- /** A node is not ready while this is false. */
- default boolean isComplete() {
- return true;
- }
+    /** A node is not ready while this is false. */
+    default boolean isComplete() {
+        return true;
+    }
 
     /** What other nodes can take from this one, after a download that is under way. Does not block. */
     default CompletionStage<SourceCopies.Offer> offer() {
@@ -80,8 +80,7 @@ public interface DataSource {
 
         /** @param reason begins with the name */
         public void failed(@Nullable String reason) {
-            warn(reason
-                    + (loaded ? "; the last good contents stay in use" : "; this node has no earlier contents"));
+            warn(reason + (loaded ? "; the last good contents stay in use" : "; this node has no earlier contents"));
         }
 
         public void warn(String text) {

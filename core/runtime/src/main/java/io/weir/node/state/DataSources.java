@@ -125,11 +125,11 @@ public final class DataSources {
         }
 
         /** Whether a change begins to use the source, and can still be rejected. */
- public boolean isNew(DataSource source) {
- return !isDecided && !replays && live.values().stream().noneMatch(one -> one.source.equals(source));
- }
+        public boolean isNew(DataSource source) {
+            return !isDecided && !replays && live.values().stream().noneMatch(one -> one.source.equals(source));
+        }
 
- public SourceCopies copies() {
+        public SourceCopies copies() {
             return copies;
         }
 
@@ -160,10 +160,10 @@ public final class DataSources {
     }
 
     public boolean isComplete() {
- return live.values().stream().allMatch(used -> used.source.isComplete());
- }
+        return live.values().stream().allMatch(used -> used.source.isComplete());
+    }
 
- public Stream<DataSource.Status> statuses() {
+    public Stream<DataSource.Status> statuses() {
         return live.values().stream().map(used -> used.source.status());
     }
 

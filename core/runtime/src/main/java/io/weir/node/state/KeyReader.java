@@ -1,7 +1,5 @@
 package io.weir.node.state;
 
-import io.weir.protocol.http.value.ClientAddress;
-import java.util.stream.Stream;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.Uses;
 import io.weir.policy.api.Blame;
@@ -12,11 +10,13 @@ import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.ClientAddress;
 import io.weir.protocol.http.value.Cookies;
 import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

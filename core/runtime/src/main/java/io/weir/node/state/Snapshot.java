@@ -1,10 +1,10 @@
 package io.weir.node.state;
 
-import io.weir.policy.api.StagingException;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.node.state.decide.ServerNameTable;
+import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.ClientLocation;
 import java.util.List;
 import java.util.Map;

@@ -12,7 +12,7 @@ public final class Snapshots {
     private final List<Consumer<Snapshot>> endpointListeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<InUse>> removalListeners = new CopyOnWriteArrayList<>();
     private final StalenessGuard freshness = new StalenessGuard();
- private final IsolationLimit isolation = new IsolationLimit();
+    private final IsolationLimit isolation = new IsolationLimit();
     private final MaintenanceService.Switches maintenance;
     private volatile Snapshot current = Snapshot.EMPTY;
 
@@ -32,10 +32,10 @@ public final class Snapshots {
     }
 
     public IsolationLimit isolation() {
- return isolation;
- }
+        return isolation;
+    }
 
-/** Whether the current snapshot may be out of date. */
+    /** Whether the current snapshot may be out of date. */
     public StalenessGuard freshness() {
         return freshness;
     }

@@ -1,17 +1,17 @@
 package io.weir.node.state;
 
-import io.weir.config.parse.ValueParsers;
-import io.weir.config.model.Credential;
-import java.net.URI;
 import io.weir.config.formation.NodeSettings;
+import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.PrivateFolder;
 import io.weir.config.model.SecretRef;
+import io.weir.config.parse.ValueParsers;
 import io.weir.node.support.RecordValues;
 import io.weir.protocol.bundle.Bundle;
 import io.weir.protocol.bundle.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -143,8 +143,10 @@ public final class UnservedFiles {
                 } else if (value instanceof SecretRef secret && Bundle.isResolved(secret.name())) {
                     paths.add(folder.resolve(Bundle.path(secret.name())));
                 } else if (value instanceof Credential.Basic basic) {
- basic.users().flatMap(ValueParsers::secretRef).ifPresent(users -> paths.add(folder.resolve(users.name())));
- } else if (value instanceof PrivateFolder kept) {
+                    basic.users()
+                            .flatMap(ValueParsers::secretRef)
+                            .ifPresent(users -> paths.add(folder.resolve(users.name())));
+                } else if (value instanceof PrivateFolder kept) {
                     paths.add(dataDir.resolve(kept.path()));
                 }
             } catch (InvalidPathException e) {

@@ -1,15 +1,15 @@
 package io.weir.node.support;
 
-import java.util.ArrayList;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Set;
-import java.util.Optional;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -90,51 +90,51 @@ public final class WatchedFiles {
     }
 
     /**
- * @param result empty if the work has failed with every change
- * @param rejected the changed files whose previous contents the result has
- * @param reason of the first failure
- */
- public record Partial<T>(Optional<T> result, List<Path> rejected, String reason) {}
+     * @param result empty if the work has failed with every change
+     * @param rejected the changed files whose previous contents the result has
+     * @param reason of the first failure
+     */
+    public record Partial<T>(Optional<T> result, List<Path> rejected, String reason) {}
 
- /**
- * As {@link #recording}. If the work fails, it is tried with some of the changed files, so that one broken file holds back no other.
- *
- * @param alsoWithoutFiles whether a result is of use even if it has none of the changed files
- */
- public <T> Partial<T> recordingEach(Supplier<T> work, boolean alsoWithoutFiles) {
- Map<Path, Contents> unfinished = substitutes;
- Map<Path, Contents> previous = used;
- List<Path> rejected = new ArrayList<>(changedSinceUse());
- rejected.removeAll(unfinished.keySet());
- Deque<List<Path>> candidates = new ArrayDeque<>(List.of(List.copyOf(rejected)));
- Optional<T> result = Optional.empty();
- String reason = "";
- boolean triedNone = !alsoWithoutFiles || rejected.isEmpty();
- while (!candidates.isEmpty()) {
- List<Path> tried = candidates.remove();
- substitutes = new TreeMap<>(previous);
- substitutes.keySet().retainAll(Set.copyOf(rejected));
- tried.forEach(substitutes::remove);
- substitutes.putAll(unfinished);
- try {
- result = Optional.of(recording(work));
- rejected.removeAll(Set.copyOf(tried));
- } catch (RuntimeException e) {
- reason = reason.isEmpty() ? String.valueOf(e.getMessage()) : reason;
- if (tried.size() > 1) {
- candidates.add(tried.subList(0, tried.size() / 2));
- candidates.add(tried.subList(tried.size() / 2, tried.size()));
- }
- }
- if (candidates.isEmpty() && result.isEmpty() && !triedNone) {
- triedNone = true;
- candidates.add(List.of());
- }
- }
- return new Partial<>(result, List.copyOf(rejected), reason);
- }
+    /**
+     * As {@link #recording}. If the work fails, it is tried with some of the changed files, so that one broken file holds back no other.
+     *
+     * @param alsoWithoutFiles whether a result is of use even if it has none of the changed files
+     */
+    public <T> Partial<T> recordingEach(Supplier<T> work, boolean alsoWithoutFiles) {
+        Map<Path, Contents> unfinished = substitutes;
+        Map<Path, Contents> previous = used;
+        List<Path> rejected = new ArrayList<>(changedSinceUse());
+        rejected.removeAll(unfinished.keySet());
+        Deque<List<Path>> candidates = new ArrayDeque<>(List.of(List.copyOf(rejected)));
+        Optional<T> result = Optional.empty();
+        String reason = "";
+        boolean triedNone = !alsoWithoutFiles || rejected.isEmpty();
+        while (!candidates.isEmpty()) {
+            List<Path> tried = candidates.remove();
+            substitutes = new TreeMap<>(previous);
+            substitutes.keySet().retainAll(Set.copyOf(rejected));
+            tried.forEach(substitutes::remove);
+            substitutes.putAll(unfinished);
+            try {
+                result = Optional.of(recording(work));
+                rejected.removeAll(Set.copyOf(tried));
+            } catch (RuntimeException e) {
+                reason = reason.isEmpty() ? String.valueOf(e.getMessage()) : reason;
+                if (tried.size() > 1) {
+                    candidates.add(tried.subList(0, tried.size() / 2));
+                    candidates.add(tried.subList(tried.size() / 2, tried.size()));
+                }
+            }
+            if (candidates.isEmpty() && result.isEmpty() && !triedNone) {
+                triedNone = true;
+                candidates.add(List.of());
+            }
+        }
+        return new Partial<>(result, List.copyOf(rejected), reason);
+    }
 
- public boolean isEmpty() {
+    public boolean isEmpty() {
         return reported.isEmpty();
     }
 

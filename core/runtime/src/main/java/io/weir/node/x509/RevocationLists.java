@@ -1,16 +1,10 @@
 package io.weir.node.x509;
 
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.Base64;
-import java.util.Arrays;
-import java.util.Set;
-import java.util.Optional;
 import io.weir.config.parse.NamedFiles;
 import io.weir.node.x509.decide.Deadline;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.CRL;
 import java.security.cert.CRLException;
@@ -19,22 +13,31 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 
 /** Reads a file of certificate revocation lists (RFC 5280 §5), for the listeners that apply it and for the status. */
 public final class RevocationLists {
     private static final String AUTHORITY_KEY = "2.5.29.35";
- private static final String DISTRIBUTION_POINT = "2.5.29.28";
+    private static final String DISTRIBUTION_POINT = "2.5.29.28";
 
- /** Times have whole seconds, and within one of them a list only grows. */
- private static final Comparator<X509CRL> ORDER = Comparator.comparing((X509CRL list) -> list.getThisUpdate().toInstant())
- .thenComparing(list -> list.getRevokedCertificates() == null ? 0 : list.getRevokedCertificates().size());
+    /** Times have whole seconds, and within one of them a list only grows. */
+    private static final Comparator<X509CRL> ORDER = Comparator.comparing(
+                    (X509CRL list) -> list.getThisUpdate().toInstant())
+            .thenComparing(list -> list.getRevokedCertificates() == null
+                    ? 0
+                    : list.getRevokedCertificates().size());
 
- private RevocationLists() {}
+    private RevocationLists() {}
 
     /**
      * Returns the lists by issuer.
@@ -80,42 +83,45 @@ public final class RevocationLists {
     }
 
     /** The lists of {@code text}, with those of {@code other} where their signer has issued a later one. Empty if there is none, or a text is malformed. */
- public static Optional<byte[]> withNewer(byte[] text, byte[] other) {
- try {
- Map<X500Principal, List<X509CRL>> others = parse(other, List.of());
- List<X509CRL> own = parse(text, List.of()).values().stream().flatMap(List::stream).toList();
- List<X509CRL> newest = own.stream()
- .map(list -> others.getOrDefault(list.getIssuerX500Principal(), List.of()).stream()
- .filter(candidate -> isSameSeries(list, candidate))
- .reduce(list, (one, candidate) -> ORDER.compare(candidate, one) > 0 ? candidate : one))
- .toList();
- if (newest.equals(own)) {
- return Optional.empty();
- }
- boolean isOther = Set.copyOf(newest).equals(others.values().stream().flatMap(List::stream).collect(Collectors.toSet()));
- return Optional.of(isOther ? other : pem(newest));
- } catch (IOException | CRLException malformed) {
- return Optional.empty();
- }
- }
+    public static Optional<byte[]> withNewer(byte[] text, byte[] other) {
+        try {
+            Map<X500Principal, List<X509CRL>> others = parse(other, List.of());
+            List<X509CRL> own = parse(text, List.of()).values().stream()
+                    .flatMap(List::stream)
+                    .toList();
+            List<X509CRL> newest = own.stream()
+                    .map(list -> others.getOrDefault(list.getIssuerX500Principal(), List.of()).stream()
+                            .filter(candidate -> isSameSeries(list, candidate))
+                            .reduce(list, (one, candidate) -> ORDER.compare(candidate, one) > 0 ? candidate : one))
+                    .toList();
+            if (newest.equals(own)) {
+                return Optional.empty();
+            }
+            boolean isOther = Set.copyOf(newest)
+                    .equals(others.values().stream().flatMap(List::stream).collect(Collectors.toSet()));
+            return Optional.of(isOther ? other : pem(newest));
+        } catch (IOException | CRLException malformed) {
+            return Optional.empty();
+        }
+    }
 
- /** An authority can get a new key under its name, and can divide its certificates among several lists. */
- private static boolean isSameSeries(X509CRL one, X509CRL other) {
- return Stream.of(AUTHORITY_KEY, DISTRIBUTION_POINT)
- .allMatch(id -> Arrays.equals(one.getExtensionValue(id), other.getExtensionValue(id)));
- }
+    /** An authority can get a new key under its name, and can divide its certificates among several lists. */
+    private static boolean isSameSeries(X509CRL one, X509CRL other) {
+        return Stream.of(AUTHORITY_KEY, DISTRIBUTION_POINT)
+                .allMatch(id -> Arrays.equals(one.getExtensionValue(id), other.getExtensionValue(id)));
+    }
 
- private static byte[] pem(List<X509CRL> lists) throws CRLException {
- StringBuilder text = new StringBuilder();
- for (X509CRL list : lists) {
- text.append("-----BEGIN X509 CRL-----\n")
- .append(Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(list.getEncoded()))
- .append("\n-----END X509 CRL-----\n");
- }
- return text.toString().getBytes(StandardCharsets.US_ASCII);
- }
+    private static byte[] pem(List<X509CRL> lists) throws CRLException {
+        StringBuilder text = new StringBuilder();
+        for (X509CRL list : lists) {
+            text.append("-----BEGIN X509 CRL-----\n")
+                    .append(Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(list.getEncoded()))
+                    .append("\n-----END X509 CRL-----\n");
+        }
+        return text.toString().getBytes(StandardCharsets.US_ASCII);
+    }
 
- /** For each issuer, that of the list that lasts longest. */
+    /** For each issuer, that of the list that lasts longest. */
     public static List<Deadline> deadlines(Map<X500Principal, List<X509CRL>> byIssuer) {
         return byIssuer.values().stream()
                 .flatMap(lists -> lists.stream().map(Deadline::of).max(Comparator.comparing(Deadline::end)).stream())

@@ -30,10 +30,12 @@ final class UnservedFilesTest {
     }
 
     private static GatewayConfig withSecrets(String... files) {
-        StringBuilder text = new StringBuilder("weir: 1\nupstreams: [{ name: app, endpoints: [10.0.0.1:80] }]\nroutes:\n");
+        StringBuilder text =
+                new StringBuilder("weir: 1\nupstreams: [{ name: app, endpoints: [10.0.0.1:80] }]\nroutes:\n");
         for (int i = 0; i < files.length; i++) {
-            text.append("  - { name: r%d, match: { path: /%<d }, to: app, request-headers: { set: { X-Key: { from: \"file:%s\" } } } }\n"
-                    .formatted(i, files[i]));
+            text.append(
+                    "  - { name: r%d, match: { path: /%<d }, to: app, request-headers: { set: { X-Key: { from: \"file:%s\" } } } }\n"
+                            .formatted(i, files[i]));
         }
         return ConfigReader.read(text.toString(), "weir.yaml").orThrow();
     }
@@ -93,19 +95,23 @@ final class UnservedFilesTest {
     @Test
     void hidesTheDataOfAnotherNode() throws IOException {
         write("weir-data/other/lock", "");
-        assertThat(hides(of("weir.yaml"), write("weir-data/other/admin-token", ""))).isTrue();
-        assertThat(hides(of("weir.yaml"), write("weir-data/other/cluster/node.conf", ""))).isTrue();
+        assertThat(hides(of("weir.yaml"), write("weir-data/other/admin-token", "")))
+                .isTrue();
+        assertThat(hides(of("weir.yaml"), write("weir-data/other/cluster/node.conf", "")))
+                .isTrue();
         assertThat(hides(of("weir.yaml"), write("doors/lock", ""))).isFalse();
     }
 
     @Test
     void followsLinksInBothDirections() throws IOException {
         Path target = write("archive/secret3", "text");
-        Path named = Files.createSymbolicLink(Files.createDirectory(folder.resolve("live")).resolve("secret"), target);
+        Path named = Files.createSymbolicLink(
+                Files.createDirectory(folder.resolve("live")).resolve("secret"), target);
         UnservedFiles unserved = of("weir.yaml");
         assertThat(hides(unserved, named)).isTrue();
         assertThat(hides(unserved, target)).isTrue();
-        assertThat(hides(unserved, Files.createSymbolicLink(folder.resolve("alias"), target))).isTrue();
+        assertThat(hides(unserved, Files.createSymbolicLink(folder.resolve("alias"), target)))
+                .isTrue();
     }
 
     @Test

@@ -35,17 +35,18 @@ class WatchedFilesTest {
 
     private List<String> read() {
         return files.recording(this::contents);
- }
+    }
 
- private List<String> contents() {
- return Stream.of(users, token)
+    private List<String> contents() {
+        return Stream.of(users, token)
                 .map(file -> {
                     try {
                         return new String(WatchedFiles.read(file, () -> Files.readAllBytes(file)), UTF_8);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
-                }).toList();
+                })
+                .toList();
     }
 
     @Test
@@ -95,7 +96,9 @@ class WatchedFilesTest {
         WatchedFiles.Partial<List<String>> read = files.recordingEach(this::contents, false);
         assertThat(read.result()).hasValue(List.of("ann", "first"));
         assertThat(read.rejected()).containsExactly(token);
-        assertThat(files.recordingEach(this::contents, false).result()).as("nothing else has changed").isEmpty();
+        assertThat(files.recordingEach(this::contents, false).result())
+                .as("nothing else has changed")
+                .isEmpty();
         assertThat(files.recordingEach(this::contents, true).result()).hasValue(List.of("ann", "first"));
         Files.writeString(token, "second");
         assertThat(files.recordingEach(this::contents, false).result()).hasValue(List.of("ann", "second"));

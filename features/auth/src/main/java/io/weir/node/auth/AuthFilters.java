@@ -1,7 +1,5 @@
 package io.weir.node.auth;
 
-import io.weir.policy.api.StagingException;
-import java.util.stream.Stream;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
@@ -19,6 +17,7 @@ import io.weir.node.state.McpCall;
 import io.weir.node.state.PortalLink;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
@@ -32,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Makes the filters of authentication and authorization for one configuration. Routes share them. Confined to the thread that compiles it. */
 public final class AuthFilters {
@@ -108,7 +108,8 @@ public final class AuthFilters {
                 .flatMap(policy -> policy instanceof Policy.Authenticate own
                         ? own.requirement().credentials().stream()
                         : Stream.empty())
-                .flatMap(credential -> credential instanceof Credential.Basic basic ? basic.users().stream() : Stream.empty())
+                .flatMap(credential ->
+                        credential instanceof Credential.Basic basic ? basic.users().stream() : Stream.empty())
                 .distinct()
                 .forEach(file -> {
                     try {

@@ -231,7 +231,12 @@ public final class ConsumerIndex {
      * revisions.
      */
     private record WhileHeld(
-            StoredConsumers stored, Revocations revocations, String name, String key, Set<String> groups, Predicate<Consumer> hasCredential)
+            StoredConsumers stored,
+            Revocations revocations,
+            String name,
+            String key,
+            Set<String> groups,
+            Predicate<Consumer> hasCredential)
             implements CredentialLifetime {
         @Override
         public boolean isRevoked() {
@@ -245,7 +250,10 @@ public final class ConsumerIndex {
 
         private boolean isRevoked(Optional<Consumer> holder, boolean ifAbsent) {
             return revocations.isRevoked(Revocations.Kind.CONSUMER, name)
-                    || holder.map(one -> one.disabled() || !one.key().equals(key) || !one.groups().containsAll(groups) || !hasCredential.test(one))
+                    || holder.map(one -> one.disabled()
+                                    || !one.key().equals(key)
+                                    || !one.groups().containsAll(groups)
+                                    || !hasCredential.test(one))
                             .orElse(ifAbsent);
         }
 

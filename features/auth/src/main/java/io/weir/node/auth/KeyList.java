@@ -100,7 +100,8 @@ final class KeyList {
     }
 
     /** The lists of one revision, by the names of their policies. Open exchanges ask it whether their key is still listed. */
-    record OfRevision(Map<String, List<KeyList>> byPolicy, List<Map<String, String>> passwordFiles, ConsumerIndex consumers)
+    record OfRevision(
+            Map<String, List<KeyList>> byPolicy, List<Map<String, String>> passwordFiles, ConsumerIndex consumers)
             implements Function<String, Optional<Consumer>> {
         /** No name of a policy, a consumer or a listed caller has it. */
         private static final String SEPARATOR = "\0";
@@ -146,7 +147,8 @@ final class KeyList {
         }
 
         private static Consumer listed(String name) {
-            return new Consumer(name, List.of(), Optional.empty(), List.of(), Optional.empty(), List.of(), List.of(), List.of());
+            return new Consumer(
+                    name, List.of(), Optional.empty(), List.of(), Optional.empty(), List.of(), List.of(), List.of());
         }
     }
 

@@ -1,11 +1,11 @@
 package io.weir.node.auth;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import io.weir.config.model.PasswordHash;
 import io.weir.config.parse.ValueParsers;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.value.Unicode;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** Reads an htpasswd file. */
 final class PasswordFile {
@@ -19,7 +19,8 @@ final class PasswordFile {
     static Map<String, String> read(String file, AuthPorts ports) {
         Map<String, String> users = new LinkedHashMap<>();
         int number = 0;
-        for (String line : ports.text(ValueParsers.secretRef(file).orElseThrow()).split("\\R", -1)) {
+        for (String line :
+                ports.text(ValueParsers.secretRef(file).orElseThrow()).split("\\R", -1)) {
             number++;
             if (line.isBlank() || line.stripLeading().startsWith("#")) {
                 continue;

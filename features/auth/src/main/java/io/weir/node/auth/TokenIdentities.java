@@ -94,7 +94,8 @@ final class TokenIdentities {
         return !consumers.isDeclared(issuer.apply(claims), subject)
                 && consumers
                         .consumer(subject)
-                        .filter(namesake -> !mapping.byName() || !namesake.tokens().isEmpty())
+                        .filter(namesake ->
+                                !mapping.byName() || !namesake.tokens().isEmpty())
                         .isPresent();
     }
 
@@ -131,6 +132,12 @@ final class TokenIdentities {
                 .filter(claim -> Claims.isIncomplete(claims, claim))
                 .isPresent();
         ConsumerPlan plan = consumerPlan.knownIn(incomplete ? List.of() : keptGroups);
-        return new Identity(plan, method, scopes, claims, IdentityHeaders.lines(plan), lifetime(claims, subject, declared == null ? plan : declared));
+        return new Identity(
+                plan,
+                method,
+                scopes,
+                claims,
+                IdentityHeaders.lines(plan),
+                lifetime(claims, subject, declared == null ? plan : declared));
     }
 }

@@ -228,7 +228,8 @@ class TokensOnTheWireTest {
 
     @Test
     void aTokenMayBeElsewhereThanInAuthorization() {
-        String jwt = "issuer: \"" + issuer.issuer() + "\", jwks: \"" + issuer.jwks() + "\", audience: '*', from: { cookie: token }";
+        String jwt = "issuer: \"" + issuer.issuer() + "\", jwks: \"" + issuer.jwks()
+                + "\", audience: '*', from: { cookie: token }";
         try (TestGateway gateway = gateway(jwt);
                 WireClient client = gateway.client()) {
             String token = issuer.token("a", "anything");

@@ -1,8 +1,5 @@
 package io.weir.node.dataplane;
 
-import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.auth.AuthFakes;
@@ -22,14 +19,17 @@ import io.weir.node.testkit.WebSocketBackend;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

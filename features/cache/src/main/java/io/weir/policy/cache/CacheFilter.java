@@ -1,6 +1,5 @@
 package io.weir.policy.cache;
 
-import io.weir.protocol.http.RequestHead;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.cache.CacheResponder.CacheStatus;
@@ -10,6 +9,7 @@ import io.weir.policy.cache.decide.CacheReuse;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.RequestHead;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

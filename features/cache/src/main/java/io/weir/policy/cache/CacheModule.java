@@ -1,8 +1,7 @@
 package io.weir.policy.cache;
 
-import io.weir.config.model.Api;
-import java.util.regex.Pattern;
 import io.weir.config.controller.Controller;
+import io.weir.config.model.Api;
 import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
@@ -20,6 +19,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Registers the policy {@code cache}. */
@@ -67,7 +67,9 @@ public final class CacheModule implements PolicyModule {
                     route.policies().stream().anyMatch(CacheModule::asksAServer),
                     sharingUrls.contains(policy.name()),
                     branching.contains(route.name())
-                            || forward(route).filter(to -> to.targets().size() > 1).isPresent(),
+                            || forward(route)
+                                    .filter(to -> to.targets().size() > 1)
+                                    .isPresent(),
                     LIFETIME.matcher(route.text()).find());
             return new CacheFilter(policy, stores, key, sameResource(route), gateway.identityHeaders(route));
         });
@@ -83,7 +85,8 @@ public final class CacheModule implements PolicyModule {
         String destination = forward(rules)
                 .map(to -> (to.targets().size() == 1 ? to.targets().get(0).upstream() : "") + to.host())
                 .orElse("");
-        // When the rules of a Kubernetes object move, their names stay. So a name does not say whose responses they are.
+        // When the rules of a Kubernetes object move, their names stay. So a name does not say whose responses they
+        // are.
         String ofController = rules.route()
                 .filter(route -> Controller.hasNamed(route.name()))
                 .map(route -> route.match().toString() + route.policies())

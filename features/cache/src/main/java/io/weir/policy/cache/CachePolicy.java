@@ -1,7 +1,7 @@
 package io.weir.policy.cache;
 
-import io.weir.config.model.PrivateFolder;
 import io.weir.config.model.Policy;
+import io.weir.config.model.PrivateFolder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +37,9 @@ public record CachePolicy(
         List<String> cookies,
         boolean consumer,
         boolean authenticated,
-        Duration defaultTtl, Duration heuristic, Duration negative,
+        Duration defaultTtl,
+        Duration heuristic,
+        Duration negative,
         boolean stripTags,
         boolean cluster,
         Optional<Disk> disk,

@@ -71,8 +71,9 @@ final class CachePolicyReader {
                                         + " `must-revalidate`. With `false`, it always gets it.")
                                 .flag("authenticated", true))
                         .orElse(true),
-                fields.about("How long the statuses 200, 203 and 204 are fresh if they have no explicit lifetime. It takes"
-                                + " the place of `heuristic`.")
+                fields.about(
+                                "How long the statuses 200, 203 and 204 are fresh if they have no explicit lifetime. It takes"
+                                        + " the place of `heuristic`.")
                         .duration("default-ttl", Duration.ZERO, Duration.ZERO),
                 fields.about("A response without an explicit lifetime is fresh for a tenth of the time since its"
                                 + " `Last-Modified`, but at most for this long. With `0`, it is not fresh at all.")

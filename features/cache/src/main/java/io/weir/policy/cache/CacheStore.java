@@ -253,7 +253,8 @@ final class CacheStore {
                 !of.has("pragma") || !CacheControl.parse(of.header("pragma")).noCache();
         CacheFreshness.Defaults defaults = new CacheFreshness.Defaults(
                 guesses ? policy.defaultTtl().toSeconds() : 0,
- guesses ? policy.heuristic().toSeconds() : 0, policy.negative().toSeconds());
+                guesses ? policy.heuristic().toSeconds() : 0,
+                policy.negative().toSeconds());
         return CacheFreshness.lifetime(of.control(), of.targeted(), of.times(), of.status(), of.nowSeconds(), defaults);
     }
 

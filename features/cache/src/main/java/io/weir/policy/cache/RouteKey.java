@@ -30,21 +30,20 @@ public record RouteKey(
         boolean asn,
         boolean changed,
         boolean guardedElsewhere,
- boolean sharesUrls,
- boolean split,
- boolean editsLifetime) {
+        boolean sharesUrls,
+        boolean split,
+        boolean editsLifetime) {
     private static final char DIGEST = '~';
 
-    
     public static RouteKey of(
             String name,
             String digest,
             RequestInputs inputs,
             boolean changed,
             boolean guardedElsewhere,
- boolean sharesUrls,
- boolean split,
- boolean editsLifetime) {
+            boolean sharesUrls,
+            boolean split,
+            boolean editsLifetime) {
         return new RouteKey(
                 name + DIGEST + digest,
                 inputs.headers().stream().sorted().map(HeaderName::of).toList(),
@@ -55,9 +54,9 @@ public record RouteKey(
                 inputs.asn(),
                 changed,
                 guardedElsewhere,
- sharesUrls,
- split,
- editsLifetime);
+                sharesUrls,
+                split,
+                editsLifetime);
     }
 
     /** The route's name alone. */

@@ -107,7 +107,6 @@ final class UpstreamFetch implements ResponseObserver {
         request.request().addLines(conditions(known).getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    
     private static boolean hasRange(RequestHead head) {
         return head.indexOf(CacheRequest.RANGE, 0) >= 0 || head.indexOf(CacheRequest.IF_RANGE, 0) >= 0;
     }

@@ -33,7 +33,8 @@ final class CacheKeyRuleTest {
 
     /** Its rules read the parameter {@code read}. */
     private static RouteKey route(boolean groups, boolean metadata) {
-        return new RouteKey("r", List.of(), List.of("read"), groups, metadata, false, false, false, false, false, false, false);
+        return new RouteKey(
+                "r", List.of(), List.of("read"), groups, metadata, false, false, false, false, false, false, false);
     }
 
     private static TestHead head(String headers) {

@@ -2,14 +2,14 @@ package io.weir.policy.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.IntStream;
-import java.util.List;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -325,7 +325,8 @@ final class CacheWithRulesTest {
             200 | ''                                   | Cookie: a=1    | ''             | 2
             200 | ''                                   | ''             | Cookie: a=1    | 2
             """)
-    void aLifetimeOfTheRouteIsOnlyForUnmarkedSuccesses(int status, String header, String first, String second, int requests) {
+    void aLifetimeOfTheRouteIsOnlyForUnmarkedSuccesses(
+            int status, String header, String first, String second, int requests) {
         try (TestBackend backend = TestBackend.answering(
                         request -> "HTTP/1.1 " + status + " X\r\n" + line(header) + "Content-Length: 1\r\n\r\na");
                 TestGateway gateway = TestGateway.start(document(backend, """
@@ -341,7 +342,10 @@ final class CacheWithRulesTest {
             for (String path : List.of("/edited", "/ttl")) {
                 client.get(path, line(first));
                 client.get(path, line(second));
-                assertThat(backend.requests()).filteredOn(request -> request.target().equals(path)).as(path).hasSize(requests);
+                assertThat(backend.requests())
+                        .filteredOn(request -> request.target().equals(path))
+                        .as(path)
+                        .hasSize(requests);
             }
         }
     }
@@ -372,7 +376,9 @@ final class CacheWithRulesTest {
                 assertThat(client.get("/x").body()).isEqualTo("b");
 
                 gateway.change(config.replace("TO", split));
-                assertThat(IntStream.range(0, 100).mapToObj(user -> client.get("/x", "X-User: " + user + "\r\n").body()))
+                assertThat(IntStream.range(0, 100)
+                                .mapToObj(user -> client.get("/x", "X-User: " + user + "\r\n")
+                                        .body()))
                         .contains("a", "b");
                 assertThat(a.requests()).hasSize(2);
                 assertThat(b.requests()).hasSize(2);

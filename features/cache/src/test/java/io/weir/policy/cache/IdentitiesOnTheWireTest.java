@@ -141,7 +141,8 @@ class IdentitiesOnTheWireTest {
                     TestIssuer.DISCOVERY, "{\"issuer\":\"%s\",\"jwks_uri\":\"%s\"}".formatted(issuer.issuer(), keys));
             Map.of("", 503, ", allow-plaintext: true", 200, ", allow-plaintext: true, jwks: '" + keys + "'", 200)
                     .forEach((more, expected) -> {
-                        try (TestGateway gateway = gateway(document("audience: x, issuer: '" + issuer.issuer() + "'" + more))) {
+                        try (TestGateway gateway =
+                                gateway(document("audience: x, issuer: '" + issuer.issuer() + "'" + more))) {
                             assertThat(status(gateway, issuer.token("s", "x")))
                                     .as(more)
                                     .isEqualTo(expected);

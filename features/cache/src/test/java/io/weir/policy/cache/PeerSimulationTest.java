@@ -59,7 +59,9 @@ final class PeerSimulationTest {
             List.of(),
             false,
             true,
- Duration.ZERO, Duration.ZERO, Duration.ZERO,
+            Duration.ZERO,
+            Duration.ZERO,
+            Duration.ZERO,
             false,
             true,
             Optional.empty(),
@@ -192,7 +194,19 @@ final class PeerSimulationTest {
         private final CacheFilter filter = new CacheFilter(
                 POLICY,
                 caches,
-                new RouteKey(ROUTE.name(), List.of(), List.of(), false, false, false, false, false, false, false, false, false),
+                new RouteKey(
+                        ROUTE.name(),
+                        List.of(),
+                        List.of(),
+                        false,
+                        false,
+                        false,
+                        false,
+                        false,
+                        false,
+                        false,
+                        false,
+                        false),
                 ResourceAliases.NONE);
         private final PeerCacheServer door = new PeerCacheServer(caches);
         private int floor;

@@ -1,14 +1,14 @@
 package io.weir.node.certificates;
 
-import io.weir.protocol.bundle.Bundle;
-import io.weir.node.state.TlsContexts;
 import io.weir.config.model.Certificate;
 import io.weir.config.model.CertificateUses;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.SecretRef;
 import io.weir.node.state.Secrets;
+import io.weir.node.state.TlsContexts;
 import io.weir.node.x509.RevocationLists;
 import io.weir.policy.api.ConfigFiles;
+import io.weir.protocol.bundle.Bundle;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -38,10 +38,13 @@ final class CertificateCheck {
         CertificateUses uses = CertificateUses.of(document);
         Map<SecretRef, List<X509Certificate>> authorities = new HashMap<>();
         uses.trusted().forEach((file, users) -> authorities.put(file, check.certificates(file, users.get(0))));
-        uses.revocations().forEach((file, use) -> check.lists(
-                file,
-                use.trust().stream().flatMap(trust -> authorities.getOrDefault(trust, List.of()).stream()).toList(),
-                use.users().get(0)));
+        uses.revocations()
+                .forEach((file, use) -> check.lists(
+                        file,
+                        use.trust().stream()
+                                .flatMap(trust -> authorities.getOrDefault(trust, List.of()).stream())
+                                .toList(),
+                        use.users().get(0)));
         return check.mistakes;
     }
 
@@ -55,7 +58,10 @@ final class CertificateCheck {
         try {
             Instant valid = chain.get(0).getNotBefore().toInstant();
             new CertificateTexts(
-                            new CertificateTexts.Named(pem.chain().toString(), files.ifPresent(pem.chain(), Secrets.MAX_BYTES).orElseThrow()),
+                            new CertificateTexts.Named(
+                                    pem.chain().toString(),
+                                    files.ifPresent(pem.chain(), Secrets.MAX_BYTES)
+                                            .orElseThrow()),
                             new CertificateTexts.Named(pem.key().toString(), key.get()),
                             new CertificateTexts.Named("", new byte[0]))
                     .assemble(name, valid);

@@ -1,7 +1,5 @@
 package io.weir.node.certificates;
 
-import java.util.List;
-import io.weir.policy.api.ConfigFiles;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigChecker;
 import io.weir.node.feature.AdminParts;
@@ -10,16 +8,18 @@ import io.weir.node.feature.NodeModule;
 import io.weir.node.membership.ClusterTls;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.x509.UsedCertificates;
+import io.weir.policy.api.ConfigFiles;
+import java.util.List;
 
 /** Renews and manages certificates. The data plane needs them earlier, so the node starts their {@link CertificateWiring}. */
 public final class CertificatesModule implements NodeModule {
     @Override
- public ConfigChecker.Findings checkFiles(GatewayConfig configuration, ConfigFiles files) {
- return new ConfigChecker.Findings(CertificateCheck.mistakes(configuration, files), List.of());
- }
+    public ConfigChecker.Findings checkFiles(GatewayConfig configuration, ConfigFiles files) {
+        return new ConfigChecker.Findings(CertificateCheck.mistakes(configuration, files), List.of());
+    }
 
- @Override
- public void open(NodeContext node) {
+    @Override
+    public void open(NodeContext node) {
         CertificateWiring wiring = node.get(CertificateWiring.class);
         UsedCertificates used = node.get(UsedCertificates.class);
         used.add(wiring.trustFiles(node.settings()));

@@ -1,14 +1,14 @@
 package io.weir.node.files;
 
-import io.weir.node.files.decide.FilePaths;
-import io.weir.node.state.CoreContext;
-import io.weir.node.state.UnservedFiles;
 import io.weir.config.model.ContentCoding;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.StaticFiles;
 import io.weir.node.compression.AcceptEncoding;
 import io.weir.node.compression.CompressFilter;
 import io.weir.node.files.decide.FileHead;
+import io.weir.node.files.decide.FilePaths;
+import io.weir.node.state.CoreContext;
+import io.weir.node.state.UnservedFiles;
 import io.weir.node.support.Daemons;
 import io.weir.node.support.Parallelism;
 import io.weir.policy.api.Blame;
@@ -63,7 +63,9 @@ public final class FilesFilter implements Filter {
      * @param compress the route's policy, if it has one
      */
     public FilesFilter(
-            Path root, UnservedFiles unserved, StaticFiles settings,
+            Path root,
+            UnservedFiles unserved,
+            StaticFiles settings,
             boolean hasRegex,
             Action fallback,
             @Nullable CompressFilter compress,
@@ -166,7 +168,8 @@ public final class FilesFilter implements Filter {
         if (file.otherPaths().isEmpty()) {
             return false;
         }
-        String sent = exchange.head().text(exchange.head().pathStart(), exchange.head().pathEnd());
+        String sent = exchange.head()
+                .text(exchange.head().pathStart(), exchange.head().pathEnd());
         return file.otherPaths().stream()
                 .flatMap(path -> FilePaths.asSent(path, sent, exchange.request().path()).stream())
                 .anyMatch(CoreContext.of(exchange)::guardsFile);

@@ -1,10 +1,10 @@
 package io.weir.node.files;
 
-import io.weir.node.state.UnservedFiles;
 import io.weir.config.model.StaticFiles;
 import io.weir.node.compression.CodingPolicy;
 import io.weir.node.compression.CompressFilter;
 import io.weir.node.state.CoreModule;
+import io.weir.node.state.UnservedFiles;
 
 /** The target {@code files} of routes. */
 public final class FilesModule implements CoreModule {
@@ -16,7 +16,8 @@ public final class FilesModule implements CoreModule {
                     .map(CompressFilter::new)
                     .orElse(null);
             return new FilesFilter(
-                    gateway.files().path(folder.root()), gateway.service(UnservedFiles.class),
+                    gateway.files().path(folder.root()),
+                    gateway.service(UnservedFiles.class),
                     folder,
                     route.match().pathRegex().isPresent(),
                     fallback,

@@ -1,7 +1,7 @@
 package io.weir.node.files;
 
-import io.weir.node.state.UnservedFiles;
 import io.weir.node.files.decide.FilePaths;
+import io.weir.node.state.UnservedFiles;
 import io.weir.protocol.http.value.PercentEncoding;
 import java.io.IOException;
 import java.net.URI;
@@ -47,7 +47,7 @@ final class RootFolder {
 
     /** Resolves links now: a deployment may point the root to another folder at any time. */
     RootFolder(Path configured, UnservedFiles unserved) throws IOException {
- this.unserved = unserved;
+        this.unserved = unserved;
         root = configured.toRealPath();
         uri = root.toUri().toString().replaceFirst("/$", "");
     }
@@ -60,8 +60,8 @@ final class RootFolder {
         segments.forEach(name -> named.append('/').append(PercentEncoding.encode(name, PercentEncoding.UNRESERVED)));
         try {
             Path requested = segments.isEmpty() ? root : Path.of(URI.create(named.toString()));
- Path path = requested.toRealPath();
- return isInside(path) && !unserved.contains(requested, path)
+            Path path = requested.toRealPath();
+            return isInside(path) && !unserved.contains(requested, path)
                     ? new Entry(path, Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS))
                     : null;
         } catch (AccessDeniedException e) {

@@ -1,18 +1,18 @@
 package io.weir.node.files;
 
-import java.nio.charset.StandardCharsets;
-import io.weir.protocol.http.Octets;
-import io.weir.node.state.UnservedFiles;
 import io.weir.config.model.ContentCoding;
 import io.weir.config.model.FileTypes;
 import io.weir.config.model.StaticFiles;
 import io.weir.node.compression.CompressFilter;
 import io.weir.node.files.decide.FileHead;
 import io.weir.node.files.decide.FilePaths;
+import io.weir.node.state.UnservedFiles;
+import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.Problem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -45,7 +45,7 @@ final class Site {
     private static final Problem FAILED = Problem.of(500, "file-failed", "Reading the file has failed");
 
     private final Path root;
- private final UnservedFiles unserved;
+    private final UnservedFiles unserved;
     private final InstantSource clock;
     private final StaticFiles settings;
     private final @Nullable CompressFilter compress;
@@ -53,10 +53,15 @@ final class Site {
     /** @param name of the file as it was asked for, which may be a link */
     private record Choice(List<String> name, RootFolder.Entry file, String cacheControl) {}
 
-    Site(Path root, UnservedFiles unserved, StaticFiles settings, @Nullable CompressFilter compress, InstantSource clock) {
+    Site(
+            Path root,
+            UnservedFiles unserved,
+            StaticFiles settings,
+            @Nullable CompressFilter compress,
+            InstantSource clock) {
         this.clock = clock;
         this.root = root;
- this.unserved = unserved;
+        this.unserved = unserved;
         this.settings = settings;
         this.compress = compress;
     }
@@ -175,17 +180,22 @@ final class Site {
         for (ContentCoding coding : settings.precompressed() ? key.codings() : List.<ContentCoding>of()) {
             RootFolder.Entry sibling = folder.file(with(choice.name, SIBLINGS.getOrDefault(coding, "")));
             if (sibling != null && sibling.modifiedMillis() >= choice.file.modifiedMillis() - SIBLING_SLACK_MILLIS) {
-                FileHead.Description coded = new FileHead.Description(type, coding.token(), true, choice.cacheControl,
- otherPaths(key, choice.name, with(choice.name, SIBLINGS.getOrDefault(coding, ""))));
- return read(folder, sibling, coded, key);
+                FileHead.Description coded = new FileHead.Description(
+                        type,
+                        coding.token(),
+                        true,
+                        choice.cacheControl,
+                        otherPaths(key, choice.name, with(choice.name, SIBLINGS.getOrDefault(coding, ""))));
+                return read(folder, sibling, coded, key);
             }
         }
         long size = choice.file.attributes().size();
         boolean compressible = compress != null && size <= MAX_COMPRESSED && compress.compresses(type, size);
         if (compress != null && compressible) {
             for (ContentCoding coding : key.codings()) {
-                FileHead.Description coded = new FileHead.Description(type, coding.token(), true, choice.cacheControl, otherPaths(key, choice.name, choice.name));
- Found compressed = compress.codings().contains(coding)
+                FileHead.Description coded = new FileHead.Description(
+                        type, coding.token(), true, choice.cacheControl, otherPaths(key, choice.name, choice.name));
+                Found compressed = compress.codings().contains(coding)
                         ? inMemory(folder, choice.file, coded, key, compress.compressing(coding))
                         : null;
                 if (compressed != null) {
@@ -194,7 +204,12 @@ final class Site {
             }
         }
         boolean varies = compressible || settings.precompressed();
-        return read(folder, choice.file, new FileHead.Description(type, "", varies, choice.cacheControl, otherPaths(key, choice.name, choice.name)), key);
+        return read(
+                folder,
+                choice.file,
+                new FileHead.Description(
+                        type, "", varies, choice.cacheControl, otherPaths(key, choice.name, choice.name)),
+                key);
     }
 
     /** @param sent the file itself, or its sibling */
@@ -210,8 +225,13 @@ final class Site {
         if (settings.index().contains(plain.substring(last))) {
             paths.add(plain.substring(0, last));
         }
-        settings.suffixes().stream().filter(plain::endsWith).forEach(suffix -> paths.add(plain.substring(0, plain.length() - suffix.length())));
-        return paths.stream().distinct().filter(path -> !path.equals(key.path())).toList();
+        settings.suffixes().stream()
+                .filter(plain::endsWith)
+                .forEach(suffix -> paths.add(plain.substring(0, plain.length() - suffix.length())));
+        return paths.stream()
+                .distinct()
+                .filter(path -> !path.equals(key.path()))
+                .toList();
     }
 
     private static String pathOf(List<String> name) {

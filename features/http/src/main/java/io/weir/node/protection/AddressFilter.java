@@ -29,9 +29,10 @@ public final class AddressFilter implements Filter {
 
     private static final Problem DENIED = Problem.of(403, "address-denied", "Address not allowed");
 
-    private static final Problem UNKNOWN = Problem.of(503, "list-unavailable", "This node lacks a list of denied addresses");
+    private static final Problem UNKNOWN =
+            Problem.of(503, "list-unavailable", "This node lacks a list of denied addresses");
 
- private final Networks deny;
+    private final Networks deny;
     private final Networks except;
     private final Networks allow;
     private final boolean everybody;
@@ -56,19 +57,19 @@ public final class AddressFilter implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         RequestHead head = exchange.head();
- if (!deny.isKnown() && !except.contains(head)) {
- return exchange.deny(UNKNOWN);
- }
- return (!deny.contains(head) || except.contains(head)) && (everybody || allow.contains(head))
+        if (!deny.isKnown() && !except.contains(head)) {
+            return exchange.deny(UNKNOWN);
+        }
+        return (!deny.contains(head) || except.contains(head)) && (everybody || allow.contains(head))
                 ? Outcome.CONTINUE
                 : exchange.deny(DENIED);
     }
 
     private static Networks open(List<String> entries, Duration refresh, CoreModule.CoreGateway gateway) {
- return gateway.service(ListOpener.class).open(valid(entries), refresh);
- }
+        return gateway.service(ListOpener.class).open(valid(entries), refresh);
+    }
 
- private static List<String> valid(List<String> entries) {
+    private static List<String> valid(List<String> entries) {
         for (String entry : entries) {
             // The reader accepts a prefix that cuts through the IPv4-mapped range.
             if (ValueParsers.network(entry).isPresent()

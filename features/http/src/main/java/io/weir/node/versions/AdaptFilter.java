@@ -1,6 +1,5 @@
 package io.weir.node.versions;
 
-import io.weir.policy.api.support.EditableFormats;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage;
@@ -15,6 +14,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RequestIds;
 import io.weir.policy.api.support.ContentEncoding;
+import io.weir.policy.api.support.EditableFormats;
 import io.weir.policy.api.support.Preconditions;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;

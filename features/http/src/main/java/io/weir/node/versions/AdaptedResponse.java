@@ -1,7 +1,5 @@
 package io.weir.node.versions;
 
-import java.util.Objects;
-import io.weir.policy.api.support.EditableFormats;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage;
@@ -14,6 +12,7 @@ import io.weir.node.state.decide.LocationRewriter;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.RequestIds;
 import io.weir.policy.api.ResponseTranslation;
+import io.weir.policy.api.support.EditableFormats;
 import io.weir.policy.api.support.ProblemText;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
@@ -24,6 +23,7 @@ import io.weir.protocol.http.value.PartialContent;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 

@@ -247,7 +247,8 @@ final class AccelRedirectTest {
 
     @Test
     void aCredentialThatTheFirstRouteRemovesStaysRemoved() {
-        assertThat(get("/keyed?to=/store/a", "X-Key: k\r\nX-Other: o\r\n").body()).isEqualTo("stored");
+        assertThat(get("/keyed?to=/store/a", "X-Key: k\r\nX-Other: o\r\n").body())
+                .isEqualTo("stored");
         assertThat(store.request().fields()).contains("X-Other: o").doesNotContain("X-Key: k");
     }
 }

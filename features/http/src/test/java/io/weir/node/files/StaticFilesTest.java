@@ -1,9 +1,9 @@
 package io.weir.node.files;
 
-import io.weir.node.testkit.FakePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
@@ -426,14 +426,21 @@ final class StaticFilesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "/docs/index.html, /docs/, 400", "/docs/index.html, /docs/index.html, 403", "/docs/index.html, /, 200",
-        "/docs/, /docs/index.html, 400", "/about.html, /about, 400", "/about, /about.html, 400", "/about.html, /app.js, 200",
-        "/index.html, /nothing, 400", "/a.css, /a.css.gz, 400", "/a.css.gz, /a.css, 400"
+        "/docs/index.html, /docs/, 400",
+        "/docs/index.html, /docs/index.html, 403",
+        "/docs/index.html, /, 200",
+        "/docs/, /docs/index.html, 400",
+        "/about.html, /about, 400",
+        "/about, /about.html, 400",
+        "/about.html, /app.js, 200",
+        "/index.html, /nothing, 400",
+        "/a.css, /a.css.gz, 400",
+        "/a.css.gz, /a.css, 400"
     })
     void aFileMeetsTheGuardOfItsOwnPath(String guarded, String path, int status) {
         for (String prefix : List.of("", "/site")) {
-            String files = (prefix.isEmpty() ? "" : "path-rewrite: { strip-prefix: /site }, ")
-                    + "files: { root: '" + root + "', suffixes: .html, fallback: /index.html, precompressed: true }";
+            String files = (prefix.isEmpty() ? "" : "path-rewrite: { strip-prefix: /site }, ") + "files: { root: '"
+                    + root + "', suffixes: .html, fallback: /index.html, precompressed: true }";
             try (TestGateway own = TestGateway.single("""
                             weir: 1
                             listeners: [{ name: public, address: "127.0.0.1:0" }]
@@ -443,7 +450,10 @@ final class StaticFilesTest {
                               - { name: guarded, match: { path: %1$s%3$s }, policies: [office], %2$s }
                             """.formatted(prefix, files, guarded));
                     WireClient client = own.client()) {
-                assertThat(client.get(prefix + path, "Accept-Encoding: gzip\r\n").status()).as(prefix + path).isEqualTo(status);
+                assertThat(client.get(prefix + path, "Accept-Encoding: gzip\r\n")
+                                .status())
+                        .as(prefix + path)
+                        .isEqualTo(status);
             }
         }
     }

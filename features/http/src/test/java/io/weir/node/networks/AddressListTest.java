@@ -178,7 +178,9 @@ final class AddressListTest {
             AddressList restarted = restartAfter(Duration.ofMinutes(1));
             assertThat(has(restarted, "10.0.0.1")).isEqualTo(has(list, "10.0.0.1"));
             assertThat(restarted.status().problem()).isEqualTo(list.status().problem());
- assertThat(restarted.granting().networks().size()).isEqualTo(list.granting().networks().size()).isEqualTo(text.equals("10.0.0.1\n") ? 1 : 0);
+            assertThat(restarted.granting().networks().size())
+                    .isEqualTo(list.granting().networks().size())
+                    .isEqualTo(text.equals("10.0.0.1\n") ? 1 : 0);
             states.add((has(list, "10.0.0.1") ? "listed" : "free")
                     + (list.status().problem().isPresent() ? ", failing" : ""));
         }
@@ -233,11 +235,11 @@ final class AddressListTest {
         assertThat(server.requests()).isEmpty();
         assertThatThrownBy(() -> download("/", DataSource.Purpose.CHANGE)).hasMessageContaining("status 404");
         DownloadedList lacking = download("/", DataSource.Purpose.DECIDED);
- assertThat(lacking.status().problem().orElseThrow()).contains("no earlier contents");
- assertThat(lacking.isComplete()).as("the node is ready").isFalse();
- response = TestBackend.ok("10.0.0.1\n");
- lacking.poll(Instant.now().plus(HOUR), HOUR);
- assertThat(lacking.isComplete()).isTrue();
+        assertThat(lacking.status().problem().orElseThrow()).contains("no earlier contents");
+        assertThat(lacking.isComplete()).as("the node is ready").isFalse();
+        response = TestBackend.ok("10.0.0.1\n");
+        lacking.poll(Instant.now().plus(HOUR), HOUR);
+        assertThat(lacking.isComplete()).isTrue();
     }
 
     @Test

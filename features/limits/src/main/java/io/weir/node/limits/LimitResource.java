@@ -1,6 +1,5 @@
 package io.weir.node.limits;
 
-import io.weir.protocol.http.value.ClientAddress;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
@@ -15,6 +14,7 @@ import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.state.LimitQuery;
+import io.weir.protocol.http.value.ClientAddress;
 import io.weir.protocol.http.value.IpAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.weir.node.limits;
 
-import io.weir.node.state.KeyReader;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.config.parse.PolicyKind;
@@ -14,6 +13,7 @@ import io.weir.node.feature.WarmUpParts;
 import io.weir.node.limits.RateLimitFilter.CompiledRateLimit;
 import io.weir.node.quotas.FormerQuotas;
 import io.weir.node.state.CoreContext;
+import io.weir.node.state.KeyReader;
 import io.weir.node.state.LimitQuery;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.McpRound;
@@ -68,7 +68,9 @@ public final class RateLimitModule implements NodeModule {
                 (policy, route) -> (RateLimitFilter) route.keyed(
                         policy,
                         shared,
-                        keys -> new RateLimitFilter(countsNetworks(policy) ? KeyReader.byNetwork(keys) : keys, Objects.requireNonNull(limits.get(policy.name()))));
+                        keys -> new RateLimitFilter(
+                                countsNetworks(policy) ? KeyReader.byNetwork(keys) : keys,
+                                Objects.requireNonNull(limits.get(policy.name()))));
         // Among like keys, quotas come last, so that requests which a rate denies do not use them.
         filters.limits(
                 Policy.RateLimit.class,

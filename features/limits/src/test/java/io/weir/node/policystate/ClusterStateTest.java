@@ -1,8 +1,5 @@
 package io.weir.node.policystate;
 
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -23,6 +20,9 @@ import io.weir.policy.api.ClusterState;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.LocalState;
 import io.weir.protocol.admin.SpendReport;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -64,7 +64,8 @@ class ClusterStateTest {
         cluster = InProcessCluster.of(
                 3,
                 folder,
-                system -> nodes.add(new ClusterPolicyStates(system, ClusterLimits.start(system), () -> now, folderOf(folder, nodes.size()))));
+                system -> nodes.add(new ClusterPolicyStates(
+                        system, ClusterLimits.start(system), () -> now, folderOf(folder, nodes.size()))));
         IntStream.range(0, 3)
                 .forEach(node -> result(ClusterLog.get(cluster.system(node)).whenCaughtUp()));
     }

@@ -1,7 +1,5 @@
 package io.weir.node.budget;
 
-import io.weir.node.feature.ChangeChecks;
-import java.util.function.Function;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
@@ -11,6 +9,7 @@ import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.feature.AdminParts;
+import io.weir.node.feature.ChangeChecks;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.models.ModelErrors;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -188,11 +188,15 @@ public final class BudgetModule implements NodeModule {
                 directory, budgets, admin.get(BudgetCounters.class).notices, admin.get(NodeCalls.class));
         admin.add(new BudgetResource(directory, budgets, status, admin.get(SpendReports.class), admin.blocking()));
         admin.status().add("budgets", status::findings);
-admin.changes().addCounts(kept(budgets, view -> Stream.concat(spending(view).stream(), topUp(view).stream()).toList()));
- admin.changes().addBalances(kept(budgets, BudgetModule::topUp));
- }
+        admin.changes()
+                .addCounts(kept(
+                        budgets,
+                        view -> Stream.concat(spending(view).stream(), topUp(view).stream())
+                                .toList()));
+        admin.changes().addBalances(kept(budgets, BudgetModule::topUp));
+    }
 
- private static ChangeChecks.Counts kept(Budgets budgets, Function<SpendReport.Budget, List<String>> phrases) {
+    private static ChangeChecks.Counts kept(Budgets budgets, Function<SpendReport.Budget, List<String>> phrases) {
         return (consumer, config) -> {
             String plan = consumer.plan().orElse("");
             byte[] key = consumer.key().getBytes(StandardCharsets.UTF_8);
@@ -208,10 +212,14 @@ admin.changes().addCounts(kept(budgets, view -> Stream.concat(spending(view).str
     }
 
     private static List<String> spending(SpendReport.Budget view) {
-        return new BigDecimal(view.spent()).signum() > 0 ? List.of("spending of the budget " + view.policy()) : List.of();
+        return new BigDecimal(view.spent()).signum() > 0
+                ? List.of("spending of the budget " + view.policy())
+                : List.of();
     }
 
     private static List<String> topUp(SpendReport.Budget view) {
-        return new BigDecimal(view.added()).signum() > 0 ? List.of("a top-up of the budget " + view.policy()) : List.of();
+        return new BigDecimal(view.added()).signum() > 0
+                ? List.of("a top-up of the budget " + view.policy())
+                : List.of();
     }
 }

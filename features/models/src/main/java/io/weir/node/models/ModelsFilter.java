@@ -1,18 +1,18 @@
 package io.weir.node.models;
 
-import io.weir.protocol.http.RequestHead;
-import io.weir.config.model.Uses;
-import io.weir.node.state.UpstreamPlan;
 import io.weir.config.model.BackendCredentials;
 import io.weir.config.model.RouteDescription;
+import io.weir.config.model.Uses;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.DryRun;
+import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.ResponseHeaderLines;
 import java.util.HashMap;
 import java.util.List;
@@ -216,7 +216,10 @@ final class ModelsFilter implements CoreContext.UpstreamChooser {
                 String own = api.path(provider.basePath().orElse(api.basePath(path)), model);
                 exchange.request().setTarget("POST", own, exchange.request().query());
             }
-            sendTo(exchange, provider, !provider.upstream().equals(providers.get(0).upstream()));
+            sendTo(
+                    exchange,
+                    provider,
+                    !provider.upstream().equals(providers.get(0).upstream()));
             exchange.onUpstreamError(this);
             return Outcome.CONTINUE;
         }

@@ -223,8 +223,9 @@ class ModelAccessTest {
                         routes: [{ name: r, policies: [m], to: first }]
                         """.formatted(first.address(), second.address()));
                 WireClient client = own.client()) {
-            client.send("POST /v1/chat/completions?key=mine HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer mine\r\n"
-                            + "X-Goog-Api-Key: mine\r\nContent-Type: application/json\r\nContent-Length: 13\r\n\r\n{\"model\":\"m\"}")
+            client.send(
+                            "POST /v1/chat/completions?key=mine HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer mine\r\n"
+                                    + "X-Goog-Api-Key: mine\r\nContent-Type: application/json\r\nContent-Length: 13\r\n\r\n{\"model\":\"m\"}")
                     .answer();
 
             assertThat(first.request().fields()).contains("Authorization: Bearer mine", "X-Goog-Api-Key: mine");

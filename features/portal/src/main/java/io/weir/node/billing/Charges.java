@@ -54,7 +54,8 @@ record Charges(
                 lines.add(line(
                         tariff.month(),
                         tariff,
-                        own.plan, charged,
+                        own.plan,
+                        charged,
                         used.requests(),
                         used.units(),
                         included,
@@ -136,9 +137,12 @@ record Charges(
                 long included = ofPlan.isEmpty()
                         ? closed.included(plan, days(plan, closed).any)
                         : ofPlan.get(0).included();
-                BigDecimal usage =
-                        ofPlan.stream().map(line -> new BigDecimal(line.usage()))
- .reduce(closed.usage(plan, counts.getOrDefault(closed.month(), Map.of()), included), BigDecimal::subtract).max(closed.zero());
+                BigDecimal usage = ofPlan.stream()
+                        .map(line -> new BigDecimal(line.usage()))
+                        .reduce(
+                                closed.usage(plan, counts.getOrDefault(closed.month(), Map.of()), included),
+                                BigDecimal::subtract)
+                        .max(closed.zero());
                 lines.add(line(
                         month,
                         closed,
@@ -158,7 +162,7 @@ record Charges(
     }
 
     /** @param days each as the bit of its number */
- private Bill.Line line(
+    private Bill.Line line(
             YearMonth month,
             Tariff tariff,
             String plan,
@@ -177,7 +181,9 @@ record Charges(
                 customer.email(),
                 customer.externalId(),
                 plan,
-                corrects, Integer.bitCount(days), requests,
+                corrects,
+                Integer.bitCount(days),
+                requests,
                 units,
                 included,
                 fee.toPlainString(),

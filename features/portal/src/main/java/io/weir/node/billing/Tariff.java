@@ -1,25 +1,25 @@
 package io.weir.node.billing;
 
-import java.util.function.ToLongFunction;
-import java.math.MathContext;
-import java.util.Set;
-import java.util.LinkedHashMap;
-import java.util.ArrayList;
-import java.util.List;
-import io.weir.node.usage.PlanCounts;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
+import io.weir.node.usage.PlanCounts;
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.math.RoundingMode;
 import java.time.Instant;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Currency;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -29,8 +29,13 @@ import java.util.stream.Collectors;
  * @param lists in their order, each with its days
  * @param offered for each plan, the days on which it existed, each as the bit of its number
  */
-record Tariff(YearMonth month, String currency, Map<String, Plan.Price> prices, Map<String, Integer> offered, List<Period> lists) {
- private static final int MILLIONTHS = 6;
+record Tariff(
+        YearMonth month,
+        String currency,
+        Map<String, Plan.Price> prices,
+        Map<String, Integer> offered,
+        List<Period> lists) {
+    private static final int MILLIONTHS = 6;
 
     /** By the codes of ISO 4217. */
     private static final Map<String, Integer> DECIMALS = Currency.getAvailableCurrencies().stream()
@@ -53,24 +58,24 @@ record Tariff(YearMonth month, String currency, Map<String, Plan.Price> prices, 
     }
 
     /** @param days each as the bit of its number */
- record Period(PriceList list, int days) {}
+    record Period(PriceList list, int days) {}
 
- /** @param history each list by the time from which it holds */
+    /** @param history each list by the time from which it holds */
     static Tariff of(YearMonth month, NavigableMap<Instant, PriceList> history) {
         Instant start = start(month);
         Instant end = start(month.plusMonths(1));
         Map<String, Plan.Price> prices = new HashMap<>();
         Map<String, Integer> offered = new HashMap<>();
         List<Period> lists = new ArrayList<>();
- String currency = "";
- for (var list : history.subMap(Objects.requireNonNullElse(history.floorKey(start), start), end)
+        String currency = "";
+        for (var list : history.subMap(Objects.requireNonNullElse(history.floorKey(start), start), end)
                 .entrySet()) {
             Instant until = history.higherKey(list.getKey());
             int first = list.getKey().isBefore(start) ? 1 : day(list.getKey());
             int last = until == null || until.isAfter(end) ? month.lengthOfMonth() : day(until.minusMillis(1));
             int days = (int) ((2L << last) - (1L << first));
             lists.add(new Period(list.getValue(), days));
- prices.putAll(list.getValue().plans);
+            prices.putAll(list.getValue().plans);
             list.getValue().plans.keySet().forEach(plan -> offered.merge(plan, days, (some, more) -> some | more));
             currency = list.getValue().plans.isEmpty() ? currency : list.getValue().currency;
         }
@@ -113,7 +118,8 @@ record Tariff(YearMonth month, String currency, Map<String, Plan.Price> prices, 
             Plan.Price price = list.plans.get(plan);
             if (price != null) {
                 long each = amount.applyAsLong(list.currency.equals(currency) ? price : price(plan));
-                sum = sum.add(BigDecimal.valueOf(each).multiply(BigDecimal.valueOf(Integer.bitCount(open & lists.get(i).days))));
+                sum = sum.add(BigDecimal.valueOf(each)
+                        .multiply(BigDecimal.valueOf(Integer.bitCount(open & lists.get(i).days))));
                 open &= ~lists.get(i).days;
             }
         }
@@ -129,8 +135,10 @@ record Tariff(YearMonth month, String currency, Map<String, Plan.Price> prices, 
         long left = counts.getOrDefault(plan, PlanCounts.NONE).units();
         long free = included;
         BigDecimal sum = BigDecimal.ZERO;
-        for (Map.Entry<String, Plan.Price> price : unitPrices(plan, counts.keySet()).entrySet()) {
-            long units = Math.min(left, counts.getOrDefault(price.getKey(), PlanCounts.NONE).unitsAtPrice());
+        for (Map.Entry<String, Plan.Price> price :
+                unitPrices(plan, counts.keySet()).entrySet()) {
+            long units = Math.min(
+                    left, counts.getOrDefault(price.getKey(), PlanCounts.NONE).unitsAtPrice());
             sum = sum.add(cost(price.getValue(), units - free));
             free = Math.max(0, free - units);
             left -= units;
@@ -170,7 +178,10 @@ record Tariff(YearMonth month, String currency, Map<String, Plan.Price> prices, 
 
     /** Rounded to the minor unit of the currency. */
     private BigDecimal rounded(BigDecimal millionths, long divisor) {
- return millionths.movePointLeft(MILLIONTHS).divide(BigDecimal.valueOf(divisor),
+        return millionths
+                .movePointLeft(MILLIONTHS)
+                .divide(
+                        BigDecimal.valueOf(divisor),
                         DECIMALS.getOrDefault(currency.toUpperCase(Locale.ROOT), 2),
                         RoundingMode.HALF_UP);
     }

@@ -1,10 +1,10 @@
 package io.weir.node.billing;
 
-import io.weir.config.model.Plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.Plan;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
@@ -231,7 +231,8 @@ class ChargesTest {
         assertThat(io.weir.config.change.PlanChanges.repriced(
                         live, config("EUR", PLANS + "- { name: new, routes: r, price: { fixed: 1 } }")))
                 .isEmpty();
-        assertThat(io.weir.config.change.PlanChanges.repriced(live, config("EUR", PLANS.replace("60", "70")))).isEmpty();
+        assertThat(io.weir.config.change.PlanChanges.repriced(live, config("EUR", PLANS.replace("60", "70"))))
+                .isEmpty();
         assertThat(io.weir.config.change.PlanChanges.repriced(live, config("EUR", "- { name: gold, routes: r }")))
                 .singleElement()
                 .asString()
@@ -270,11 +271,21 @@ class ChargesTest {
     void unitsKeepTheirPriceAndTheFirstOnesAreIncluded() {
         plan = "gold";
         String raised = PLANS.replace("unit: 0.01", "unit: 1");
-        counts.use(APRIL.atDay(5), "acme", "gold\0" + PlanCounts.atPrice("gold", new Plan.Price(0, 0, 10_000, 1), "EUR"), 1, 5_500);
+        counts.use(
+                APRIL.atDay(5),
+                "acme",
+                "gold\0" + PlanCounts.atPrice("gold", new Plan.Price(0, 0, 10_000, 1), "EUR"),
+                1,
+                5_500);
         assertThat(texts(april())).containsExactly("gold 30d 5500/3000 60.00+25.00=85.00");
         prices.put(Instant.parse("2027-04-05T12:00:00Z"), Tariff.PriceList.of(config("EUR", raised)));
         assertThat(texts(april())).containsExactly("gold 30d 5500/3000 60.00+25.00=85.00");
-        counts.use(APRIL.atDay(5), "acme", "gold\0" + PlanCounts.atPrice("gold", new Plan.Price(0, 0, 1_000_000, 1), "EUR"), 1, 10);
+        counts.use(
+                APRIL.atDay(5),
+                "acme",
+                "gold\0" + PlanCounts.atPrice("gold", new Plan.Price(0, 0, 1_000_000, 1), "EUR"),
+                1,
+                10);
         assertThat(texts(april())).containsExactly("gold 30d 5510/3000 60.00+35.00=95.00");
     }
 }

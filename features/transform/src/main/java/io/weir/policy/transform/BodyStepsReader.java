@@ -63,7 +63,9 @@ final class BodyStepsReader {
                         ValueType.text("expression in JSONata", ValueParsers::any, "an expression in JSONata"))
                 .map(text -> project(fields, text));
         List<Statuses> when = ofResponse
-                ? fields.about("The step applies only to some responses.", "`2xx`, but members are removed at every status")
+                ? fields.about(
+                                "The step applies only to some responses.",
+                                "`2xx`, but members are removed at every status")
                         .child("when", RewriteReader.WHEN)
                         .map(RewriteReader::when)
                         .orElse(SUCCESS_STATUSES)

@@ -170,7 +170,9 @@ final class EditSteps {
         @Override
         public Projection.@Nullable Result editText(byte[] json, int status, boolean onLoop) throws BodyFault {
             int first = 0;
-            while (first < steps.size() && !steps.get(first).holds(status) && !steps.get(first).removes(status)) {
+            while (first < steps.size()
+                    && !steps.get(first).holds(status)
+                    && !steps.get(first).removes(status)) {
                 first++;
             }
             Projection.Result projected = first < steps.size() && steps.get(first).edit instanceof ProjectionEdit edit

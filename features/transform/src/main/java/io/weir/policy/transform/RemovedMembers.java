@@ -1,9 +1,9 @@
 package io.weir.policy.transform;
 
-import io.weir.config.json.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.JsonBody;
+import io.weir.config.json.JsonPointer;
 import io.weir.policy.transform.Transform.BodySteps;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -50,7 +50,8 @@ final class RemovedMembers {
 
     private static void addNulls(JsonNode changes, List<String> path, List<List<String>> paths) {
         for (Map.Entry<String, JsonNode> change : changes.properties()) {
-            List<String> inner = Stream.concat(path.stream(), Stream.of(change.getKey())).toList();
+            List<String> inner =
+                    Stream.concat(path.stream(), Stream.of(change.getKey())).toList();
             if (change.getValue().isNull()) {
                 paths.add(inner);
             } else {

@@ -1,9 +1,9 @@
 package io.weir.policy.transform;
 
-import io.weir.policy.api.support.EditableFormats;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.RequestIds;
 import io.weir.policy.api.ResponseTranslation;
+import io.weir.policy.api.support.EditableFormats;
 import io.weir.policy.api.support.ProblemText;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.protocol.http.ParsedResponse;

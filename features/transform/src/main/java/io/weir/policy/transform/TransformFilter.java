@@ -1,12 +1,12 @@
 package io.weir.policy.transform;
 
-import io.weir.policy.api.support.EditableFormats;
 import io.weir.config.model.BodyFormat;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RequestIds;
 import io.weir.policy.api.support.ContentEncoding;
+import io.weir.policy.api.support.EditableFormats;
 import io.weir.policy.api.support.Preconditions;
 import io.weir.policy.transform.BodyEdits.BodyEdit;
 import io.weir.policy.transform.ResponseConversion.ConversionHead;
@@ -264,8 +264,7 @@ public final class TransformFilter implements Filter {
                 return conversion(xml, type, formats.of(wanted), PROBLEM_JSON);
             }
             Codec same = own == BodyFormat.XML ? xml : formats.of(own);
-            return changes(head.status()) ? conversion(same, type, same, MediaType.inUtf8(head.type()))
-                    : null;
+            return changes(head.status()) ? conversion(same, type, same, MediaType.inUtf8(head.type())) : null;
         }
 
         private boolean changes(int status) {

@@ -136,7 +136,8 @@ final class RemovedMembersTest {
         respond(200, "application/json", "{}");
         get(path, "Accept: " + accept + "\r\n");
 
-        assertThat(backend.requests().get(backend.requests().size() - 1).field("Accept")).contains(forwarded);
+        assertThat(backend.requests().get(backend.requests().size() - 1).field("Accept"))
+                .contains(forwarded);
     }
 
     @ParameterizedTest

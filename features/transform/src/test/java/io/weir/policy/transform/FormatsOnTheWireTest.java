@@ -30,9 +30,10 @@ final class FormatsOnTheWireTest {
         backend = TestBackend.answering(FormatsOnTheWireTest::answer);
         gateway = TestGateway.start(Documents.to(backend)
                 .route("policies: [formats]")
-                .more("policies: [{ name: formats, transform: { "
-                        + "request: { accept: [application/xml], to: application/json }, "
-                        + "response: { offer: [application/json, application/xml] }, xml: { types: inferred }, max-body: 64KiB } }]")
+                .more(
+                        "policies: [{ name: formats, transform: { "
+                                + "request: { accept: [application/xml], to: application/json }, "
+                                + "response: { offer: [application/json, application/xml] }, xml: { types: inferred }, max-body: 64KiB } }]")
                 .toString());
     }
 

@@ -30,8 +30,9 @@ final class StoredFormatsTest {
                                 + body);
                 TestGateway gateway = TestGateway.start(Documents.to(backend)
                         .route("policies: [stored, formats]")
-                        .more("policies: [{ name: stored, cache: { memory: 1MiB } }, { name: formats, transform: {"
-                                + " response: { offer: [application/json, application/xml] }, xml: { types: inferred } } }]")
+                        .more(
+                                "policies: [{ name: stored, cache: { memory: 1MiB } }, { name: formats, transform: {"
+                                        + " response: { offer: [application/json, application/xml] }, xml: { types: inferred } } }]")
                         .toString());
                 WireClient client = gateway.client()) {
             for (int round = 0; round < 2; round++) {

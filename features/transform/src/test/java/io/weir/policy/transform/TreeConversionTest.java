@@ -26,7 +26,8 @@ final class TreeConversionTest {
     }
 
     private static Conversion projecting(String expression) {
-        BodySteps steps = new BodySteps(List.of(new BodySteps.Step(List.of(), false, new BodySteps.Project(expression))));
+        BodySteps steps =
+                new BodySteps(List.of(new BodySteps.Step(List.of(), false, new BodySteps.Project(expression))));
         FilterContext unused = (FilterContext) Proxy.newProxyInstance(
                 FilterContext.class.getClassLoader(),
                 new Class<?>[] {FilterContext.class},

@@ -1,9 +1,9 @@
 package io.weir.policy.validate;
 
-import java.util.stream.Collectors;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Collects all errors and warnings of a contract, so that they can be fixed at once. */
 final class ContractErrors {
@@ -87,7 +87,11 @@ final class ContractErrors {
     /** The line of the policy that accepts these gaps. */
     static String remedy(List<String> gaps) {
         return gaps.stream()
-                .map(gap -> '"' + gap.substring(0, gap.indexOf(": ")).replace("\\", "\\\\").replace("\"", "\\\"") + '"')
+                .map(gap -> '"'
+                        + gap.substring(0, gap.indexOf(": "))
+                                .replace("\\", "\\\\")
+                                .replace("\"", "\\\"")
+                        + '"')
                 .distinct()
                 .collect(Collectors.joining(", ", "unchecked: [", "] in the policy"));
     }

@@ -126,6 +126,7 @@ final class ValidateReader {
     }
 
     private static Optional<String> unchecked(String text) {
-        return Optional.of(text).filter(one -> one.startsWith("#/") || MEDIA_TYPE.matcher(one).matches());
+        return Optional.of(text)
+                .filter(one -> one.startsWith("#/") || MEDIA_TYPE.matcher(one).matches());
     }
 }

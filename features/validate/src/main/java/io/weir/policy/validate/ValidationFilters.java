@@ -47,7 +47,9 @@ public final class ValidationFilters {
         if (!gaps.isEmpty()) {
             String more = gaps.size() == 1 ? "" : " (and " + (gaps.size() - 1) + " more, which `weir check` lists)";
             gateway.closeRoutes(
-                    policy, gaps.get(0) + more, ContractErrors.remedy(gaps.subList(0, Math.min(MAX_NAMED, gaps.size()))));
+                    policy,
+                    gaps.get(0) + more,
+                    ContractErrors.remedy(gaps.subList(0, Math.min(MAX_NAMED, gaps.size()))));
         }
         return compiled.filter(checks);
     }
@@ -70,7 +72,8 @@ public final class ValidationFilters {
         try {
             if (contract instanceof Validation.OpenApi openApi) {
                 ContractPaths paths = ContractReader.read(source.tree(), openApi, policy.json(), faults);
-                return new Compiled(checks -> new OpenApiFilter(paths, checks), faults.gapsOutside(openApi.unchecked()));
+                return new Compiled(
+                        checks -> new OpenApiFilter(paths, checks), faults.gapsOutside(openApi.unchecked()));
             }
             Validation.Schema schema = (Validation.Schema) contract;
             SchemaChecker review = new SchemaChecker(source.tree(), faults);

@@ -2,19 +2,19 @@ package io.weir.policy.validate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.policy.api.ConfigFiles;
-import java.util.List;
-import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ConfigChecker;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

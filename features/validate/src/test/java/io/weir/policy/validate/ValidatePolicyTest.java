@@ -207,10 +207,7 @@ final class ValidatePolicyTest {
                 folder.resolve("wrong.json"), "{ \"items\": { \"type\": \"number\", \"pattern\": \"(\" } }");
         try (TestGateway gateway = TestGateway.single(document("{ json: {} }"))) {
             refuses(gateway, "\"file:" + broken + "\"", "broken.json:2:");
-            refuses(
-                    gateway,
-                    "\"file:" + wrong + "\"",
-                    "wrong.json#/items/pattern: is a pattern that cannot be read");
+            refuses(gateway, "\"file:" + wrong + "\"", "wrong.json#/items/pattern: is a pattern that cannot be read");
             refuses(gateway, "\"file:none.json\"", "file:none.json: cannot be read on this node");
             refuses(gateway, "{ type: strong }", "policy \"order\"#/type: is not valid JSON Schema 2020-12");
         }

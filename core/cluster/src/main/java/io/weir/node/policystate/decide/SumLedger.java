@@ -1,6 +1,5 @@
 package io.weir.node.policystate.decide;
 
-import java.util.function.Function;
 import io.weir.node.cluster.decide.RegionLoss;
 import io.weir.policy.api.ClusterState;
 import java.util.ArrayDeque;
@@ -18,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 
 /**

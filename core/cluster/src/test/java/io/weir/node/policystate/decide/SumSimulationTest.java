@@ -65,7 +65,8 @@ class SumSimulationTest {
 
         void tick() {
             if (faults && clients > 0 && random.nextInt(200) == 0) {
-                nodes[random.nextInt(nodes.length)] = new SumLedger(NodeClock.SYSTEM::isMissed, key -> SumCounter.Pair.inHeap());
+                nodes[random.nextInt(nodes.length)] =
+                        new SumLedger(NodeClock.SYSTEM::isMissed, key -> SumCounter.Pair.inHeap());
             }
             for (SumLedger node : nodes) {
                 node.tick(now, 0, true);

@@ -1,6 +1,5 @@
 package io.weir.node.dataplane.exchange;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.weir.config.model.Route.Action.Hedge;
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
@@ -37,6 +36,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -125,7 +125,8 @@ public final class LoopExchanges {
     boolean isRevoked(CredentialLifetime credential) {
         Snapshots snapshots = loop.snapshots();
         try {
-            return snapshots.isolation().isEnforced() || snapshots.current().routing().isRevoked(credential);
+            return snapshots.isolation().isEnforced()
+                    || snapshots.current().routing().isRevoked(credential);
         } catch (UnreadableTableException e) {
             return !snapshots.freshness().isStale(System.nanoTime());
         }
@@ -332,7 +333,10 @@ public final class LoopExchanges {
             long known = credentialLifetime == null ? version : credentialLifetime.version();
             long live = traffic.loop().snapshots().current().revision();
             lookLater();
-            if (known != version || live != revision || now >= nextMillis || traffic.loop().snapshots().isolation().isEnforced()) {
+            if (known != version
+                    || live != revision
+                    || now >= nextMillis
+                    || traffic.loop().snapshots().isolation().isEnforced()) {
                 version = known;
                 revision = live;
                 nextMillis = now + LOOK_ANYWAY_MILLIS;

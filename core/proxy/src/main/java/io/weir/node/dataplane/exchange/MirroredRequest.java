@@ -1,9 +1,9 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.node.dataplane.exchange.RequestHeadWriter.Recipient;
 import io.netty.buffer.ByteBuf;
 import io.weir.config.model.Route.Action.Mirror;
 import io.weir.config.model.Upstream.UpstreamProtocol;
+import io.weir.node.dataplane.exchange.RequestHeadWriter.Recipient;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.upstream.UpstreamFailure;

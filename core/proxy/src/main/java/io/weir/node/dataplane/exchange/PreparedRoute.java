@@ -112,7 +112,7 @@ final class PreparedRoute {
         fixedBody = plan.action() instanceof Action.Respond fixed ? bytes(fixed.body()) : NO_BYTES;
         prefixLength = rewrite.map(rule -> bytes(rule.barePrefix()).length).orElse(0);
         replacement = rewrite.map(rule -> bytes(rule.bareReplacement())).orElse(NO_BYTES);
-        
+
         wholeReplacement =
                 bytes(rewrite.map(rule -> rule.apply(rule.barePrefix())).orElse(""));
         redirect = plan.action() instanceof Action.Redirect to ? new RedirectTemplate(to) : null;

@@ -1,13 +1,12 @@
 package io.weir.node.dataplane.exchange;
 
-import java.util.stream.Stream;
-import io.weir.config.parse.ConfigText;
 import io.weir.config.model.Upstream;
-import io.weir.node.state.KeyReader;
-import io.weir.node.state.UpstreamPlan;
+import io.weir.config.parse.ConfigText;
 import io.weir.node.dataplane.exchange.RequestHeadWriter.CookieLines;
 import io.weir.node.dataplane.loop.HeadBuffer;
+import io.weir.node.state.KeyReader;
 import io.weir.node.state.RequestTrace;
+import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.RequestIdHeader;
 import io.weir.policy.api.UpstreamRequest;
 import io.weir.protocol.grpc.GrpcWebForm;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The changes that filters make to a request head; {@link RequestHeadWriter} applies them. Reused; only on its event loop. */
@@ -100,7 +100,9 @@ final class RequestChanges implements UpstreamRequest {
 
     /** The credentials that the first route has kept from its backend stay removed. */
     void clearForInternalRoute() {
-        List<HeaderName> headers = Stream.concat(droppedHeaders.stream(), Stream.of(exchange.preparedRoute().requestRemoved()))
+        List<HeaderName> headers = Stream.concat(
+                        droppedHeaders.stream(),
+                        Stream.of(exchange.preparedRoute().requestRemoved()))
                 .filter(name -> ConfigText.suggestsCredential(name.toString()))
                 .toList();
         List<String> cookies = List.copyOf(droppedCookies);

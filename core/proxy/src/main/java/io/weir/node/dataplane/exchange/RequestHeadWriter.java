@@ -1,7 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.Uses;
-import java.util.ArrayList;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.state.EndpointPlan;
 import io.weir.protocol.http.HeaderName;
@@ -11,6 +10,7 @@ import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -50,7 +50,6 @@ final class RequestHeadWriter {
         write(out, exchange, endpoint, chunked, http2, nowNanos, recipient);
     }
 
-    
     static void write(
             HeadBuffer out,
             Exchange exchange,
@@ -102,7 +101,9 @@ final class RequestHeadWriter {
         List<RequestChanges.Header> set = changes.setHeaders;
         if (recipient != Recipient.OF_ROUTE) {
             lines = withoutCredentials(lines);
-            set = set.stream().filter(header -> !Uses.isCredential(header.name().toString())).toList();
+            set = set.stream()
+                    .filter(header -> !Uses.isCredential(header.name().toString()))
+                    .toList();
         }
         for (int i = 0; i < lines.size(); i++) {
             out.add(lines.get(i));

@@ -1,11 +1,10 @@
 package io.weir.node.routing.decide;
 
-import java.nio.charset.StandardCharsets;
-import java.util.function.IntPredicate;
 import io.weir.config.model.Route.Match;
 import io.weir.node.routing.decide.RouteTable.RouteSpec;
 import io.weir.protocol.http.Captures;
 import io.weir.protocol.http.RequestHead;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -20,6 +19,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,7 @@ public final class PathGuards {
     private static final int MAX_WORK = 32 * 1024;
 
     private final RouteTable table;
- private final GuardedRoute[] routes;
+    private final GuardedRoute[] routes;
     /** Routes for which another path interpretation can matter. */
     private final BitSet guarded = new BitSet();
     /** The subset for which it can matter even if the path has no cues. */
@@ -75,7 +75,7 @@ public final class PathGuards {
 
     private PathGuards(RouteTable table, List<RouteSpec> specs, List<GuardedRoute> routes) {
         this.table = table;
- this.routes = routes.toArray(GuardedRoute[]::new);
+        this.routes = routes.toArray(GuardedRoute[]::new);
         patternCues = specs.stream()
                 .mapToInt(spec -> PathInterpretation.cues(spec.match()))
                 .reduce(0, (a, b) -> a | b);
@@ -350,9 +350,12 @@ public final class PathGuards {
         if (read == null) {
             return false;
         }
-        byte[] form = PathInterpretation.normalize(written, start, written.length, reading & ~PathInterpretation.TRAILING_SLASH);
+        byte[] form = PathInterpretation.normalize(
+                written, start, written.length, reading & ~PathInterpretation.TRAILING_SLASH);
         int other = read.table().match(form, start, form.length, head, NoCaptures.NOTED);
-        return other >= routes.length ? read.ties().get(other - routes.length).stream().anyMatch(wanted) : other >= 0 && wanted.test(other);
+        return other >= routes.length
+                ? read.ties().get(other - routes.length).stream().anyMatch(wanted)
+                : other >= 0 && wanted.test(other);
     }
 
     static boolean isTooMuchWork(RequestHead head, int bits) {

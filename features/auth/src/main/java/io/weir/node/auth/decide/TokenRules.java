@@ -43,7 +43,8 @@ public record TokenRules(
 
     /** For the tokens that an issuer gives to Weir as its client: ID tokens and logout tokens. */
     public static TokenRules ofClient(String issuer, String clientId, long leewaySeconds, long maxAgeSeconds) {
-        return new TokenRules(List.of(issuer), Set.of(clientId), Map.of(), leewaySeconds, maxAgeSeconds, "", false, true);
+        return new TokenRules(
+                List.of(issuer), Set.of(clientId), Map.of(), leewaySeconds, maxAgeSeconds, "", false, true);
     }
 
     /** @param typ the token's type header; empty if absent */

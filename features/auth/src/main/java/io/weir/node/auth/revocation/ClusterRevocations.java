@@ -7,8 +7,6 @@ import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.ExpiredEntries;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.SharedEntries;
-import io.weir.node.log.Change;
-import io.weir.node.log.Rows;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.NodeClock;
@@ -111,8 +109,6 @@ public final class ClusterRevocations implements RevocationService {
     public List<Revocation> list(Optional<Kind> kind, String after, int max) {
         return index.list(kind, after, max);
     }
-
-    
 
     @Override
     public int count() {

@@ -1,8 +1,6 @@
 package io.weir.node.auth.revocation;
 
 import io.weir.node.auth.Revocations.Kind;
-import io.weir.node.log.Change;
-import io.weir.node.log.Rows;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.support.ReplicationResult;
 import java.time.Instant;

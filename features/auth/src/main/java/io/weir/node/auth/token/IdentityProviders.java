@@ -185,10 +185,10 @@ public final class IdentityProviders {
             source.keys();
         }
         return logins.get(oidc, any -> {
-            TokenRules rules =
-                    TokenRules.ofClient(oidc.issuer(), oidc.clientId(), LEEWAY_SECONDS, 0);
+            TokenRules rules = TokenRules.ofClient(oidc.issuer(), oidc.clientId(), LEEWAY_SECONDS, 0);
             JwtVerifier idTokens = JwtVerifier.ofIssuer(source, rules, work, clock);
-            TokenRules logout = TokenRules.ofClient(oidc.issuer(), oidc.clientId(), LEEWAY_SECONDS, MAX_LOGOUT_AGE_SECONDS);
+            TokenRules logout =
+                    TokenRules.ofClient(oidc.issuer(), oidc.clientId(), LEEWAY_SECONDS, MAX_LOGOUT_AGE_SECONDS);
             JwtVerifier logoutTokens = JwtVerifier.ofIssuer(source, logout, work, clock);
             return new LoginFlow(
                     oidc, source, idTokens, logoutTokens, providerCalls, sealing, ends, renewals, clock, deadlines);

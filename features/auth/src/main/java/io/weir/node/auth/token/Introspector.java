@@ -79,7 +79,15 @@ final class Introspector implements TokenValidator {
         this.clock = clock;
         this.busy = new PackedToken.BusyTokens(REMEMBERED, clock);
         this.counters = counters;
-        this.rules = new TokenRules(List.of(), new HashSet<>(policy.audience()), policy.requiredClaims(), 0, 0, "", policy.mapping().trustsEmail(), policy.acceptsBound());
+        this.rules = new TokenRules(
+                List.of(),
+                new HashSet<>(policy.audience()),
+                policy.requiredClaims(),
+                0,
+                0,
+                "",
+                policy.mapping().trustsEmail(),
+                policy.acceptsBound());
         this.cacheSeconds = policy.cache().toSeconds();
     }
 

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TokenRulesTest {
-    private static final TokenRules RULES =
-            new TokenRules(List.of("https://id"), Set.of("orders", "stock"), Map.of("tenant", "a"), 30, 0, "at+jwt", false, false);
+    private static final TokenRules RULES = new TokenRules(
+            List.of("https://id"), Set.of("orders", "stock"), Map.of("tenant", "a"), 30, 0, "at+jwt", false, false);
 
     private static Map<String, Object> claims() {
         return new HashMap<>(Map.of("iss", "https://id", "aud", "orders", "tenant", "a", "exp", 1000));
@@ -62,8 +62,9 @@ class TokenRulesTest {
     void unflaggedAddressesAndBoundTokensEachNeedTheirSetting(boolean email, boolean bound) {
         TokenRules rules = new TokenRules(List.of(), Set.of(), Map.of("email", "a@b.c"), 0, 0, "", email, bound);
 
-        assertThat(rules.validate("", Map.of("exp", 9, "email", "a@b.c", "cnf", Map.of("jkt", "k")))
-                        instanceof TokenVerdict.Valid)
+        assertThat(
+                        rules.validate("", Map.of("exp", 9, "email", "a@b.c", "cnf", Map.of("jkt", "k")))
+                                instanceof TokenVerdict.Valid)
                 .isEqualTo(email && bound);
     }
 

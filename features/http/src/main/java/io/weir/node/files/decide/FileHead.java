@@ -1,6 +1,5 @@
 package io.weir.node.files.decide;
 
-import java.util.List;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
@@ -9,6 +8,7 @@ import io.weir.protocol.http.value.ConditionalRequests;
 import io.weir.protocol.http.value.EntityTags;
 import io.weir.protocol.http.value.HttpDate;
 import java.time.Instant;
+import java.util.List;
 
 /** The responses for one version of a file in one coding: whole, a range, or the result of a condition (RFC 9110 §13.2.2). */
 public final class FileHead {
@@ -30,7 +30,7 @@ public final class FileHead {
 
     private final ConditionalRequests.Validators validators;
     private final List<String> otherPaths;
- private final String lines;
+    private final String lines;
     private final Response whole;
     private final Response notModified;
 
@@ -43,12 +43,13 @@ public final class FileHead {
      * @param cacheControl empty for none
      * @param otherPaths below the root, under which clients can ask for the same content
      */
-    public record Description(String type, String coding, boolean varies, String cacheControl, List<String> otherPaths) {}
+    public record Description(
+            String type, String coding, boolean varies, String cacheControl, List<String> otherPaths) {}
 
     /** @param digest of the content; empty while it is not known, and then there is no entity tag */
     public FileHead(Description file, long length, String digest, long modifiedMillis, long nowSeconds) {
         otherPaths = file.otherPaths;
- String etag = digest.isEmpty() ? "" : '"' + digest + (file.coding.isEmpty() ? "" : "-" + file.coding) + '"';
+        String etag = digest.isEmpty() ? "" : '"' + digest + (file.coding.isEmpty() ? "" : "-" + file.coding) + '"';
         // RFC 9110 §8.8.2.1: never in the future.
         long modified = modifiedMillis < FIRST_REAL_MILLIS
                 ? HttpDate.NONE
@@ -67,11 +68,11 @@ public final class FileHead {
     }
 
     /** See {@link Description}. */
- public List<String> otherPaths() {
- return otherPaths;
- }
+    public List<String> otherPaths() {
+        return otherPaths;
+    }
 
- private static String line(String name, String value) {
+    private static String line(String name, String value) {
         return value.isEmpty() ? "" : name + ": " + value + "\r\n";
     }
 

@@ -36,7 +36,8 @@ public final class XmlCodec implements Codec {
     @Override
     public Editable readEditable(byte[] body, String charset) throws BodyFault {
         ElementOrder order = new ElementOrder();
-        JsonNode tree = XmlReader.parse(XmlCharsets.decode(body, charset), form, depth, false, order).tree();
+        JsonNode tree = XmlReader.parse(XmlCharsets.decode(body, charset), form, depth, false, order)
+                .tree();
         return new Editable(tree, edited -> new XmlWriter(form, order).document(edited));
     }
 
@@ -71,7 +72,8 @@ public final class XmlCodec implements Codec {
 
         private final @Nullable ElementOrder order;
 
-        private XmlReader(XMLStreamReader xml, Transform.Xml form, int depth, boolean bare, @Nullable ElementOrder order) {
+        private XmlReader(
+                XMLStreamReader xml, Transform.Xml form, int depth, boolean bare, @Nullable ElementOrder order) {
             this.order = order;
             this.bare = bare;
             this.xml = xml;
@@ -105,7 +107,9 @@ public final class XmlCodec implements Codec {
             return parse(text, form, depth, true, null).root();
         }
 
-        private static XmlReader parse(String text, Transform.Xml form, int depth, boolean bare, @Nullable ElementOrder order) throws BodyFault {
+        private static XmlReader parse(
+                String text, Transform.Xml form, int depth, boolean bare, @Nullable ElementOrder order)
+                throws BodyFault {
             try {
                 XMLStreamReader xml = FACTORY.createXMLStreamReader(new StringReader(text));
                 try {

@@ -198,7 +198,10 @@ final class XmlElement {
             }
             JsonNode member = member(key, child.getValue());
             if (order != null && interleaved) {
-                key = order.add(key, member, child.getValue().stream().mapToInt(one -> one.position).toArray());
+                key = order.add(
+                        key,
+                        member,
+                        child.getValue().stream().mapToInt(one -> one.position).toArray());
             }
             object.set(key, member);
         }
