@@ -33,7 +33,7 @@ public final class RevocationLists {
     /** Times have whole seconds, and within one of them a list only grows. */
     private static final Comparator<X509CRL> ORDER = Comparator.comparing(
                     (X509CRL list) -> list.getThisUpdate().toInstant())
-            .thenComparing(list -> list.getRevokedCertificates() == null
+            .thenComparingInt(list -> list.getRevokedCertificates() == null
                     ? 0
                     : list.getRevokedCertificates().size());
 

@@ -111,7 +111,8 @@ final class RemovedMembers {
             boolean matches = name.equals(path.get(at));
             if (member.getKey().startsWith("@xmlns")) {
                 continue;
-            } else if (matches && at == path.size() - 1 || name.equals(column)) {
+            }
+            if (matches && at == path.size() - 1 || name.equals(column)) {
                 all.remove();
                 changed = true;
             } else {
