@@ -18,8 +18,6 @@ import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
-import io.weir.node.cluster.Release;
-import io.weir.node.cluster.RequiredRelease;
 import io.weir.node.cluster.RevisionGate;
 import io.weir.node.cluster.SentMessages;
 import io.weir.node.cluster.Voters;
@@ -137,11 +135,6 @@ final class ControlWiring {
         node.provide(CertificateWiring.class, keys);
         node.provide(Vault.class, keys.vault());
         node.provide(NamedSecrets.class, keys.named());
-        Runnable requireRelease = () -> RequiredRelease.of(system).raise(Release.V0_7_0, "named secrets");
-        keys.named().onChange(name -> requireRelease.run());
-        if (!keys.named().names().isEmpty()) {
-            requireRelease.run();
-        }
         node.provide(Secrets.class, secrets);
         modules.forEach(module -> module.joined(node));
     }

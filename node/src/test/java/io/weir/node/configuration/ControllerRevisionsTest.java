@@ -15,8 +15,6 @@ import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.node.admin.ConfigService.Revision;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.cluster.ClusterCalls;
-import io.weir.node.cluster.Members;
-import io.weir.node.cluster.Release;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.TestUsage;
 import io.weir.node.usage.ClusterUsage;
@@ -68,7 +66,6 @@ class ControllerRevisionsTest {
         node.config = config;
         node.usage = usages.get(0);
         admin = AdminClient.of(node);
-        Await.until(() -> "the members", () -> Members.of(cluster.system(0)).allAtLeast(Release.V0_7_0));
     }
 
     private ConfigControl join(ActorSystem<Void> system) throws IOException {

@@ -197,9 +197,4 @@ public final class ClusterMembers implements ClusterView {
             isolated = now;
         }
     }
-
-    @Override
-    public boolean isUpdated() {
-        return Members.of(system).allAtLeast(Release.V0_7_0);
-    }
 }

@@ -45,11 +45,6 @@ public interface ClusterView {
         return CompletableFuture.completedFuture(Removal.UNKNOWN);
     }
 
-    /** Whether all members run this release. */
-    default boolean isUpdated() {
-        return true;
-    }
-
     /** Whether this node is up and not leaving. */
     boolean up();
 

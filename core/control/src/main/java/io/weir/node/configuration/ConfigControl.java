@@ -5,17 +5,13 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
-import io.weir.config.parse.Parts;
 import io.weir.node.admin.BundleService;
 import io.weir.node.admin.ConfigService;
-import io.weir.node.admin.ReleaseCheck;
 import io.weir.node.bundle.ClusterBundles;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
-import io.weir.node.cluster.Release;
-import io.weir.node.cluster.RequiredRelease;
 import io.weir.node.cluster.RevisionGate;
 import io.weir.node.secrets.NamedSecrets;
 import io.weir.node.state.NodeCalls;
@@ -98,8 +94,7 @@ public final class ConfigControl implements ConfigService {
                 follower,
                 liveState,
                 blocking,
-                Periodic.scheduler(system),
-                () -> Members.of(system).allAtLeast(Release.V0_7_0));
+                Periodic.scheduler(system));
     }
 
     /**
@@ -128,19 +123,12 @@ public final class ConfigControl implements ConfigService {
         control.bundles.start();
         control.follower.start(() ->
                 initial.ifPresentOrElse(first -> control.proposeInitial(first, files), control::reportNoConfiguration));
-        control.liveState.onActivate(control::noteFeatures);
+        control.liveState.onActivate(control.bundles::onChange);
         return control;
     }
 
     private LoggedRevision logged() {
         return follower.logged();
-    }
-
-    private void noteFeatures() {
-        bundles.onChange();
-        if (Parts.hasFilesOrSources(liveState.live().configuration().text())) {
-            RequiredRelease.of(system).raise(Release.V0_7_0, "folders or bundled files");
-        }
     }
 
     private void reportNoConfiguration() {
@@ -285,13 +273,6 @@ public final class ConfigControl implements ConfigService {
     @Override
     public CompletionStage<Outcome> put(
             Configuration configuration, OptionalLong ifMatch, boolean dryRun, Origin origin) {
-        Members members = Members.of(system);
-        if (!members.allAtLeast(Release.V0_7_0) && Parts.hasFilesOrSources(configuration.text())) {
-            return CompletableFuture.completedFuture(
-                    members.isUp()
-                            ? new Outcome.Refused(calls.self(), ReleaseCheck.problem("Folders and bundled files"))
-                            : new Outcome.Unavailable("this node is not a member now"));
-        }
         return proposer.put(new ConfigProposer.Proposal(configuration, ifMatch, dryRun, origin));
     }
 

@@ -30,7 +30,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -68,7 +67,6 @@ final class ConfigProposer {
     private final ChangeTurns turns;
     private final Executor blocking;
     private final OnDemandTask.Scheduler scheduler;
-    private final BooleanSupplier allUpdated;
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
     private int queued;
 
@@ -79,16 +77,13 @@ final class ConfigProposer {
         }
     }
 
-    /** @param allUpdated whether no member runs release 0.6.0 */
     ConfigProposer(
             ClusterLog log,
             NodeCalls calls,
             ConfigFollower follower,
             LiveConfigState liveState,
             Executor blocking,
-            OnDemandTask.Scheduler scheduler,
-            BooleanSupplier allUpdated) {
-        this.allUpdated = allUpdated;
+            OnDemandTask.Scheduler scheduler) {
         this.scheduler = scheduler;
         this.log = log;
         this.calls = calls;
@@ -260,7 +255,7 @@ final class ConfigProposer {
                         : CompletableFuture.completedFuture(known.get());
             }
             ConfigMark mark = mark(base.mark());
-            List<Change> changes = allUpdated.getAsBoolean() ? base.textChanges(text) : List.of(base.textChange(text));
+            List<Change> changes = base.textChanges(text);
             boolean isSmall =
                     changes.stream().mapToInt(change -> change.text().length()).sum() <= MAX_CHANGE_CHARACTERS;
             ConfigFollower.Stage request = new ConfigFollower.Stage(
@@ -298,9 +293,6 @@ final class ConfigProposer {
                             .map(ResourceChange::report)
                             .toList(),
                     changes.size());
-            // Once begun, the count goes on beside an old node, which ignores it. Bundled files are kept by that count.
-            boolean byController =
-                    proposal.origin().byController() && (base.ancestry() != null || allUpdated.getAsBoolean());
             return new ConfigMark(
                     base.number() + 1,
                     hash,
@@ -309,7 +301,7 @@ final class ConfigProposer {
                     log.clock().millis(),
                     proposal.origin().author(),
                     note,
-                    base.nextAncestry(byController));
+                    base.nextAncestry(proposal.origin().byController()));
         }
 
         /** The outcome, unless the revision is to be written. No revision goes live that no node has tried. */

@@ -44,8 +44,7 @@ public final class ConfigurationModule implements NodeModule {
         admin.add(admin.provide(
                 ConfigResource.class, new ConfigResource(admin.system(), admin.config(), services, admin.blocking())));
         NamedSecrets secrets = admin.get(NamedSecrets.class);
-        admin.add(new SecretResource(
-                admin.system(), admin.config(), secrets, admin.ports().cluster(), admin.blocking()));
+        admin.add(new SecretResource(admin.system(), admin.config(), secrets, admin.blocking()));
         admin.status().addNotes(new BundleNotes(admin.config(), secrets));
         admin.add(new RouteResource(admin.config()));
         admin.add(new AccessResource(

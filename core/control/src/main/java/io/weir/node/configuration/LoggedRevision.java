@@ -51,17 +51,13 @@ public record LoggedRevision(ConfigMark mark, String text) {
         return RevisionGate.key(mark.number(), mark.hash());
     }
 
-    Change textChange(String next) {
-        return Change.between(SET, TEXT, text, next);
-    }
-
     /** One for each distant place that differs. */
     List<Change> textChanges(String next) {
         return Change.spans(SET, TEXT, text, next);
     }
 
     public Command replaceBy(LoggedRevision next) {
-        return replaceBy(next.mark, List.of(textChange(next.text)));
+        return replaceBy(next.mark, List.of(Change.between(SET, TEXT, text, next.text)));
     }
 
     /** The condition that this revision is still live. */

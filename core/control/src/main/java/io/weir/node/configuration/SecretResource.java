@@ -16,9 +16,7 @@ import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.ConfigService;
-import io.weir.node.admin.ReleaseCheck;
 import io.weir.node.admin.TextBody;
-import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.ReplicatedValue.WriteQuorum;
 import io.weir.node.secrets.NamedSecrets;
@@ -53,16 +51,14 @@ final class SecretResource implements AdminExtension {
     private final ActorSystem<?> system;
     private final ConfigService config;
     private final NamedSecrets secrets;
-    private final ClusterView cluster;
     private final Executor blocking;
     private final PartIndex index = new PartIndex();
 
     SecretResource(
-            ActorSystem<?> system, ConfigService config, NamedSecrets secrets, ClusterView cluster, Executor blocking) {
+            ActorSystem<?> system, ConfigService config, NamedSecrets secrets, Executor blocking) {
         this.system = system;
         this.config = config;
         this.secrets = secrets;
-        this.cluster = cluster;
         this.blocking = blocking;
     }
 
@@ -136,7 +132,6 @@ final class SecretResource implements AdminExtension {
     private CompletionStage<HttpResponse> put(AdminRequest call) {
         call.allowQuery();
         String name = name(call);
-        ReleaseCheck.require(cluster.isUpdated(), "Named secrets");
         if (!secrets.isAvailable()) {
             throw AdminException.of(
                     409, "no-cluster-secret", "The cluster cannot encrypt secrets", Sealer.NO_SECRET_MESSAGE);

@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.ConfigService.Origin;
 import io.weir.node.admin.ConfigService.Outcome;
-import io.weir.node.cluster.Members;
-import io.weir.node.cluster.Release;
 import io.weir.node.support.Folders;
 import io.weir.node.testkit.InProcessCluster;
-import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +27,6 @@ class WrittenBytesTest {
     void aNewRouteWithAServiceCostsTheSameAmongTenTimesAsMany(@TempDir Path folder) throws IOException {
         try (InProcessCluster cluster = InProcessCluster.of(NODES, folder)) {
             ConfigNodes nodes = ConfigNodes.start(cluster, NODES, folder, Optional.empty());
-            Await.until(() -> "the members", () -> Members.of(cluster.system(0)).allAtLeast(Release.V0_7_0));
 
             long small = bytesOfAChange(nodes, 300, folder);
             long large = bytesOfAChange(nodes, 3_000, folder);
