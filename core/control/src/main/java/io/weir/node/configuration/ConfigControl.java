@@ -89,12 +89,7 @@ public final class ConfigControl implements ConfigService {
         ConfigMark stored = store.live().map(RevisionStore.Stored::mark).orElse(ConfigMark.NONE);
         follower = new ConfigFollower(system, calls, staging, liveState, stored);
         proposer = new ConfigProposer(
-                ClusterLog.get(system),
-                calls,
-                follower,
-                liveState,
-                blocking,
-                Periodic.scheduler(system));
+                ClusterLog.get(system), calls, follower, liveState, blocking, Periodic.scheduler(system));
     }
 
     /**

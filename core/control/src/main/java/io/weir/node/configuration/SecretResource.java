@@ -54,8 +54,7 @@ final class SecretResource implements AdminExtension {
     private final Executor blocking;
     private final PartIndex index = new PartIndex();
 
-    SecretResource(
-            ActorSystem<?> system, ConfigService config, NamedSecrets secrets, Executor blocking) {
+    SecretResource(ActorSystem<?> system, ConfigService config, NamedSecrets secrets, Executor blocking) {
         this.system = system;
         this.config = config;
         this.secrets = secrets;
