@@ -99,7 +99,12 @@ final class KeyCommands {
                 consumer.header("ETag").orElseThrow());
         int status = new Change(call, "PATCH", path, headers, Json.write(patch)).reviewAndApply();
         // A change that waits for confirmation is meant to be undone if it goes wrong.
-        if (call.has("dry-run") || call.has("confirm")) {
+        String notRevoked = "The key is not revoked, so an old file can bring it back. To prevent that: weir revoke api-key " + Json.text(key, "sha256");
+        if (call.has("dry-run")) {
+            return status;
+        }
+        if (call.has("confirm")) {
+            call.warnOnce(notRevoked);
             return status;
         }
         String revocation = Json.write(Json.object().put("kind", "api-key").put("value", Json.text(key, "sha256")));
@@ -109,6 +114,7 @@ final class KeyCommands {
             if (e.httpStatus() != 403) { // the token of a part may not revoke
                 throw new CliException("the key is deleted, but not revoked: " + e.getMessage());
             }
+            call.warnOnce(notRevoked);
         }
         return status;
     }

@@ -349,9 +349,11 @@ final class NodeProcess {
 
     /** Closes the listeners, and completes when the running requests have ended. */
     CompletionStage<Void> drain() {
+        Duration grace = settings.shutdownGrace();
+        // A node that gives up by itself may lack revocations, so it does not wait for streams.
+        Duration maxWait = stopping.get() ? settings.shutdownMaxWait() : grace;
         return dataPlane()
-                .map(plane ->
-                        plane.drain(settings.shutdownGrace(), settings.shutdownGrace(), settings.shutdownMaxWait()))
+                .map(plane -> plane.drain(grace, grace, maxWait))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 

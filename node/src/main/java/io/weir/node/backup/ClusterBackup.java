@@ -1,5 +1,6 @@
 package io.weir.node.backup;
 
+import io.weir.config.change.CountChanges;
 import io.weir.config.change.ChangeEffects;
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
@@ -227,6 +228,8 @@ public final class ClusterBackup implements BackupService {
                         base.document(), wanted, revoked, log.clock().instant());
                 access.compareWith(wanted);
                 undone.addAll(access.actions());
+                consents.addAll(CountChanges.consents(base.document(), wanted, stored::has));
+                consents.addAll(NewestLists.dropped(base.document(), wanted));
                 // What this cluster has never had was not withdrawn here.
                 consents.addAll(Consents.withHistory(
                                 new RestoredAccess(

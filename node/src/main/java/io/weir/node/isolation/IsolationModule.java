@@ -120,7 +120,7 @@ public final class IsolationModule implements NodeModule {
         Duration time = Units.duration(text)
                 .filter(given -> given.toSeconds() >= 1 && given.compareTo(MAX_EXTENSION) <= 0)
                 .orElseThrow(() -> AdminException.invalidValue("for", text, expected));
-        if (!call.caller().name().equals(AdminTokens.NODE_HOLDER)) {
+        if (!call.caller().hasOwnToken()) {
             throw AdminException.of(
                     403,
                     "node-token-needed",

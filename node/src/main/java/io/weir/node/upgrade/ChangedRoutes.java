@@ -60,10 +60,8 @@ public final class ChangedRoutes {
                     route -> route.allPolicies().stream().anyMatch(ChangedRoutes::limitsAddresses),
                     "a rate without a quota, and a concurrency limit, count the IPv6 addresses of a /64 together"),
             new Change(
-                    route -> route.policies(AddressPolicy.class)
-                            .flatMap(policy -> Stream.of(policy.allow(), policy.deny(), policy.except()))
-                            .flatMap(List::stream)
-                            .anyMatch(item -> item.matches("(file|env|https?):.*")),
+                    route -> Stream.concat(route.match().addressLists(), route.allPolicies().stream().flatMap(policy -> policy.networks().stream()))
+                            .anyMatch(AddressPolicy::isList),
                     "a blank address list admits nobody, and one in deny that has never been read closes the route"));
 
     private record Change(Predicate<RouteDescription> concerns, String text) {}
@@ -72,12 +70,15 @@ public final class ChangedRoutes {
 
     /** One line for each route and change. */
     public static List<String> of(GatewayConfig config) {
-        return RouteDescription.of(config).stream()
+        Stream<String> listeners = config.listeners().stream()
+                .filter(listener -> listener.trusted().stream().anyMatch(AddressPolicy::isList))
+                .map(listener -> "listener \"" + listener.name() + "\": a blank list in trusted trusts nobody");
+        Stream<String> routes = RouteDescription.of(config).stream()
                 .flatMap(route -> CHANGES.stream()
                         .filter(change -> change.concerns.test(route)
                                 || route.branches().stream().anyMatch(change.concerns))
-                        .map(change -> route.label() + ": " + change.text))
-                .toList();
+                        .map(change -> route.label() + ": " + change.text));
+        return Stream.concat(listeners, routes).toList();
     }
 
     private static boolean has(RouteDescription route, String kind) {

@@ -309,6 +309,7 @@ class FoldersEndToEndTest {
         write("tls/shop.pem", "nonsense");
         assertThat(as("preview", 2, "diff tls")).contains("upstream shop: bundle:shop.pem");
 
+        String withoutList = first.cli(0, "get revisions -o json").replaceFirst("(?s).*?\"id\" *: *(\\d+).*", "$1");
         write("tls/weir.yaml", separate.replace("mode: optional", "mode: optional, crl: \"bundle:clients.crl\""));
         write("tls/clients.crl", authority.crl(Instant.now().minus(Duration.ofDays(2)), Duration.ofDays(1)));
         assertThat(first.cli(2, "apply tls --yes")).contains("listener public: bundle:clients.crl", "expired");
@@ -323,6 +324,7 @@ class FoldersEndToEndTest {
         assertThat(first.cli(0, "show")).doesNotContain("# a mistake");
         first.cli(0, "show --to after-rollback");
         assertThat(folder.resolve("after-rollback/clients.crl")).hasContent(later);
+        assertThat(first.cli(2, "rollback --yes " + withoutList)).contains("--accept clients.crl");
         write("tls/clients.crl", earlier);
         assertThat(first.cli(2, "apply tls --yes")).contains("older revocation list", "--accept clients.crl");
     }

@@ -150,27 +150,40 @@ final class CreditFile {
     private record Mapped(ByteBuffer chunk, int offset, Object owner) implements SumCounter {
         @Override
         public long get() {
-            return fenced((long) LONGS.getVolatile(chunk, offset));
+            try {
+                return (long) LONGS.getVolatile(chunk, offset);
+            } finally {
+                Reference.reachabilityFence(owner);
+            }
         }
 
         @Override
         public long addAndGet(long amount) {
-            return fenced((long) LONGS.getAndAdd(chunk, offset, amount) + amount);
+            try {
+return (long) LONGS.getAndAdd(chunk, offset, amount) + amount;
+} finally {
+Reference.reachabilityFence(owner);
+}
         }
 
         @Override
         public long getAndSet(long value) {
-            return fenced((long) LONGS.getAndSet(chunk, offset, value));
+            try {
+return (long) LONGS.getAndSet(chunk, offset, value);
+} finally {
+Reference.reachabilityFence(owner);
+}
         }
 
         @Override
         public boolean compareAndSet(long expected, long value) {
-            return fenced((long) LONGS.compareAndExchange(chunk, offset, expected, value)) == expected;
+            try {
+return LONGS.compareAndSet(chunk, offset, expected, value);
+} finally {
+Reference.reachabilityFence(owner);
+}
         }
 
-        private long fenced(long result) {
-            Reference.reachabilityFence(owner);
-            return result;
-        }
+        
     }
 }

@@ -168,12 +168,12 @@ final class AdminAuthenticator {
     }
 
     private Optional<AdminCaller> holder(String secret, String address) {
+        if (nodeToken.matches(secret)) {
+            return Optional.of(new AdminCaller(AdminTokens.NODE_HOLDER, AdminRole.ADMIN, address, "", true));
+        }
         return tokens.find(secret, clock.instant())
                 .map(token -> new AdminCaller(
-                        token.name(), token.part().isEmpty() ? token.role() : AdminRole.VIEWER, address, token.part()))
-                .or(() -> nodeToken.matches(secret)
-                        ? Optional.of(new AdminCaller(AdminTokens.NODE_HOLDER, AdminRole.ADMIN, address))
-                        : Optional.empty());
+                        token.name(), token.part().isEmpty() ? token.role() : AdminRole.VIEWER, address, token.part()));
     }
 
     static Optional<InetAddress> addressOf(HttpRequest request) {

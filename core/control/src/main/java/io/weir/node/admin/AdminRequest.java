@@ -111,13 +111,18 @@ public record AdminRequest(
      * @param name of the token, certificate or subject; recorded in the history and the audit log
      * @param address the client address, without port
      * @param part the only part that the caller may change, whose role is then viewer; empty if the role alone decides
+     * @param hasOwnToken whether it has the token of this node's file, which the cluster cannot revoke
      */
-    public record AdminCaller(String name, AdminRole role, String address, String part) {
+    public record AdminCaller(String name, AdminRole role, String address, String part, boolean hasOwnToken) {
         /** The caller of endpoints that need no authentication. */
         static final AdminCaller ANONYMOUS = new AdminCaller("", AdminRole.VIEWER, "");
 
         AdminCaller(String name, AdminRole role, String address) {
             this(name, role, address, "");
+        }
+
+        public AdminCaller(String name, AdminRole role, String address, String part) {
+            this(name, role, address, part, false);
         }
 
         public boolean isLimited() {

@@ -107,7 +107,7 @@ final class AdminRequestHandler {
     private boolean mayBeRevoked(HttpRequest request, AdminCaller caller) {
         return ports.isolation().isEnforced()
                 && request.getHeader("Authorization").isPresent()
-                && !caller.name().equals(AdminTokens.NODE_HOLDER);
+                && !caller.hasOwnToken();
     }
 
     /** After an absence the node might accept a revoked token, so it synchronizes first. */

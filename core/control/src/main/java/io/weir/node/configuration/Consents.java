@@ -30,6 +30,7 @@ public final class Consents {
     /** For a return to an earlier revision. A consumer that returns is the one that has had the name. */
     List<Consent> ofRollback(Configuration before, Configuration after, RestoredAccess restored) {
         List<Consent> all = new ArrayList<>(ofCounts(before, after));
+        all.addAll(NewestLists.dropped(before.document(), after.document()));
         all.addAll(withHistory(restored.ofCallers(), config).consents());
         return all;
     }

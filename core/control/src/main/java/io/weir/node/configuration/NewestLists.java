@@ -1,5 +1,6 @@
 package io.weir.node.configuration;
 
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.change.Consent;
 import io.weir.config.model.CertificateUses;
 import io.weir.config.model.SecretRef;
@@ -56,6 +57,23 @@ public final class NewestLists {
         return newest.keySet().stream()
                 .map(path -> new Consent(
                         path, Bundle.SCHEME + path + " has an older revocation list than the live revision"))
+                .toList();
+    }
+
+    /** For a rollback or a restore: the lists that are given up while their authority stays trusted. */
+    public static List<Consent> dropped(GatewayConfig live, GatewayConfig next) {
+        Map<SecretRef, CertificateUses.Revocations> before = CertificateUses.of(live).revocations();
+        if (before.isEmpty()) {
+            return List.of();
+        }
+        CertificateUses after = CertificateUses.of(next);
+        return before.entrySet().stream()
+                .filter(list -> !after.revocations().containsKey(list.getKey())
+                        && list.getValue().trust().stream().anyMatch(after.trusted()::containsKey))
+                .map(list -> list.getKey().kind() == SecretRef.Kind.BUNDLE
+                        ? Bundle.path(list.getKey().name())
+                        : list.getKey().name())
+                .map(name -> new Consent(name, "the certificates that " + name + " revokes become valid again"))
                 .toList();
     }
 

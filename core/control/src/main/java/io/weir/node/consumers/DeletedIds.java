@@ -24,6 +24,10 @@ final class DeletedIds {
         return consumer.externalId().map(externalId -> key('f', consumer.name() + '\0' + externalId));
     }
 
+    static boolean isByName(byte[] key) {
+        return key.length == 1 + UniqueValue.HASH_BYTES && key[0] == 'n';
+    }
+
     private static byte[] key(char prefix, String text) {
         return ByteBuffer.allocate(1 + UniqueValue.HASH_BYTES)
                 .put((byte) prefix)

@@ -32,8 +32,8 @@ public final class WithdrawnRows {
         if (StoredConsumers.isConsumer(key)) {
             return saved.length == 0 ? saved : consumer(before, saved);
         }
-        if (PortalRows.isLink(key)) {
-            return saved.length == 0 ? before : saved; // it may say that a member was removed
+        if (PortalRows.isLink(key) || DeletedIds.isByName(key)) {
+            return saved.length == 0 ? before : saved; // it may say that a member was removed, or a consumer deleted
         }
         return PortalRows.ownerOfTeam(key)
                 .filter(owner -> !accepted.test(owner) && live.apply(StoredConsumers.key(owner)).length > 0)

@@ -32,8 +32,6 @@ public final class EntityTagFilter implements Filter {
     private static final HeaderName RANGE = HeaderName.of("range");
     private static final HeaderName IF_UNMODIFIED_SINCE = HeaderName.of("if-unmodified-since");
 
-    private static final UnaryOperator<String> ANY_DIGEST = tag -> toBackend(tag, null);
-
     private final RepresentationDigests digests;
     private final String ownDigest;
     /** False if the rules change only requests. The filter then only reads the tags that such routes have had up to 0.6.0. */
@@ -75,7 +73,7 @@ public final class EntityTagFilter implements Filter {
 
     private static void unmark(UpstreamRequest request, @Nullable String digest) {
         Preconditions.map(
-                request, Preconditions.IF_NONE_MATCH, digest == null ? ANY_DIGEST : tag -> toBackend(tag, digest));
+                request, Preconditions.IF_NONE_MATCH, tag -> toBackend(tag, digest));
         rewriteIfMatch(request, digest);
     }
 

@@ -1,5 +1,11 @@
 package io.weir.node.networks;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.io.File;
 import io.weir.node.state.AddressLists;
 import io.weir.node.state.DataSource;
 import io.weir.node.state.decide.AddressSet;
@@ -11,6 +17,7 @@ import java.util.List;
  * nothing, and goes on denying what it has denied.
  */
 abstract class AddressList implements DataSource, AddressLists.Source {
+    private static final Logger LOG = LoggerFactory.getLogger(AddressList.class);
     private static final AddressSet NONE = new AddressSet(List.of());
 
     final Status status;
@@ -18,8 +25,16 @@ abstract class AddressList implements DataSource, AddressLists.Source {
     private volatile boolean known;
     private volatile boolean blank;
 
-    AddressList(String name) {
+    /** Exists while the copy is older than a blank list, and so must grant nothing. */
+    private final File blankMark;
+
+    private final Path copy;
+
+    /** @param copy the last good contents, for a restart */
+    AddressList(String name, Path copy) {
         status = new Status(name);
+        this.copy = copy;
+        blankMark = new File(copy + ".blank");
     }
 
     final void use(AddressSet read, Instant date) {
@@ -27,10 +42,29 @@ abstract class AddressList implements DataSource, AddressLists.Source {
         known = true;
         blank = false;
         status.succeeded(read.size(), date);
+        if (blankMark.exists() && !blankMark.delete()) {
+            status.warn(blankMark + " cannot be deleted");
+        }
+    }
+
+    /** Takes up the state in which the last process has left the list. */
+    final void resume(AddressSet ofCopy, Instant date) {
+        boolean wasBlank = blankMark.exists();
+        use(ofCopy, date);
+        if (wasBlank) {
+            becomeBlank(new AddressListParser.BlankException(status.name()));
+        }
     }
 
     final void becomeBlank(AddressListParser.BlankException cause) {
         blank = true;
+        try {
+            if (Files.exists(copy)) {
+                Files.write(blankMark.toPath(), new byte[0]);
+            }
+        } catch (IOException e) {
+            LOG.warn("{} cannot be written: {}", blankMark, e.toString());
+        }
         status.warn(cause.getMessage() + "; it admits nobody, and in deny "
                 + (known ? "its last good networks stay in use" : "it closes its routes"));
     }

@@ -82,7 +82,7 @@ final class DownloadedList extends AddressList {
 
     DownloadedList(
             String name, URI url, Path copy, HttpCalls.Downloads calls, SourceCopies others, InstantSource clock) {
-        super(name);
+        super(name, copy);
         this.others = others;
         this.clock = clock;
         this.url = url;
@@ -119,9 +119,10 @@ final class DownloadedList extends AddressList {
     private boolean readCopy() {
         try {
             AddressSet read = parse(copy);
-            sha256 = digest(copy);
+            String digest = digest(copy);
             attempted = Files.getLastModifiedTime(copy).toInstant();
-            use(read, attempted);
+            resume(read, attempted);
+            sha256 = isBlank() ? "" : digest;
             return true;
         } catch (IOException | StagingException missingOrDamaged) {
             return false;

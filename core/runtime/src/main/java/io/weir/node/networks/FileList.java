@@ -26,15 +26,14 @@ final class FileList extends AddressList {
     /** The last good contents, for a restart. There is none of an empty list. */
     private final Path copy;
 
-    /** Exists while the copy is older than a blank file, and so must grant nothing. */
-    private final Path blankMark;
+    
 
     FileList(String name, Path path, Path copy, InstantSource clock) {
-        super(name);
+        super(name, copy);
         this.clock = clock;
         this.path = path;
         this.copy = copy;
-        blankMark = Path.of(copy + ".blank");
+        
         file = new FileSource(path, status, (same, replaces) -> load());
     }
 
@@ -50,10 +49,7 @@ final class FileList extends AddressList {
             if (isBundled()) {
                 throw new StagingException(String.valueOf(e.getMessage()));
             }
-            return () -> {
-                becomeBlank(e);
-                markBlank();
-            };
+            return () -> becomeBlank(e);
         }
     }
 
@@ -82,21 +78,13 @@ final class FileList extends AddressList {
             } else {
                 Files.deleteIfExists(copy);
             }
-            Files.deleteIfExists(blankMark);
+            
         } catch (IOException e) {
             status.warn(status.name() + ": cannot be copied to the data directory: " + e.getMessage());
         }
     }
 
-    private void markBlank() {
-        try {
-            if (Files.exists(copy)) {
-                Files.write(blankMark, new byte[0]);
-            }
-        } catch (IOException e) {
-            keep(Optional.empty());
-        }
-    }
+    
 
     @Override
     public void open(Purpose purpose) {
@@ -136,10 +124,7 @@ final class FileList extends AddressList {
 
     private boolean useCopy() {
         try {
-            use(new AddressListParser(status.name(), true).read(copy), clock.instant());
-            if (Files.exists(blankMark)) {
-                becomeBlank(new AddressListParser.BlankException(status.name()));
-            }
+            resume(new AddressListParser(status.name(), true).read(copy), clock.instant());
             return true;
         } catch (IOException e) {
             return false;

@@ -1,5 +1,6 @@
 package io.weir.node.networks;
 
+import java.util.HashSet;
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.Route;
 import io.weir.config.parse.ServerUrls;
@@ -43,12 +44,18 @@ public final class ListOpener {
      * @throws StagingException if a list cannot be used
      */
     public AddressLists.Networks open(List<String> entries, Duration refresh) {
-        return open(entries, entry -> list(entry, refresh).granting());
+        AddressLists lists = sources(entries, entry -> list(entry, refresh).granting());
+        opened.putAll(lists.byEntry());
+        return lists.of(entries);
     }
 
     /** As {@link #open}, for a field whose clients are rejected. */
     public AddressLists.Networks openDenied(List<String> entries, Duration refresh) {
-        return open(entries, entry -> {
+        return denied(entries, refresh).of(entries);
+    }
+
+    private AddressLists denied(List<String> entries, Duration refresh) {
+        return sources(entries, entry -> {
             AddressList list = list(entry, refresh);
             if (list.isBlank()
                     && !list.isKnown()
@@ -60,21 +67,29 @@ public final class ListOpener {
         });
     }
 
-    /** For the lists in {@code match}. One counts as denying if a route rejects its clients, or serves only the others. */
+    /** For the lists in {@code match}. One counts as denying if all its routes reject its clients, or serve only the others. */
     public void openMatched(List<String> entries) {
         if (entries.isEmpty()) {
             return;
         }
-        Set<String> denying = gateway.configuration().routes().stream()
-                .filter(route -> route.match().mayHaveAddressLists())
-                .flatMap(route -> denying(
-                        route.match(),
-                        route.files().isEmpty()
-                                && route.action() instanceof Route.Action.Respond fixed
-                                && fixed.status() >= 400))
-                .collect(Collectors.toSet());
-        openDenied(entries.stream().filter(denying::contains).toList(), AddressPolicy.REFRESH);
+        Set<String> denying = matched(true);
+        denying.removeAll(matched(false));
+        denied(entries.stream().filter(denying::contains).toList(), AddressPolicy.REFRESH)
+                .byEntry()
+                .forEach(opened::putIfAbsent);
         open(entries.stream().filter(entry -> !denying.contains(entry)).toList());
+    }
+
+    /** The lists whose clients a route rejects, or else those whose clients one serves. */
+    private Set<String> matched(boolean rejected) {
+        return gateway.configuration().routes().stream()
+                .filter(route -> route.match().mayHaveAddressLists())
+                .flatMap(route -> denying(route.match(), rejects(route) == rejected))
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    private static boolean rejects(Route route) {
+        return route.files().isEmpty() && route.action() instanceof Route.Action.Respond fixed && fixed.status() >= 400;
     }
 
     private static Stream<String> denying(Route.Match match, boolean rejects) {
@@ -83,18 +98,17 @@ public final class ListOpener {
                 match.extras().not().stream().flatMap(negated -> denying(negated, !rejects)));
     }
 
-    private AddressLists.Networks open(List<String> entries, Function<String, AddressLists.Source> opener) {
+    private static AddressLists sources(List<String> entries, Function<String, AddressLists.Source> opener) {
         Map<String, AddressLists.Source> own = new HashMap<>();
         for (String entry : entries) {
             if (AddressPolicy.isList(entry)) {
                 own.put(entry, opener.apply(entry));
             }
         }
-        opened.putAll(own);
-        return new AddressLists(own).of(entries);
+        return new AddressLists(own);
     }
 
-    /** All that were opened so far. */
+    /** Those that were opened so far for listeners and the conditions of routes. */
     public AddressLists opened() {
         return new AddressLists(opened);
     }

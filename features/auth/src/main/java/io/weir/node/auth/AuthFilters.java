@@ -101,9 +101,9 @@ public final class AuthFilters {
     }
 
     /** The file of a policy that no route has need not exist. */
-    private List<Map<String, String>> passwordFiles() {
+    private Map<String, Map<String, String>> passwordFiles() {
         GatewayConfig document = gateway.configuration();
-        List<Map<String, String>> files = new ArrayList<>();
+        Map<String, Map<String, String>> files = new HashMap<>();
         document.policies().stream()
                 .flatMap(policy -> policy instanceof Policy.Authenticate own
                         ? own.requirement().credentials().stream()
@@ -113,7 +113,7 @@ public final class AuthFilters {
                 .distinct()
                 .forEach(file -> {
                     try {
-                        files.add(PasswordFile.read(file, ports));
+                        files.put(file, PasswordFile.read(file, ports));
                     } catch (StagingException reportedByItsRoutes) {
                         // It admits nobody.
                     }

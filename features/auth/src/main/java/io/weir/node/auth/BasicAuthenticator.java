@@ -59,6 +59,7 @@ final class BasicAuthenticator implements Authenticator {
     private final List<Login> hashes = new ArrayList<>();
 
     private final ConsumerIndex consumers;
+    private final String usersFile;
     /** The passwords of consumers are not accepted. */
     private final boolean onlyOfFile;
 
@@ -74,6 +75,7 @@ final class BasicAuthenticator implements Authenticator {
         checks = parts.state().passwords();
         guesses = parts.guesses();
         consumers = parts.consumers();
+        usersFile = basic.users().orElse("");
         onlyOfFile = basic.users().isPresent() && Policy.Authenticate.isOfNamespace(parts.policy());
         for (Consumer consumer :
                 onlyOfFile ? List.<Consumer>of() : parts.consumers().all()) {
@@ -118,7 +120,7 @@ final class BasicAuthenticator implements Authenticator {
             Identity identity = consumers.findConfigured(name).isPresent()
                     ? consumers.configured(name, METHOD)
                     : consumers.undeclared(name, METHOD);
-            Result known = new Result.ValidCredential(identity.limitedTo(KeyList.OfRevision.whileInFile(name, hash)));
+            Result known = new Result.ValidCredential(identity.limitedTo(KeyList.OfRevision.whileInFile(file, name, hash)));
             if (!add(name, new Login(hash, PasswordHash.ofFile(hash).orElseThrow(), known, true))) {
                 throw new StagingException(file + ": the user \"" + name + "\" has a password already, as a consumer");
             }
@@ -202,7 +204,7 @@ final class BasicAuthenticator implements Authenticator {
     private Result current(String user, Login login) {
         return consumers.isReplaced(login.known)
                 ? new Result.ValidCredential(
-                        consumers.named(user, METHOD).limitedTo(KeyList.OfRevision.whileInFile(user, login.hashText)))
+                        consumers.named(user, METHOD).limitedTo(KeyList.OfRevision.whileInFile(usersFile, user, login.hashText)))
                 : login.known;
     }
 

@@ -101,7 +101,7 @@ final class KeyList {
 
     /** The lists of one revision, by the names of their policies. Open exchanges ask it whether their key is still listed. */
     record OfRevision(
-            Map<String, List<KeyList>> byPolicy, List<Map<String, String>> passwordFiles, ConsumerIndex consumers)
+            Map<String, List<KeyList>> byPolicy, Map<String, Map<String, String>> passwordFiles, ConsumerIndex consumers)
             implements Function<String, Optional<Consumer>> {
         /** No name of a policy, a consumer or a listed caller has it. */
         private static final String SEPARATOR = "\0";
@@ -110,12 +110,12 @@ final class KeyList {
             return policy + SEPARATOR + name + SEPARATOR + sha256;
         }
 
-        /** Ends when no password file has that line any more. */
-        static CredentialLifetime whileInFile(String user, String hash) {
+        /** Ends when the password file no longer has that line. */
+        static CredentialLifetime whileInFile(String file, String user, String hash) {
             return new CredentialLifetime() {
                 @Override
                 public boolean isRevoked(Function<String, Optional<Consumer>> configured) {
-                    return configured.apply(query("", user, hash)).isEmpty();
+                    return configured.apply(query(file, user, hash)).isEmpty();
                 }
             };
         }
@@ -127,8 +127,9 @@ final class KeyList {
                 return consumers.findConfigured(name);
             }
             String[] query = name.split(SEPARATOR, -1);
-            if (query.length == 3 && query[0].isEmpty()) {
-                return passwordFiles.stream().anyMatch(users -> query[2].equals(users.get(query[1])))
+            Map<String, String> users = passwordFiles.get(query[0]);
+            if (query.length == 3 && users != null) {
+                return query[2].equals(users.get(query[1]))
                         ? Optional.of(listed(query[1]))
                         : Optional.empty();
             }

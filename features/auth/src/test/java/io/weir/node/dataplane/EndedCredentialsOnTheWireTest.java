@@ -126,7 +126,7 @@ final class EndedCredentialsOnTheWireTest {
             throws IOException {
         String password = ":" + OpenBSDBCrypt.generate("2y", "secret".toCharArray(), new byte[16], 4) + "\n";
         Path both = Files.writeString(folder.resolve("both"), "bob" + password + "ann" + password);
-        Path rest = Files.writeString(folder.resolve("rest"), "bob" + password);
+        
         try (TestBackend backend = WebSocketBackend.echo();
                 TestGateway gateway = TestGateway.start(withUsers(backend, both, "gold"));
                 WireClient client = gateway.client();
@@ -134,7 +134,10 @@ final class EndedCredentialsOnTheWireTest {
             assertThat(client.send(login("ann")).head().status()).isEqualTo(101);
             assertThat(other.send(login("bob")).head().status()).isEqualTo(101);
 
-            gateway.change(withUsers(backend, lostUser.isEmpty() ? both : rest, lostGroup.isEmpty() ? "gold" : "lead"));
+            if (!lostUser.isEmpty()) {
+                Files.writeString(both, "bob" + password);
+            }
+            gateway.change(withUsers(backend, both, lostGroup.isEmpty() ? "gold, more" : "lead"));
 
             assertThat(client.frame().code()).isEqualTo(1008);
             other.send(Frames.maskedText("still here"));

@@ -188,6 +188,21 @@ final class AddressListTest {
     }
 
     @Test
+    void aBlankDownloadGrantsNothingAfterARestart() {
+        DownloadedList list = download("/list", DataSource.Purpose.CHANGE);
+        response = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
+        Await.until(() -> "the blank list", () -> {
+            list.poll(Instant.now().plus(HOUR), HOUR);
+            return list.isBlank();
+        });
+
+        DownloadedList restarted = download("/list", DataSource.Purpose.DECIDED);
+
+        assertThat(has(restarted, "10.0.0.1")).as("denied").isTrue();
+        assertThat(restarted.granting().networks().size()).isZero();
+    }
+
+    @Test
     void followsRedirectsAndRefreshesConditionallyWhenDue() {
         DownloadedList list = download("/old", DataSource.Purpose.CHANGE);
         list.open(DataSource.Purpose.CHANGE);

@@ -67,12 +67,8 @@ record Charges(
 
     /** The days on which the other plan comes first: by its fee, then as the last plan of the day, then by its name. */
     private static int takenBy(Days other, Days own, Tariff tariff) {
-        int byFee = Long.compare(
-                tariff.price(other.plan).fixed(), tariff.price(own.plan).fixed());
-        if (byFee != 0) {
-            return byFee > 0 ? other.any : 0;
-        }
-        return other.any & (other.plan.compareTo(own.plan) < 0 ? other.atEnd | ~own.atEnd : other.atEnd & ~own.atEnd);
+        int last = other.plan.compareTo(own.plan) < 0 ? other.atEnd | ~own.atEnd : other.atEnd & ~own.atEnd;
+        return other.any & (tariff.dearerOn(other.plan, own.plan) | (last & ~tariff.dearerOn(own.plan, other.plan)));
     }
 
     private Days days(String plan, Tariff tariff) {

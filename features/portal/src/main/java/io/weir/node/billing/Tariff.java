@@ -1,5 +1,6 @@
 package io.weir.node.billing;
 
+import java.util.stream.Stream;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
 import io.weir.node.usage.PlanCounts;
@@ -103,6 +104,16 @@ record Tariff(
         return rounded(sumOfDays(plan, days, Plan.Price::fixed), month.lengthOfMonth());
     }
 
+    /** The days on which the first plan has a higher fee than the second, each as the bit of its number. */
+    int dearerOn(String plan, String other) {
+        int days = 0;
+        for (int day = 1; day <= month.lengthOfMonth(); day++) {
+            BigDecimal fee = sumOfDays(plan, 1 << day, Plan.Price::fixed);
+            days |= fee.compareTo(sumOfDays(other, 1 << day, Plan.Price::fixed)) > 0 ? 1 << day : 0;
+        }
+        return days;
+    }
+
     /** Rounded up, in the customer's favour. */
     long included(String plan, int days) {
         return sumOfDays(plan, days, Plan.Price::included)
@@ -127,23 +138,35 @@ record Tariff(
     }
 
     /**
-     * The included units are the first ones of the month. Units without a known price cost the last one.
+     * The included units are the first ones of the month. Those that an earlier release has counted without a price come first, and cost the first price.
      *
      * @param counts all rows of the customer in this month
      */
     BigDecimal usage(String plan, Map<String, PlanCounts> counts, long included) {
         long left = counts.getOrDefault(plan, PlanCounts.NONE).units();
-        long free = included;
-        BigDecimal sum = BigDecimal.ZERO;
-        for (Map.Entry<String, Plan.Price> price :
-                unitPrices(plan, counts.keySet()).entrySet()) {
-            long units = Math.min(
-                    left, counts.getOrDefault(price.getKey(), PlanCounts.NONE).unitsAtPrice());
+        Map<String, Plan.Price> rows = unitPrices(plan, counts.keySet());
+        long priced = rows.keySet().stream()
+                .mapToLong(row -> counts.getOrDefault(row, PlanCounts.NONE).unitsAtPrice())
+                .sum();
+        long unpriced = Math.max(0, left - priced);
+        BigDecimal sum = cost(firstPrice(plan), unpriced - included);
+        long free = Math.max(0, included - unpriced);
+        left -= unpriced;
+        for (Map.Entry<String, Plan.Price> price : rows.entrySet()) {
+            long units = Math.min(left, counts.getOrDefault(price.getKey(), PlanCounts.NONE).unitsAtPrice());
             sum = sum.add(cost(price.getValue(), units - free));
             free = Math.max(0, free - units);
             left -= units;
         }
-        return rounded(sum.add(cost(price(plan), left - free)), 1);
+        return rounded(sum, 1);
+    }
+
+    private Plan.Price firstPrice(String plan) {
+        return lists.stream()
+                .filter(period -> period.list.currency.equals(currency))
+                .flatMap(period -> Stream.ofNullable(period.list.plans.get(plan)))
+                .findFirst()
+                .orElse(price(plan));
     }
 
     /** In their order. A node that was cut off may have counted at a price of an earlier month, which comes first. */

@@ -268,6 +268,16 @@ class ChargesTest {
     }
 
     @Test
+    void unitsOfAnEarlierReleaseKeepTheirPriceToo() {
+        plan = "gold";
+        use(5, 5_500);
+        String raised = PLANS.replace("unit: 0.01", "unit: 1");
+        prices.put(Instant.parse("2027-04-25T12:00:00Z"), Tariff.PriceList.of(config("EUR", raised)));
+
+        assertThat(texts(april())).containsExactly("gold 30d 5500/3000 60.00+25.00=85.00");
+    }
+
+    @Test
     void unitsKeepTheirPriceAndTheFirstOnesAreIncluded() {
         plan = "gold";
         String raised = PLANS.replace("unit: 0.01", "unit: 1");

@@ -1,5 +1,6 @@
 package io.weir.node.policystate.decide;
 
+import org.jspecify.annotations.Nullable;
 import io.weir.policy.api.ClusterState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -40,6 +41,9 @@ public final class SumAccount {
 
     /** Refunds that go straight back to the log. As credit, they could be used above a ceiling that was lowered. */
     long returning;
+
+    /** The credit of an earlier process, which goes back to the log too. */
+    @Nullable SumCounter inherited;
 
     /** The credit was granted under this ceiling. */
     volatile long ceiling;

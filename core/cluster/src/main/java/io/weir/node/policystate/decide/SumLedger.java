@@ -81,7 +81,10 @@ public final class SumLedger {
         SumAccount account = account(key);
         account.unreported.addAndGet(unreported);
         account.credit.addAndGet(Math.min(0, credit));
-        account.returning += Math.max(0, credit);
+        if (account.inherited == null) {
+            account.inherited = counters.apply(key).credit();
+        }
+        account.inherited.addAndGet(Math.max(0, credit));
         account.flushes.add(stored -> {});
         note(account);
     }
@@ -405,6 +408,10 @@ public final class SumLedger {
         long held = Math.max(0, Math.min(before, kept));
         long returned = before - held + account.returning;
         account.returning = 0;
+        if (account.inherited != null) {
+            returned += account.inherited.getAndSet(0);
+            account.inherited = null;
+        }
         claims.add(new Claim(account.key, Count.TAKEN, -returned, UNLIMITED));
         for (Waiter waiter : waiters) {
             account.ceiling = waiter.ceiling;

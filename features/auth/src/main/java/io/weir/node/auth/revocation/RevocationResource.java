@@ -50,6 +50,10 @@ public final class RevocationResource implements AdminExtension {
     private static final Duration SESSION_LIFETIME = Duration.ofDays(90);
 
     private static final int MAX = 100_000;
+
+    /** Beyond that, for keys and consumers, so that revoked tokens never keep a leaked key valid. */
+    private static final int RESERVED = 10_000;
+
     private static final int MAX_LISTED = 1000;
     private static final int USUALLY_LISTED = 100;
     private static final int MAX_VALUE_LENGTH = 256;
@@ -108,7 +112,8 @@ public final class RevocationResource implements AdminExtension {
             Kind kind = kind(body.text("kind", MAX_VALUE_LENGTH, KINDS));
             String value = value(kind, body);
             Optional<Instant> expires = body.future("expires", now).or(() -> defaultExpiry(kind, now));
-            if (revocationService.count() >= MAX
+            int max = kind == Kind.TOKEN || kind == Kind.SESSION ? MAX : MAX + RESERVED;
+            if (revocationService.count() >= max
                     && revocationService
                             .find(revocationService.idOf(kind, value))
                             .isEmpty()) {
@@ -116,7 +121,7 @@ public final class RevocationResource implements AdminExtension {
                         409,
                         "too-many-revocations",
                         "Too many revocations",
-                        "There are " + MAX
+                        "There are " + max
                                 + ". Remove those that are not needed, or rotate the signing key of the tokens.");
             }
             call.attempt().changed(List.of("revocation of " + EnumNames.of(kind) + " " + value + ": added"));
