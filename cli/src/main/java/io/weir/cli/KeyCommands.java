@@ -99,7 +99,9 @@ final class KeyCommands {
                 consumer.header("ETag").orElseThrow());
         int status = new Change(call, "PATCH", path, headers, Json.write(patch)).reviewAndApply();
         // A change that waits for confirmation is meant to be undone if it goes wrong.
-        String notRevoked = "The key is not revoked, so an old file can bring it back. To prevent that: weir revoke api-key " + Json.text(key, "sha256");
+        String notRevoked =
+                "The key is not revoked, so an old file can bring it back. To prevent that: weir revoke api-key "
+                        + Json.text(key, "sha256");
         if (call.has("dry-run")) {
             return status;
         }

@@ -1,10 +1,10 @@
 package io.weir.node.backup;
 
-import io.weir.config.change.CountChanges;
 import io.weir.config.change.ChangeEffects;
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.change.Consent;
+import io.weir.config.change.CountChanges;
 import io.weir.config.change.PlanChanges;
 import io.weir.config.change.RestoredAccess;
 import io.weir.config.model.GatewayConfig;

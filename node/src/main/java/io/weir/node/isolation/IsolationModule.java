@@ -5,7 +5,6 @@ import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminRequest;
 import io.weir.node.admin.AdminResponses;
 import io.weir.node.admin.AdminRole;
-import io.weir.node.admin.AdminTokens;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;

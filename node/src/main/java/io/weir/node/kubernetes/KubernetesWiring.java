@@ -148,12 +148,8 @@ public final class KubernetesWiring {
             if (!pods.entries().caughtUp() || !secrets.chunks().entries().caughtUp()) {
                 return true;
             }
-            ControllerRun next = new ControllerRun(
-                    config,
-                    pods,
-                    secrets,
-                    settings.document().isPresent(),
-                    NodeScope.clock(system));
+            ControllerRun next =
+                    new ControllerRun(config, pods, secrets, settings.document().isPresent(), NodeScope.clock(system));
             try {
                 stop = controller().start(settings.kubernetes().orElseThrow(), next);
                 run = next;

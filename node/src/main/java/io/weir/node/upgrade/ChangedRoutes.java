@@ -60,7 +60,9 @@ public final class ChangedRoutes {
                     route -> route.allPolicies().stream().anyMatch(ChangedRoutes::limitsAddresses),
                     "a rate without a quota, and a concurrency limit, count the IPv6 addresses of a /64 together"),
             new Change(
-                    route -> Stream.concat(route.match().addressLists(), route.allPolicies().stream().flatMap(policy -> policy.networks().stream()))
+                    route -> Stream.concat(
+                                    route.match().addressLists(),
+                                    route.allPolicies().stream().flatMap(policy -> policy.networks().stream()))
                             .anyMatch(AddressPolicy::isList),
                     "a blank address list admits nobody, and one in deny that has never been read closes the route"));
 

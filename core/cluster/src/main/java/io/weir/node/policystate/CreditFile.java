@@ -160,30 +160,28 @@ final class CreditFile {
         @Override
         public long addAndGet(long amount) {
             try {
-return (long) LONGS.getAndAdd(chunk, offset, amount) + amount;
-} finally {
-Reference.reachabilityFence(owner);
-}
+                return (long) LONGS.getAndAdd(chunk, offset, amount) + amount;
+            } finally {
+                Reference.reachabilityFence(owner);
+            }
         }
 
         @Override
         public long getAndSet(long value) {
             try {
-return (long) LONGS.getAndSet(chunk, offset, value);
-} finally {
-Reference.reachabilityFence(owner);
-}
+                return (long) LONGS.getAndSet(chunk, offset, value);
+            } finally {
+                Reference.reachabilityFence(owner);
+            }
         }
 
         @Override
         public boolean compareAndSet(long expected, long value) {
             try {
-return LONGS.compareAndSet(chunk, offset, expected, value);
-} finally {
-Reference.reachabilityFence(owner);
-}
+                return LONGS.compareAndSet(chunk, offset, expected, value);
+            } finally {
+                Reference.reachabilityFence(owner);
+            }
         }
-
-        
     }
 }

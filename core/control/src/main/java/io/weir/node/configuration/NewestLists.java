@@ -1,8 +1,8 @@
 package io.weir.node.configuration;
 
-import io.weir.config.model.GatewayConfig;
 import io.weir.config.change.Consent;
 import io.weir.config.model.CertificateUses;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.Manifest;
@@ -62,7 +62,8 @@ public final class NewestLists {
 
     /** For a rollback or a restore: the lists that are given up while their authority stays trusted. */
     public static List<Consent> dropped(GatewayConfig live, GatewayConfig next) {
-        Map<SecretRef, CertificateUses.Revocations> before = CertificateUses.of(live).revocations();
+        Map<SecretRef, CertificateUses.Revocations> before =
+                CertificateUses.of(live).revocations();
         if (before.isEmpty()) {
             return List.of();
         }

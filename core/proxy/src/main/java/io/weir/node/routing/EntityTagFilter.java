@@ -18,7 +18,6 @@ import io.weir.protocol.http.value.MediaType;
 import java.time.InstantSource;
 import java.util.Locale;
 import java.util.StringJoiner;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,8 +71,7 @@ public final class EntityTagFilter implements Filter {
     }
 
     private static void unmark(UpstreamRequest request, @Nullable String digest) {
-        Preconditions.map(
-                request, Preconditions.IF_NONE_MATCH, tag -> toBackend(tag, digest));
+        Preconditions.map(request, Preconditions.IF_NONE_MATCH, tag -> toBackend(tag, digest));
         rewriteIfMatch(request, digest);
     }
 

@@ -1,16 +1,16 @@
 package io.weir.node.networks;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.io.File;
 import io.weir.node.state.AddressLists;
 import io.weir.node.state.DataSource;
 import io.weir.node.state.decide.AddressSet;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A list of networks that a node keeps current. A blank one may have lost its last network, or its writer may have failed. So it grants

@@ -26,14 +26,12 @@ final class FileList extends AddressList {
     /** The last good contents, for a restart. There is none of an empty list. */
     private final Path copy;
 
-    
-
     FileList(String name, Path path, Path copy, InstantSource clock) {
         super(name, copy);
         this.clock = clock;
         this.path = path;
         this.copy = copy;
-        
+
         file = new FileSource(path, status, (same, replaces) -> load());
     }
 
@@ -78,13 +76,11 @@ final class FileList extends AddressList {
             } else {
                 Files.deleteIfExists(copy);
             }
-            
+
         } catch (IOException e) {
             status.warn(status.name() + ": cannot be copied to the data directory: " + e.getMessage());
         }
     }
-
-    
 
     @Override
     public void open(Purpose purpose) {

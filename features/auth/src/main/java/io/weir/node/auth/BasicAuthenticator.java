@@ -120,7 +120,8 @@ final class BasicAuthenticator implements Authenticator {
             Identity identity = consumers.findConfigured(name).isPresent()
                     ? consumers.configured(name, METHOD)
                     : consumers.undeclared(name, METHOD);
-            Result known = new Result.ValidCredential(identity.limitedTo(KeyList.OfRevision.whileInFile(file, name, hash)));
+            Result known =
+                    new Result.ValidCredential(identity.limitedTo(KeyList.OfRevision.whileInFile(file, name, hash)));
             if (!add(name, new Login(hash, PasswordHash.ofFile(hash).orElseThrow(), known, true))) {
                 throw new StagingException(file + ": the user \"" + name + "\" has a password already, as a consumer");
             }
@@ -203,8 +204,9 @@ final class BasicAuthenticator implements Authenticator {
     /** A user of a file is the stored consumer of its name, if there is one. */
     private Result current(String user, Login login) {
         return consumers.isReplaced(login.known)
-                ? new Result.ValidCredential(
-                        consumers.named(user, METHOD).limitedTo(KeyList.OfRevision.whileInFile(usersFile, user, login.hashText)))
+                ? new Result.ValidCredential(consumers
+                        .named(user, METHOD)
+                        .limitedTo(KeyList.OfRevision.whileInFile(usersFile, user, login.hashText)))
                 : login.known;
     }
 

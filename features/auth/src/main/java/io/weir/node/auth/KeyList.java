@@ -101,7 +101,9 @@ final class KeyList {
 
     /** The lists of one revision, by the names of their policies. Open exchanges ask it whether their key is still listed. */
     record OfRevision(
-            Map<String, List<KeyList>> byPolicy, Map<String, Map<String, String>> passwordFiles, ConsumerIndex consumers)
+            Map<String, List<KeyList>> byPolicy,
+            Map<String, Map<String, String>> passwordFiles,
+            ConsumerIndex consumers)
             implements Function<String, Optional<Consumer>> {
         /** No name of a policy, a consumer or a listed caller has it. */
         private static final String SEPARATOR = "\0";
@@ -129,9 +131,7 @@ final class KeyList {
             String[] query = name.split(SEPARATOR, -1);
             Map<String, String> users = passwordFiles.get(query[0]);
             if (query.length == 3 && users != null) {
-                return query[2].equals(users.get(query[1]))
-                        ? Optional.of(listed(query[1]))
-                        : Optional.empty();
+                return query[2].equals(users.get(query[1])) ? Optional.of(listed(query[1])) : Optional.empty();
             }
             // The subject of a token may be any text.
             if (query.length != 3 || !query[2].matches("[0-9a-f]{64}")) {

@@ -113,7 +113,8 @@ final class KeyListTest {
     void aStreamEndsWhenARevisionNoLongerListsItsKey(String policy, String name, String key, boolean ends) {
         KeyList list = new KeyList(policy, "file:keys", name + ":" + Hashes.sha256(key), Revocations.NONE);
         KeyList.OfRevision revision = new KeyList.OfRevision(
-                Map.of(policy, List.of(list)), Map.of(),
+                Map.of(policy, List.of(list)),
+                Map.of(),
                 new ConsumerIndex(List.of(), Revocations.NONE, InstantSource.system()));
 
         assertThat(lifetimeOfAnn(Revocations.NONE).isRevoked(revision)).isEqualTo(ends);

@@ -126,7 +126,7 @@ final class EndedCredentialsOnTheWireTest {
             throws IOException {
         String password = ":" + OpenBSDBCrypt.generate("2y", "secret".toCharArray(), new byte[16], 4) + "\n";
         Path both = Files.writeString(folder.resolve("both"), "bob" + password + "ann" + password);
-        
+
         try (TestBackend backend = WebSocketBackend.echo();
                 TestGateway gateway = TestGateway.start(withUsers(backend, both, "gold"));
                 WireClient client = gateway.client();

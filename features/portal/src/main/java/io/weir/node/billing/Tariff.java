@@ -1,6 +1,5 @@
 package io.weir.node.billing;
 
-import java.util.stream.Stream;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
 import io.weir.node.usage.PlanCounts;
@@ -22,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The prices of one UTC month. A unit costs the price that it had, and a day the last fee of that day. Pure.
@@ -153,7 +153,8 @@ record Tariff(
         long free = Math.max(0, included - unpriced);
         left -= unpriced;
         for (Map.Entry<String, Plan.Price> price : rows.entrySet()) {
-            long units = Math.min(left, counts.getOrDefault(price.getKey(), PlanCounts.NONE).unitsAtPrice());
+            long units = Math.min(
+                    left, counts.getOrDefault(price.getKey(), PlanCounts.NONE).unitsAtPrice());
             sum = sum.add(cost(price.getValue(), units - free));
             free = Math.max(0, free - units);
             left -= units;

@@ -1,6 +1,5 @@
 package io.weir.node.policystate.decide;
 
-import org.jspecify.annotations.Nullable;
 import io.weir.policy.api.ClusterState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one node has of one shared sum. The log's count includes the node's <b>credit</b>, so requests take from that without a message,
@@ -43,7 +43,8 @@ public final class SumAccount {
     long returning;
 
     /** The credit of an earlier process, which goes back to the log too. */
-    @Nullable SumCounter inherited;
+    @Nullable
+    SumCounter inherited;
 
     /** The credit was granted under this ceiling. */
     volatile long ceiling;
