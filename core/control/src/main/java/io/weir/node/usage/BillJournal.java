@@ -239,7 +239,8 @@ final class BillJournal {
         }
         int at = from.state(bytes.get(VALID_STATE) & 1);
         long number = bytes.getLong(at);
-        YearMonth month = number == 0 ? null : YearMonth.from(LocalDate.ofEpochDay((int) bytes.getLong(at + 8)));
+        long day = bytes.getLong(at + 8) % Integer.MAX_VALUE; // a date, also if the file is damaged
+        YearMonth month = number == 0 ? null : YearMonth.from(LocalDate.ofEpochDay(day));
         Batch underWay = new Batch(number, month, new PlanCounts.Additions());
         Batch rest = new Batch(number + 1, null, new PlanCounts.Additions());
         for (int ring = 0; ring < from.rings; ring++) {

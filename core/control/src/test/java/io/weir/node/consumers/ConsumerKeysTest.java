@@ -88,12 +88,12 @@ class ConsumerKeysTest {
     }
 
     @Test
-    void aCustomerOfAPortalIsKnownByItsNameAndLeavesNoRows() {
+    void aCustomerOfAPortalIsKnownByItsNameAndLeavesOnlyTheMarkOfItsDeletion() {
         String name = Consumer.SIGNED_UP_PREFIX + "a".repeat(Consumer.SIGNED_UP_DIGITS);
 
         assertThat(put(name, "cus_1")).isEqualTo(name);
         delete(name);
-        assertThat(log.scan(Row.NONE, 1)).isEmpty();
+        assertThat(log.scan(Row.NONE, 2)).extracting(Row::key).containsExactly(DeletedIds.byName(name));
     }
 
     @Test

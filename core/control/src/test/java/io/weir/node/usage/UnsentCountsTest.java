@@ -136,7 +136,7 @@ class UnsentCountsTest {
         long total = 0;
         for (int left = random.nextInt(200); left > 0; left--) {
             DailyUsage.Billing loop = loops.get(random.nextInt(loops.size()));
-            long units = 1 + random.nextInt(9);
+            long units = 1L + random.nextInt(9);
             long position = loop.record("acme", loop.withPrice("gold"), units);
             assertThat(position).as("the ring has room").isPositive();
             loop.add(key, loop.withPrice("gold"), units, 0, 0, 1, now.getEpochSecond(), position);

@@ -71,7 +71,7 @@ public final class EntityTagFilter implements Filter {
     }
 
     private static void unmark(UpstreamRequest request, @Nullable String digest) {
-        Preconditions.map(request, Preconditions.IF_NONE_MATCH, tag -> toBackend(tag, digest));
+        Preconditions.map(request, Preconditions.IF_NONE_MATCH, digest == null ? EntityTagFilter::withoutAnyMark : tag -> toBackend(tag, digest));
         rewriteIfMatch(request, digest);
     }
 
@@ -170,6 +170,10 @@ public final class EntityTagFilter implements Filter {
     private static String toBackend(String tag, @Nullable String digest) {
         String own = MarkedTags.unmark(tag, digest);
         return own == null ? EntityTags.restore(tag) : own;
+    }
+
+    private static String withoutAnyMark(String tag) {
+        return toBackend(tag, null);
     }
 
     private final class Marking implements ResponseTranslation {

@@ -144,8 +144,12 @@ final class RemovedMembersTest {
     @ValueSource(strings = {"/merge", "/api/v1"})
     void aHandshakeThatTheBackendIgnoresDoesNotAvoidTheEdits(String path) {
         respond(200, "application/json", "{\"a\":1,\"internal\":\"S\"}");
-        String handshake = "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
-                + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n";
+        String handshake = """
+                Connection: Upgrade\r
+                Upgrade: websocket\r
+                Sec-WebSocket-Version: 13\r
+                Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r
+                """;
 
         assertThat(get(path, handshake).body()).isEqualTo("{\"a\":1}");
     }
