@@ -628,7 +628,7 @@ final class DashboardEndToEndTest {
         press("Budgets");
         browser.awaitText("0.04 of 0.045", "88%");
         inspect("budgets");
-        cluster.delete(0, "/v1/config/parts/models");
+        cluster.delete(0, "/v1/config/parts/models?accept=cap");
     }
 
     private void replacesSigningKeys() throws IOException {

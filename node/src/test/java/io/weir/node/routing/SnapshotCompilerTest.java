@@ -64,23 +64,23 @@ final class SnapshotCompilerTest {
 
     @ParameterizedTest(name = "{0} {1}: {2} with {3}")
     @CsvSource({
-        "GET,  /hello/you,       hello,     StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
-        "GET,  /sticky/x,        sticky,    StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
-        "GET,  /learned/x,       learned,   StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter StickyFilter",
-        "POST, /limited/x,       limited,   StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter RateLimitFilter",
+        "GET,  /hello/you,       hello,     StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter UnmarkingFilter",
+        "GET,  /sticky/x,        sticky,    StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter UnmarkingFilter",
+        "GET,  /learned/x,       learned,   StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter UnmarkingFilter StickyFilter",
+        "POST, /limited/x,       limited,   StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter RateLimitFilter UnmarkingFilter",
         "GET,  /private/x,       private,   CorsFilter StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter RequestLimitsFilter"
-                + " AuthenticateFilter AuthorizeFilter GrantFilter RateLimitFilter",
-        "GET,  /portal/,         portal,    VisitorFilter StripIdentityHeadersFilter UnknownPathFilter AuthenticateFilter PortalFilter",
-        "GET,  /canary/x,        canary,    StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
+                + " AuthenticateFilter AuthorizeFilter GrantFilter RateLimitFilter UnmarkingFilter",
+        "GET,  /portal/,         portal,    VisitorFilter StripIdentityHeadersFilter UnknownPathFilter AuthenticateFilter UnmarkingFilter PortalFilter",
+        "GET,  /canary/x,        canary,    StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter UnmarkingFilter",
         "POST, /canary/x,        none,      ''",
-        "GET,  /shop/x,          shop,      StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
-        "GET,  /old/x,           old,       StripIdentityHeadersFilter",
-        "HEAD, /ping,            ping,      StripIdentityHeadersFilter",
+        "GET,  /shop/x,          shop,      StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter UnmarkingFilter",
+        "GET,  /old/x,           old,       StripIdentityHeadersFilter UnmarkingFilter",
+        "HEAD, /ping,            ping,      StripIdentityHeadersFilter UnmarkingFilter",
         "GET,  /ping/x,          none,      ''",
-        "GET,  /orders/v1/7,     orders/v1, StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
-        "GET,  /orders/v2/7,     orders/v2, StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
-        "GET,  /orders/v3/7,     orders/v2, StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
-        "GET,  /orders,          orders/v2, StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter",
+        "GET,  /orders/v1/7,     orders/v1, StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter UnmarkingFilter",
+        "GET,  /orders/v2/7,     orders/v2, StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter UnmarkingFilter",
+        "GET,  /orders/v3/7,     orders/v2, StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter UnmarkingFilter",
+        "GET,  /orders,          orders/v2, StripIdentityHeadersFilter StripOtherCredentialsFilter RefererFilter UnmarkingFilter",
         "GET,  /nothing,         none,      ''",
     })
     @NeedsFeature(PORTAL)
