@@ -37,6 +37,9 @@ public final class RestoredAccess {
 
     private final List<Grant> restored = new ArrayList<>();
 
+    /** The disabled consumers that the change enables. One that states its result means that. */
+    private final List<Grant> enabled = new ArrayList<>();
+
     /** What is revoked stays invalid, whatever the configuration has. */
     public record Revoked(Predicate<String> consumer, Predicate<String> apiKey, Predicate<String> signatureKey) {}
 
@@ -80,6 +83,15 @@ public final class RestoredAccess {
                 restored.add(again);
             }
         });
+        Set<String> disabled = consumers.before().stream()
+                .filter(Consumer::disabled)
+                .map(Consumer::name)
+                .collect(Collectors.toSet());
+        consumers.after().stream()
+                .filter(consumer -> !consumer.disabled() && disabled.contains(consumer.name()))
+                .map(Consumer::name)
+                .filter(revoked.consumer.negate())
+                .forEach(name -> enabled.add(new Grant(List.of(name), name, "enable " + name + " again").of(name)));
         addPolicies(live, next);
     }
 
@@ -170,9 +182,9 @@ public final class RestoredAccess {
         return this;
     }
 
-    /** The credentials, groups and scopes that come back. */
+    /** The consumers, credentials, groups and scopes that come back. */
     public List<Consent> consents() {
-        return restored.stream()
+        return Stream.concat(restored.stream(), enabled.stream())
                 .filter(grant -> !grant.owner.isEmpty())
                 .map(grant -> new Consent(grant.owner, "it would " + grant.action))
                 .toList();

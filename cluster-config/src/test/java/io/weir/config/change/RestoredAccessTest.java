@@ -1,5 +1,7 @@
 package io.weir.config.change;
 
+import io.weir.config.parse.ConfigReader;
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.OwnKinds;
@@ -42,6 +44,18 @@ class RestoredAccessTest {
             access.compareWith(model(earlier));
         }
         return String.join("; ", access.actions());
+    }
+
+    @Test
+    void aReturnToAnEarlierRevisionNamesTheConsumerThatItEnables() {
+        String text = "weir: 1\nconsumers: [{ name: acme, disabled: %b }]";
+        RestoredAccess access = new RestoredAccess(
+                ConfigReader.read(text.formatted(true), "live").orThrow(),
+                ConfigReader.read(text.formatted(false), "next").orThrow(),
+                new RestoredAccess.Revoked(name -> false, hash -> false, id -> false),
+                Instant.EPOCH);
+
+        assertThat(access.consents()).containsExactly(new Consent("acme", "it would enable acme again"));
     }
 
     @ParameterizedTest

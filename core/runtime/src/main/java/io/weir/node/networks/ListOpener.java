@@ -1,5 +1,6 @@
 package io.weir.node.networks;
 
+import io.weir.node.state.decide.AddressSet;
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.Route;
 import io.weir.config.parse.ServerUrls;
@@ -26,6 +27,9 @@ import java.util.stream.Stream;
 
 /** Opens the lists of networks of one compilation, which has it as a service. Blocks; not thread-safe. */
 public final class ListOpener {
+    /** Stands for a denying list that has never been read. */
+    private static final AddressSet EVERYONE = AddressSet.parse(List.of("0.0.0.0/0", "::/0"));
+
     private final CoreModule.CoreGateway gateway;
     private final Map<String, AddressLists.Source> opened = new HashMap<>();
 
@@ -76,7 +80,7 @@ public final class ListOpener {
         denying.removeAll(matched(false));
         denied(entries.stream().filter(denying::contains).toList(), AddressPolicy.REFRESH)
                 .byEntry()
-                .forEach(opened::putIfAbsent);
+                .forEach((entry, list) -> opened.putIfAbsent(entry, () -> list.isKnown() ? list.networks() : EVERYONE));
         open(entries.stream().filter(entry -> !denying.contains(entry)).toList());
     }
 

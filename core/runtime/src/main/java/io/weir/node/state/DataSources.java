@@ -33,6 +33,10 @@ public final class DataSources {
     private final SourceCopies copies = new SourceCopies();
 
     private volatile Map<String, Used> live = Map.of();
+
+    /** Until the first revision is live, it is not known which copies it needs. */
+    private boolean activated;
+
     private volatile WeakReference<GatewayConfig> decided = new WeakReference<>(null);
 
     /** @param refresh the shortest that a policy asks for */
@@ -151,6 +155,7 @@ public final class DataSources {
     public synchronized void activate(Snapshot snapshot) {
         known.keySet().removeAll(live.keySet());
         live = snapshot.sources();
+        activated = true;
     }
 
     /** Blocks. Returns whether there are sources. */
@@ -170,7 +175,7 @@ public final class DataSources {
     /** Deletes the copies that neither the live revision nor a staged one uses. Blocks. */
     public synchronized void deleteUnusedCopies() {
         known.values().removeIf(reference -> reference.get() == null);
-        File[] files = folder.toFile().listFiles();
+        File[] files = activated ? folder.toFile().listFiles() : null;
         for (File copy : files == null ? new File[0] : files) {
             String id = copy.getName().split("\\.", 2)[0];
             if (!live.containsKey(id) && !known.containsKey(id) && !copy.delete()) {

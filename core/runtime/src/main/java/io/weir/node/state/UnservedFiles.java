@@ -36,7 +36,7 @@ public final class UnservedFiles {
 
     /** What editors, package managers, compression and the rotation of logs append to a name. */
     private static final Pattern COPY =
-            Pattern.compile("(?:~|\\.(?:\\d+|bak|old|orig|save|new|tmp|gz|br|zst|dpkg-\\w+|rpm\\w+))+$");
+            Pattern.compile("(?:~|-\\d{8,10}|\\.(?:\\d+|bak|old|orig|save|new|tmp|gz|br|zst|dpkg-\\w+|rpm\\w+))+$");
 
     private static final Pattern PEM_NAME = Pattern.compile(".*\\.(?:pem|key|crt|cer)", Pattern.CASE_INSENSITIVE);
 

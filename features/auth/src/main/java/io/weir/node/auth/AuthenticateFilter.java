@@ -1,5 +1,6 @@
 package io.weir.node.auth;
 
+import io.weir.node.auth.Authenticators.AnonymousAuthenticator;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Requirement;
@@ -60,6 +61,7 @@ public final class AuthenticateFilter implements Filter {
     private final Authenticator[] strippers;
 
     private final boolean forwards;
+    private final boolean admitsAnonymous;
 
     /** Whether a token that one credential rejects may be valid for another, and must then be forwarded. */
     private final boolean sharesTokens;
@@ -94,6 +96,7 @@ public final class AuthenticateFilter implements Filter {
                 .filter(Objects::nonNull)
                 .toArray(LoginEndpoints[]::new);
         this.forwards = !strippers.isEmpty();
+        this.admitsAnonymous = authenticators.stream().anyMatch(AnonymousAuthenticator.class::isInstance);
         this.sharesTokens = forwards
                 && authenticators.stream()
                                 .filter(TokenAuthenticator.class::isInstance)
@@ -197,8 +200,13 @@ public final class AuthenticateFilter implements Filter {
         freshness.await(
                 exchange.nowNanos(),
                 exchange.loop(),
-                current -> exchange.resume(current ? examine(exchange) : denyOutOfDate(exchange)));
+                current -> exchange.resume(current || mayBeAnonymous(exchange) ? examine(exchange) : denyOutOfDate(exchange)));
         return Outcome.WAIT;
+    }
+
+    /** A caller without a credential has nothing that could be revoked. {@link #conclude} rejects the others. */
+    private boolean mayBeAnonymous(FilterContext exchange) {
+        return admitsAnonymous && owner(exchange.head()) == null;
     }
 
     private static Outcome denyOutOfDate(FilterContext exchange) {
@@ -294,6 +302,9 @@ public final class AuthenticateFilter implements Filter {
                 }
             }
         });
+        if (admitsAnonymous && freshness.isStale(exchange.nowNanos()) && !found.stream().allMatch(Identity::isAnonymous)) {
+            return denyOutOfDate(exchange);
+        }
         if (found.size() > 1 && hasHiddenCustomer(found)) {
             return exchange.deny(GrantFilter.FORBIDDEN);
         }

@@ -108,6 +108,18 @@ final class OutOfDateOnTheWireTest {
     }
 
     @Test
+    void anAnonymousCallerHasNothingThatCouldBeRevoked() {
+        String optional = DOCUMENT.replace("X-Api-Key } }]", "X-Api-Key } }, { anonymous: {} }]");
+        try (TestGateway gateway = TestGateway.start(ports -> ports.with(Revocations.class, revocations), optional);
+                WireClient client = gateway.client()) {
+            expire(revocations.freshness());
+
+            assertThat(inVain(revocations.freshness(), () -> client.get("/keyed", "")).status()).isEqualTo(200);
+            assertThat(inVain(revocations.freshness(), () -> client.get("/keyed", KEY)).problem()).isEqualTo("node-out-of-date");
+        }
+    }
+
+    @Test
     void onlyCredentialsWaitForRevocations() {
         try (TestGateway gateway = gateway("in");
                 WireClient client = gateway.client()) {

@@ -258,6 +258,15 @@ final class AddressListTest {
     }
 
     @Test
+    void copiesStayUntilTheFirstRevisionHasClaimedItsOwn() throws IOException {
+        Path copy = Files.writeString(folder.resolve("abc-FileList"), "10.0.0.1\n");
+
+        new DataSources(folder).deleteUnusedCopies();
+
+        assertThat(copy).exists();
+    }
+
+    @Test
     void policiesAndRevisionsShareAListUntilNoneUsesIt() {
         DataSources sources = new DataSources(folder);
         String document = Documents.to(server)

@@ -60,7 +60,7 @@ public final class Claims {
             String name = claim.getKey();
             Object flag = name.endsWith(EMAIL) ? claims.get(name + "_verified") : null;
             boolean unverified = flag == null
-                    ? !trustUnflagged && name.equals(EMAIL)
+                    ? !trustUnflagged && (name.equals(EMAIL) || name.endsWith("." + EMAIL))
                     : !scalar(flag).equals("true");
             Object value = inner(claim.getValue(), trustUnflagged);
             if (unverified || !Objects.equals(value, claim.getValue())) {
