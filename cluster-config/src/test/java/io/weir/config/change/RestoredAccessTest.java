@@ -1,15 +1,15 @@
 package io.weir.config.change;
 
-import io.weir.config.parse.ConfigReader;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.OwnKinds;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -71,7 +71,10 @@ public final class EntityTagFilter implements Filter {
     }
 
     private static void unmark(UpstreamRequest request, @Nullable String digest) {
-        Preconditions.map(request, Preconditions.IF_NONE_MATCH, digest == null ? EntityTagFilter::withoutAnyMark : tag -> toBackend(tag, digest));
+        Preconditions.map(
+                request,
+                Preconditions.IF_NONE_MATCH,
+                digest == null ? EntityTagFilter::withoutAnyMark : tag -> toBackend(tag, digest));
         rewriteIfMatch(request, digest);
     }
 

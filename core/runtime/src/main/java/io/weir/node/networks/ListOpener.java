@@ -1,6 +1,5 @@
 package io.weir.node.networks;
 
-import io.weir.node.state.decide.AddressSet;
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.Route;
 import io.weir.config.parse.ServerUrls;
@@ -10,6 +9,7 @@ import io.weir.node.state.CoreModule;
 import io.weir.node.state.DataSources;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
+import io.weir.node.state.decide.AddressSet;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.net.URI;

@@ -1,6 +1,5 @@
 package io.weir.node.auth;
 
-import io.weir.node.auth.Authenticators.AnonymousAuthenticator;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Requirement;
@@ -8,6 +7,7 @@ import io.weir.config.parse.Suggestion;
 import io.weir.node.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.auth.Authenticator.CredentialStripper;
 import io.weir.node.auth.Authenticator.Result;
+import io.weir.node.auth.Authenticators.AnonymousAuthenticator;
 import io.weir.node.auth.IdentityHeaders.IdentityHeaderTemplates;
 import io.weir.node.auth.decide.CredentialRequirement;
 import io.weir.node.auth.decide.CredentialRequirement.State;
@@ -200,7 +200,8 @@ public final class AuthenticateFilter implements Filter {
         freshness.await(
                 exchange.nowNanos(),
                 exchange.loop(),
-                current -> exchange.resume(current || mayBeAnonymous(exchange) ? examine(exchange) : denyOutOfDate(exchange)));
+                current -> exchange.resume(
+                        current || mayBeAnonymous(exchange) ? examine(exchange) : denyOutOfDate(exchange)));
         return Outcome.WAIT;
     }
 
@@ -302,7 +303,9 @@ public final class AuthenticateFilter implements Filter {
                 }
             }
         });
-        if (admitsAnonymous && freshness.isStale(exchange.nowNanos()) && !found.stream().allMatch(Identity::isAnonymous)) {
+        if (admitsAnonymous
+                && freshness.isStale(exchange.nowNanos())
+                && !found.stream().allMatch(Identity::isAnonymous)) {
             return denyOutOfDate(exchange);
         }
         if (found.size() > 1 && hasHiddenCustomer(found)) {

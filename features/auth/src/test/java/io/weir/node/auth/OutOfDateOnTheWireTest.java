@@ -114,8 +114,12 @@ final class OutOfDateOnTheWireTest {
                 WireClient client = gateway.client()) {
             expire(revocations.freshness());
 
-            assertThat(inVain(revocations.freshness(), () -> client.get("/keyed", "")).status()).isEqualTo(200);
-            assertThat(inVain(revocations.freshness(), () -> client.get("/keyed", KEY)).problem()).isEqualTo("node-out-of-date");
+            assertThat(inVain(revocations.freshness(), () -> client.get("/keyed", ""))
+                            .status())
+                    .isEqualTo(200);
+            assertThat(inVain(revocations.freshness(), () -> client.get("/keyed", KEY))
+                            .problem())
+                    .isEqualTo("node-out-of-date");
         }
     }
 
