@@ -42,7 +42,7 @@ public final class ConfigText {
     /** The fields that map names of headers, parameters or cookies to values. */
     private static final Set<String> LITERALS = Set.of("set", "add", "headers", "query", "cookies");
 
-    private static final Set<String> EDITS = Set.of("set", "add", "remove", "rename");
+    private static final Set<String> EDITS = Set.of("request", "response", "set", "add", "remove", "rename");
 
     private static final Resolver RESOLVER = new Resolver();
 
@@ -163,7 +163,7 @@ public final class ConfigText {
         return new SyntaxNode.Mapping(mapping.at(), entries);
     }
 
-    /** The edits of a rewrite have {@code set} and {@code add} below {@code headers}, and list the names that they remove. */
+    /** Policies have their edits below {@code headers}, and list the names that they remove. */
     private static boolean isLiteral(String name, SyntaxNode value) {
         boolean isEdit = EDITS.contains(name) && !(value instanceof SyntaxNode.Scalar);
         return !isEdit && !isReference(value);

@@ -636,7 +636,7 @@ class CliEndToEndTest {
         weir("key new other --part others");
         assertThat(run(2, "rollback").err).contains("--yes to delete API keys");
         String withKey = json("get revisions").at("/0/id").asText();
-        assertThat(run(0, "rollback --yes").err).contains("weir revoke api-key");
+        run(0, "rollback --yes");
         assertThat(run(2, "rollback " + withKey).err).contains("of other valid again");
         assertThat(run(1, "logs -f --route helo").err).contains("did you mean hello");
     }

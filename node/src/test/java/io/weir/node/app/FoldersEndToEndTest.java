@@ -309,7 +309,7 @@ class FoldersEndToEndTest {
         write("tls/shop.pem", "nonsense");
         assertThat(as("preview", 2, "diff tls")).contains("upstream shop: bundle:shop.pem");
 
-        String withoutList = first.cli(0, "get revisions -o json").replaceFirst("(?s).*?\"id\" *: *(\\d+).*", "$1");
+        String withoutList = first.json("history").get(0).path("id").asText();
         write("tls/weir.yaml", separate.replace("mode: optional", "mode: optional, crl: \"bundle:clients.crl\""));
         write("tls/clients.crl", authority.crl(Instant.now().minus(Duration.ofDays(2)), Duration.ofDays(1)));
         assertThat(first.cli(2, "apply tls --yes")).contains("listener public: bundle:clients.crl", "expired");

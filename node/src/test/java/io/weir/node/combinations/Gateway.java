@@ -105,7 +105,7 @@ final class Gateway implements AutoCloseable {
     }
 
     HttpResponse<String> tryConfigure(String rest) {
-        return node.tryPut(0, document(rest));
+        return node.tryReplace(0, document(rest));
     }
 
     JsonNode admin(String method, String path, Object body) {

@@ -444,7 +444,7 @@ class RightCallerEndToEndTest {
         cluster.configure(right.replace(Hashes.sha256("bob"), Hashes.sha256("typo")));
         gateway.statuses(2, "/shop", "Key: bob", sentBy("192.0.2.31"));
         awaitOnlyBanned("hasty", "192.0.2.31");
-        gateway.post("/v1/config/revisions/" + base + "/restore", "");
+        gateway.post("/v1/config/revisions/" + base + "/restore?accept=bob", "");
         awaitOnlyBanned("hasty");
 
         assertThat(cluster.send(

@@ -161,7 +161,7 @@ class ControllerRevisionsTest {
         ConfigControl joiner = join(cluster.grow());
         Await.until(() -> "the copy: " + history(joiner), () -> history(joiner).equals(history(config)));
 
-        weir(0, "revert " + removal + " --yes");
+        weir(0, "revert " + removal + " --yes --accept acme");
         assertThat(live().texts()).isEqualTo(Map.of(Parts.MAIN, WITH_KEY, Controller.PART, teams.toString()));
     }
 

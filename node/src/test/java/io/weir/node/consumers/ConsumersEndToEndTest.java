@@ -128,7 +128,7 @@ class ConsumersEndToEndTest {
                 .isEqualTo(409);
 
         weir(0, "key delete old " + Sha256.hex("old") + " --yes");
-        assertThat(weir(0, "rollback 1 --yes")).contains("\"old\" is also a stored consumer");
+        assertThat(weir(0, "rollback 1 --yes --accept old")).contains("\"old\" is also a stored consumer");
         assertThat(who(EDGE, "X-Key: old")).isEqualTo("401");
     }
 

@@ -216,7 +216,7 @@ class RouteConditionsTest {
         "/site, wild, the site is not wild",
         "/ip, office, the client is not in 10.0.0.0/8",
         "/tls, secure, the scheme is not https",
-        "/any/q, q, needs the query parameter d=1"
+        "/any/q, q, needs the query parameter d=hidden"
     })
     void explainNamesTheConditionThatFails(String path, String route, String reason) {
         assertThat(SecretHeadersTest.explain(gateway, path).routes())

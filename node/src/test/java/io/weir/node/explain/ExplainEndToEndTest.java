@@ -147,7 +147,7 @@ class ExplainEndToEndTest {
                 "GET | /users/1 | 404 | admin | the host is not admin.example.com",
                 "GET | /order/1 | 404 | orders | the path does not match /orders/**",
                 "PUT | /orders/1 | 405 | orders | the method is not GET or POST",
-                "GET | /shop?key=wrong | 401 | canary | needs the header X-Canary=1"
+                "GET | /shop?key=wrong | 401 | canary | needs the header X-Canary=hidden"
             })
     void namesTheNearestRouteAndWhyItWasPassedOver(String method, String url, int status, String route, String reason) {
         ExplainReport report = explain("{'method': '" + method + "', 'url': '" + url + "'}");

@@ -160,7 +160,7 @@ public abstract sealed class NodeCluster implements AutoCloseable permits Embedd
     }
 
     HttpResponse<String> change(String document) {
-        return tryPut(0, document);
+        return tryReplace(0, document);
     }
 
     /** Deletes as the nodes' own token may. */
@@ -335,6 +335,11 @@ public abstract sealed class NodeCluster implements AutoCloseable permits Embedd
 
     public HttpResponse<String> tryPut(int node, String document) {
         return send(node, "PUT", "/v1/config", document(document));
+    }
+
+    /** As {@link #tryPut}, and accepts that the counts and balances of the configuration before are left behind. */
+    public HttpResponse<String> tryReplace(int node, String document) {
+        return send(node, "PUT", "/v1/config?accept=*", document(document));
     }
 
     public HttpResponse<String> send(int node, String method, String path, String yaml) {
