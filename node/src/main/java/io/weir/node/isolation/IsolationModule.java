@@ -1,5 +1,7 @@
 package io.weir.node.isolation;
 
+import io.weir.node.support.Metrics;
+import java.util.function.Supplier;
 import io.weir.config.parse.Units;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminRequest;
@@ -50,13 +52,14 @@ public final class IsolationModule implements NodeModule {
         node.addWarning(() -> limit.isEnforced() || node.membership().view().isolated()
                 ? limit.left().map(IsolationModule::warning)
                 : Optional.empty());
-        node.metrics()
-                .gauge(
-                        "weir.credentials.accepted.seconds",
-                        "How long this node still accepts credentials if it gets no revocations",
-                        () -> limit.left()
-                                .orElse(node.settings().maxIsolation())
-                                .toSeconds());
+        registerMetrics(node.metrics(), () -> limit.left().orElse(node.settings().maxIsolation()));
+    }
+
+    public static void registerMetrics(Metrics metrics, Supplier<Duration> left) {
+        metrics.gauge(
+                "weir.credentials.accepted.seconds",
+                "How long this node still accepts credentials if it gets no revocations",
+                () -> left.get().toSeconds());
     }
 
     private static void rememberContact(NodeContext node, IsolationLimit limit) throws IOException {

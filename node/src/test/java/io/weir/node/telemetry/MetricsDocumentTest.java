@@ -1,5 +1,7 @@
 package io.weir.node.telemetry;
 
+import java.time.Duration;
+import io.weir.node.isolation.IsolationModule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings;
@@ -88,6 +90,7 @@ class MetricsDocumentTest {
             Snapshots snapshots = new Snapshots();
             usage.registerMetrics(metrics);
             DataSourcesModule.registerMetrics(metrics, new DataSources(folder));
+            IsolationModule.registerMetrics(metrics, () -> Duration.ZERO);
             SentMessages.of(system).registerMetrics(metrics);
             Voters.get(system).registerMetrics(metrics);
             new ClusterStorage(system, new LocalCalls("a"), folder).registerMetrics(metrics);
