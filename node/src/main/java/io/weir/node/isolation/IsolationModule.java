@@ -1,7 +1,5 @@
 package io.weir.node.isolation;
 
-import io.weir.node.support.Metrics;
-import java.util.function.Supplier;
 import io.weir.config.parse.Units;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminRequest;
@@ -12,6 +10,7 @@ import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.state.IsolationLimit;
 import io.weir.node.state.NodeCalls;
+import io.weir.node.support.Metrics;
 import io.weir.node.support.PrivateFiles;
 import io.weir.protocol.admin.IsolationReport;
 import java.io.IOException;
@@ -26,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +52,8 @@ public final class IsolationModule implements NodeModule {
         node.addWarning(() -> limit.isEnforced() || node.membership().view().isolated()
                 ? limit.left().map(IsolationModule::warning)
                 : Optional.empty());
-        registerMetrics(node.metrics(), () -> limit.left().orElse(node.settings().maxIsolation()));
+        registerMetrics(
+                node.metrics(), () -> limit.left().orElse(node.settings().maxIsolation()));
     }
 
     public static void registerMetrics(Metrics metrics, Supplier<Duration> left) {

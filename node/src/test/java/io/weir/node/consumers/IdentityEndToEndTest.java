@@ -201,7 +201,8 @@ class IdentityEndToEndTest {
         weir(0, "apply --yes " + file("  - { name: fresh }\n"));
         assertThat(weir(2, "apply " + file(configured("cus_8")))).contains(warning, "nothing was changed");
         assertThat(weir(2, "apply --yes " + file(configured("cus_8")))).contains("--accept old");
-        assertThat(weir(0, "apply --yes --accept old " + file(configured("cus_8")))).containsOnlyOnce(warning);
+        assertThat(weir(0, "apply --yes --accept old " + file(configured("cus_8"))))
+                .containsOnlyOnce(warning);
 
         weir(0, "consumer move old");
         awaitBudget("old", "amount 11.00, added 1.00, spent 1.00");

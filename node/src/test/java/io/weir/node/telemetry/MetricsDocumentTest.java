@@ -1,7 +1,5 @@
 package io.weir.node.telemetry;
 
-import java.time.Duration;
-import io.weir.node.isolation.IsolationModule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings;
@@ -20,6 +18,7 @@ import io.weir.node.cluster.Voters;
 import io.weir.node.concurrency.ClusterConcurrency;
 import io.weir.node.configuration.DataSourcesModule;
 import io.weir.node.discovery.ClusterDns;
+import io.weir.node.isolation.IsolationModule;
 import io.weir.node.kubernetes.KubernetesWiring;
 import io.weir.node.limits.ClusterLimits;
 import io.weir.node.membership.Membership;
@@ -53,6 +52,7 @@ import io.weir.policy.api.DenialReason;
 import io.weir.protocol.grpc.GrpcCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;

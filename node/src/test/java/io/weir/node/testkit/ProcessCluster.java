@@ -123,7 +123,8 @@ public final class ProcessCluster extends NodeCluster {
     /** A process has the system's clock. If the machine has paused it, it rejects changes until it has caught up. */
     @Override
     HttpResponse<String> change(String document) {
-        return Await.result(HttpResponse::body, () -> tryReplace(0, document), response -> response.statusCode() == 200);
+        return Await.result(
+                HttpResponse::body, () -> tryReplace(0, document), response -> response.statusCode() == 200);
     }
 
     @Override
