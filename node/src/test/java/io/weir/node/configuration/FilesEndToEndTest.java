@@ -34,7 +34,7 @@ class FilesEndToEndTest {
 
     @Test
     void nodesFollowTheirFiles() throws IOException {
-        Path list = Files.writeString(folder.resolve("deny.txt"), "# nobody\n");
+        Path list = Files.writeString(folder.resolve("deny.txt"), "# empty\n");
         Path file = folder.resolve("weir.yaml");
         try (EmbeddedCluster cluster = EmbeddedCluster.start(folder, 2, DOCUMENT, "1:weir.node.document-mode=always")) {
             Files.writeString(list, "\ufeff127.0.0.1 # here\r\n\r\n", StandardCharsets.UTF_16LE);
