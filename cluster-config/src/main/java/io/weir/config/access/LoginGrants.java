@@ -169,8 +169,8 @@ final class LoginGrants {
     /** The caller of a listed key is never a consumer, whatever its name is. */
     private static Grant listed(SecretRef list) {
         Credential.ClaimMapping usual = Credential.ClaimMapping.DEFAULT;
-        Credential.ClaimMapping apart =
-                new Credential.ClaimMapping(usual.consumer(), false, false, usual.scopes(), Optional.empty(), false);
+        Credential.ClaimMapping apart = new Credential.ClaimMapping(
+                usual.consumer(), false, false, usual.scopes(), Optional.empty(), false, Optional.empty());
         return Grant.of(Condition.of(
                 Kind.CREDENTIAL, "an API key of " + list, new Login(CredentialType.NAME, list.toString(), apart, "")));
     }
@@ -183,7 +183,13 @@ final class LoginGrants {
             List<String> audience,
             Map<String, String> claims) {
         Credential.ClaimMapping open = new Credential.ClaimMapping(
-                mapping.consumer(), false, mapping.byName(), mapping.scopes(), mapping.groups(), mapping.trustsEmail());
+                mapping.consumer(),
+                false,
+                mapping.byName(),
+                mapping.scopes(),
+                mapping.groups(),
+                mapping.trustsEmail(),
+                Optional.empty());
         List<Condition> all = new ArrayList<>(List.of(
                 Condition.of(Kind.CREDENTIAL, text + issuer, new Login(CredentialType.TOKEN, issuer, open, server))));
         if (mapping.declaredOnly()) {

@@ -1,6 +1,7 @@
 package io.weir.config.change;
 
 import io.weir.config.access.SharedCounts;
+import io.weir.config.access.SharedSubjects;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Plan;
@@ -107,6 +108,14 @@ public final class CountChanges {
                                 + (move.apart() ? "now" : "no longer") + " counted apart",
                         move.policy().name(),
                         true)));
+        SharedSubjects.moved(before, after).forEach((policy, issuer) -> {
+            if (old.keySet().stream().anyMatch(counts -> counts.name().equals(policy))) {
+                losses.add(new Loss(
+                        "the subjects of " + issuer + " start anew in " + policy + ", because per-issuer changes",
+                        policy,
+                        true));
+            }
+        });
         Set<String> kept = after.consumers().stream().map(Consumer::name).collect(Collectors.toSet());
         List<Consumer> removed = before.consumers().stream()
                 .filter(consumer -> !kept.contains(consumer.name()) && !stored.test(consumer.name()))

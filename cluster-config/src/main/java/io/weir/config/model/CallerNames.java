@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The keys and names of callers that are known only in one place: behind a policy with {@code consumer-groups}, or in a portal. People
+ * The keys and names of callers that are known only in one place: behind a policy with {@code consumer-groups}, at one issuer, or in a portal. People
  * write such a caller as {@code sam (in shop)}. See {@link Consumer#key} for all other callers.
  */
 public final class CallerNames {
@@ -21,6 +21,19 @@ public final class CallerNames {
     /** The place of the callers that a policy confines to these groups. */
     public static String placeOf(Collection<String> groups) {
         return String.join(",", new TreeSet<>(groups));
+    }
+
+    /** The place of the subjects of this issuer. Where it is a pattern, tokens choose its text. */
+    public static String placeOfIssuer(String issuer) {
+        return issuer.replace("%", "%25")
+                .replace("(", "%28")
+                .replace(")", "%29")
+                .replace("" + SEPARATOR, "%00");
+    }
+
+    /** The place of a caller that has the key, once it is confined to another place too. */
+    public static String within(String place, String key) {
+        return hasPlace(key) ? place + " at " + key.substring(0, key.indexOf(SEPARATOR)) : place;
     }
 
     public static String key(String place, String name) {

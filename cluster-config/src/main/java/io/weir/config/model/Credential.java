@@ -13,6 +13,16 @@ public sealed interface Credential {
     /** Among the audiences of a token policy, it turns the check off. */
     String ANY_AUDIENCE = "*";
 
+    /** Empty unless it is a token or a login. */
+    default Optional<ClaimMapping> claimMapping() {
+        if (this instanceof Jwt jwt) {
+            return Optional.of(jwt.mapping());
+        } else if (this instanceof Introspection introspection) {
+            return Optional.of(introspection.mapping());
+        }
+        return this instanceof Oidc oidc ? Optional.of(oidc.mapping()) : Optional.empty();
+    }
+
     /** The location of an API key in a request. */
     enum Place {
         HEADER,
@@ -128,6 +138,11 @@ public sealed interface Credential {
         public Introspection {
             audience = List.copyOf(audience);
             requiredClaims = Map.copyOf(requiredClaims);
+        }
+
+        /** A server that names no issuer stands for one. The query of its URL may have a key. */
+        public String issuerOrServer() {
+            return issuer.orElseGet(() -> endpoint.toString().replaceFirst("\\?.*", ""));
         }
     }
 
@@ -365,6 +380,7 @@ public sealed interface Credential {
      * @param scopes the claim with the scopes
      * @param groups the claim with additional groups, if any
      * @param trustsEmail whether an address counts if the issuer does not say whether it is verified
+     * @param perIssuer empty if the configuration does not say whether equal subjects of other issuers are the same callers
      */
     record ClaimMapping(
             String consumer,
@@ -372,9 +388,15 @@ public sealed interface Credential {
             boolean byName,
             String scopes,
             Optional<String> groups,
-            boolean trustsEmail) {
+            boolean trustsEmail,
+            Optional<Boolean> perIssuer) {
         public static final ClaimMapping DEFAULT =
-                new ClaimMapping("sub", false, true, "scope", Optional.empty(), false);
+                new ClaimMapping("sub", false, true, "scope", Optional.empty(), false, Optional.empty());
+
+        /** Whether the issuer is part of the identity of a caller that is no consumer. */
+        public boolean isPerIssuer() {
+            return perIssuer.orElse(false);
+        }
     }
 
     /** The source of the keys that verify an issuer's tokens. */

@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.config.access.SharedSubjects;
 import io.weir.config.model.Alert;
 import io.weir.config.model.BackupSchedule;
 import io.weir.config.model.GatewayConfig;
@@ -78,6 +79,7 @@ public final class ConfigReader {
                     StoredMistakes.closedRoutes(
                             document.with(lists.outsideOf(Parts.CONTROLLER, document.routes()), Map.of())));
             reading.checks().reject(document.closed(), document.policies());
+            reading.checks().reject(SharedSubjects.undecided(document), document.policies());
         }
         return mistakes.isEmpty()
                 ? ParseResult.of(document, reading.names().places(NameRegistry.Kind.POLICY))

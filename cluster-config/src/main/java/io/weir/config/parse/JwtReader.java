@@ -206,11 +206,18 @@ final class JwtReader {
         boolean required = consumer.map(child ->
                         child.about("Only declared consumers are accepted.").flag("required", false))
                 .orElse(false);
-        boolean byName = consumer.map(
-                        child -> child.about("With `false`, consumers are matched by their `jwt` only, and"
+        Optional<Boolean> perIssuer = consumer.flatMap(child -> child.about(
+                        "With `true`, limits, budgets and usage know a subject together with its issuer. With"
+                                + " `false`, it is the same caller as an equal subject of another issuer. See [Several"
+                                + " issuers](reference/policies/authenticate-jwt.md#several-issuers).",
+                        "required where issuers meet")
+                .value("per-issuer", ValueTypes.BOOLEAN));
+        boolean byName = consumer.map(child -> child.about(
+                                "With `false`, consumers are matched by their `jwt` only, and"
                                         + " a subject that equals a consumer's name is rejected. Use"
-                                        + " that where people choose their own subjects.")
-                                .flag("by-name", true))
+                                        + " that where people choose their own subjects.",
+                                "`true`, unless `per-issuer` is")
+                        .flag("by-name", !perIssuer.orElse(false)))
                 .orElse(true);
         consumer.ifPresent(MappingReader::end);
         return new ClaimMapping(
@@ -224,6 +231,7 @@ final class JwtReader {
                         .value("groups-claim", ValueTypes.CLAIM),
                 fields.about("Whether the claim `email` counts if the issuer sends no `email_verified`. Set it only"
                                 + " if users cannot choose their address.")
-                        .flag("trust-email", usual.trustsEmail()));
+                        .flag("trust-email", usual.trustsEmail()),
+                perIssuer);
     }
 }

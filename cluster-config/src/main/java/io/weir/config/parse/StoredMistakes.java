@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.config.access.SharedSubjects;
 import io.weir.config.model.ClosedRoute;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ParseResult.InvalidTextException;
@@ -7,9 +8,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * The mistakes that a stored revision may have, because earlier releases accepted them: {@link Conflicts}, which get a warning, and
+ * The mistakes that a stored revision may have, because earlier releases accepted them: {@link Conflicts} and {@link SharedSubjects}, which get a warning, and
  * unsafe routes, which are {@linkplain ClosedRoute closed}. Nodes read every text tolerantly, so a revision means the same however it
  * becomes live. Only a change that brings a new mistake is rejected.
  */
@@ -24,6 +26,11 @@ public final class StoredMistakes {
                 added.add(closed.reason());
             }
         });
+        Set<String> shared = reasons(SharedSubjects.undecided(next.document()));
+        if (!shared.isEmpty()) {
+            shared.removeAll(reasons(SharedSubjects.undecided(live)));
+            added.addAll(shared);
+        }
         if (!added.isEmpty()) {
             // Only the reader knows the lines.
             ReadContext reading = ReadContext.of(fileName);
@@ -31,6 +38,10 @@ public final class StoredMistakes {
             throw new InvalidTextException(
                     ConfigReader.read(next.text(), fileName, reading).mistakes());
         }
+    }
+
+    private static Set<String> reasons(Map<String, ClosedRoute> byRoute) {
+        return byRoute.values().stream().map(ClosedRoute::reason).collect(Collectors.toCollection(HashSet::new));
     }
 
     static Map<String, ClosedRoute> closedRoutes(GatewayConfig config) {

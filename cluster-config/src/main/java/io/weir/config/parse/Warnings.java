@@ -434,7 +434,7 @@ public final class Warnings {
                     authenticate.requirement().credentials().stream()
                             .filter(credential -> !(credential instanceof Credential.Jwt jwt
                                     && ownIssuers.containsAll(jwt.issuers())))
-                            .flatMap(credential -> mapping(credential).stream())
+                            .flatMap(credential -> credential.claimMapping().stream())
                             .filter(ClaimMapping::byName)
                             .findFirst()
                             .ifPresent(
@@ -457,15 +457,6 @@ public final class Warnings {
                     || consumer.basic().isPresent()
                     || !consumer.certificates().isEmpty()
                     || !consumer.signatureKeys().isEmpty();
-        }
-
-        private static Optional<ClaimMapping> mapping(Credential credential) {
-            if (credential instanceof Credential.Jwt jwt) {
-                return Optional.of(jwt.mapping());
-            } else if (credential instanceof Credential.Introspection introspection) {
-                return Optional.of(introspection.mapping());
-            }
-            return credential instanceof Credential.Oidc oidc ? Optional.of(oidc.mapping()) : Optional.empty();
         }
 
         /** Finds routes with different policies whose paths some backends treat as equal. */

@@ -32,12 +32,15 @@ import io.weir.node.log.Rows;
 import io.weir.node.quotas.QuotaRows;
 import io.weir.node.secrets.ClusterSecret;
 import io.weir.node.secrets.Sealer;
+import io.weir.node.state.NetworkCounts;
 import io.weir.node.support.ReplicationResult;
 import io.weir.protocol.admin.RestoreReport;
 import io.weir.protocol.hash.Sha256;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
+import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -166,12 +169,14 @@ public final class ClusterBackup implements BackupService {
             String text;
             try {
                 plan = new RestorePlan(live, backup.sets(), backup.secret(), target);
+                keepAddresses(plan, live, backup);
                 text = LoggedRevision.NONE
                         .after(backup.sets().getOrDefault(LoggedRevision.SET, Map.of()))
                         .text();
             } catch (IllegalArgumentException
                     | IndexOutOfBoundsException
                     | BufferUnderflowException
+                    | DateTimeException
                     | UncheckedIOException e) {
                 throw BackupLine.malformed();
             }
@@ -181,6 +186,21 @@ public final class ClusterBackup implements BackupService {
             next.ifPresent(wanted -> compare(wanted.document(), backup));
             undone.addAll(plan.undoneOther);
             undone.addAll(plan.withheld);
+        }
+
+        /** The counts of the backup stay with their owners. One without that entry has only those of whole addresses. */
+        private static void keepAddresses(RestorePlan plan, Map<String, Map<String, String>> live, Backup backup) {
+            long saved = networksSince(backup.sets())
+                    .orElseGet(() -> Instant.parse(backup.created()).toEpochMilli());
+            if (saved > networksSince(live).orElse(-1L)) {
+                plan.afterRevision.add(Change.put(NetworkCounts.SET, NetworkCounts.SINCE, Long.toString(saved)));
+            }
+        }
+
+        private static Optional<Long> networksSince(Map<String, Map<String, String>> sets) {
+            return Optional.ofNullable(
+                            sets.getOrDefault(NetworkCounts.SET, Map.of()).get(NetworkCounts.SINCE))
+                    .map(Long::valueOf);
         }
 
         /** No page of the backup would set back the quotas of a period that it does not have. */

@@ -12,6 +12,7 @@ import io.weir.node.policystate.HeldCredit;
 import io.weir.node.quotas.QuotaRows;
 import io.weir.node.secrets.ClusterVault;
 import io.weir.node.secrets.Sealer;
+import io.weir.node.state.NetworkCounts;
 import io.weir.node.tokens.ClusterTokens;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,7 @@ final class RestorePlan {
         for (String set : union(live, backup)) {
             Map<String, String> now = live.getOrDefault(set, Map.of());
             Map<String, String> saved = backup.getOrDefault(set, Map.of());
-            if (!set.equals(LoggedRevision.SET)) {
+            if (!set.equals(LoggedRevision.SET) && !set.equals(NetworkCounts.SET)) {
                 planEntries(set, now, saved);
             }
         }

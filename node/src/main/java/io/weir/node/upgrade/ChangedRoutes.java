@@ -53,12 +53,13 @@ public final class ChangedRoutes {
                     route -> credentials(route).anyMatch(ChangedRoutes::lacksAudience),
                     "tokens of other issuers that have an aud are rejected, until audience names it"),
             new Change(
-                    route -> credentials(route).anyMatch(ChangedRoutes::hasClaims),
+                    route -> credentials(route)
+                            .anyMatch(one -> one.claimMapping().isPresent()),
                     "an email counts only with email_verified or trust-email, a token with cnf needs accept-bound-tokens,"
                             + " and a subject cannot take the name of a consumer that lists other subjects"),
             new Change(
                     route -> route.allPolicies().stream().anyMatch(ChangedRoutes::limitsAddresses),
-                    "a rate without a quota, and a concurrency limit, count the IPv6 addresses of a /64 together"),
+                    "the IPv6 addresses of a /64 count together, in a quota or a budget from its next period on"),
             new Change(
                     route -> Stream.concat(
                                     route.match().addressLists(),
@@ -114,7 +115,7 @@ public final class ChangedRoutes {
 
     /** Anonymous callers of a limit by consumer count by their addresses too. */
     private static boolean limitsAddresses(Policy policy) {
-        return List.of("rate-limit", "concurrency")
+        return List.of("rate-limit", "concurrency", "budget")
                         .contains(PolicyKind.of(policy).word())
                 && policy.requestKeys().stream()
                         .anyMatch(
@@ -125,11 +126,5 @@ public final class ChangedRoutes {
         return (credential instanceof Credential.Jwt jwt && jwt.audience().isEmpty())
                 || (credential instanceof Credential.Introspection asked
                         && asked.audience().isEmpty());
-    }
-
-    private static boolean hasClaims(Credential credential) {
-        return credential instanceof Credential.Jwt
-                || credential instanceof Credential.Introspection
-                || credential instanceof Credential.Oidc;
     }
 }

@@ -98,19 +98,33 @@ class ConflictsTest {
                 .hasMessageContaining("sets the header X-Org");
     }
 
-    @Test
-    void subjectsOfTwoIssuersThatShareACountGetAWarning() {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "[https://a.test, https://b.test] | {}                     | consumer                | true",
+                "['https://*.test']               | {}                     | consumer                | true",
+                "[https://a.test]                 | {}                     | consumer                | false",
+                "[https://a.test, https://b.test] | { per-issuer: true }   | consumer                | false",
+                "[https://a.test, https://b.test] | { per-issuer: false }  | consumer                | false",
+                "[https://a.test, https://b.test] | { required: true }     | consumer                | false",
+                "[https://a.test, https://b.test] | {}                     | ['claim:iss', consumer] | false"
+            })
+    void subjectsOfSeveralIssuersShareACountOnlyInAStoredRevision(
+            String issuers, String consumer, String key, boolean shared) {
         String text = """
                 weir: 1
                 policies:
-                  - { name: two, authenticate: { any-of: [{ jwt: { issuer: ["https://a.example.com", "https://b.example.com"], audience: x } }] } }
+                  - { name: two, authenticate: { any-of: [{ jwt: { issuer: %s, jwks: "https://a.test/k", consumer: %s } }] } }
                   - { name: each, rate-limit: { key: %s, rate: 1/s } }
                 routes: [{ name: r, policies: [two, each], respond: { status: 200 } }]
-                """;
-        Function<String, List<String>> warnings = key ->
-                Warnings.of(ConfigReader.read(text.formatted(key), "weir.yaml").orThrow());
+                """.formatted(issuers, consumer, key);
 
-        assertThat(warnings.apply("consumer")).anyMatch(line -> line.contains("share one count"));
-        assertThat(warnings.apply("[\"claim:iss\", consumer]")).noneMatch(line -> line.contains("share one count"));
+        GatewayConfig stored = ConfigReader.readTolerantly(text, "weir.yaml").orThrow();
+
+        assertThat(ConfigReader.read(text, "weir.yaml").mistakes()).hasSize(shared ? 1 : 0);
+        assertThat(Warnings.of(stored).toString().contains("share the counts of \"each\""))
+                .isEqualTo(shared);
+        assertThat(stored.closed()).isEmpty();
     }
 }

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nobody is served, banned, limited or billed for what another caller, a team or the operator has done. */
 @Tag("cluster")
@@ -235,12 +237,40 @@ class RightCallerEndToEndTest {
     }
 
     @Test
-    void aRateCountsTheAddressesOfOneNetworkTogether() {
+    void equalSubjectsOfTwoIssuersHaveTheirOwnQuotas() {
+        String both = """
+              - { name: yearly, rate-limit: { key: consumer, quota: { requests: 1, per: year } } }
+              - { name: partners, authenticate: { any-of: [{ jwt: { issuer: other, secret: '@SECRET@'%s } }] } }
+            routes:
+              - { name: own, match: { path: /own }, policies: [token, yearly], to: app }
+              - { name: partners, match: { path: /partners }, policies: [partners, yearly], to: app }
+            """;
+        assertThat(cluster.tryReplace(0, gateway.document("", both.formatted("")))
+                        .body())
+                .contains("equal subjects of idp and other share the counts of", "per-issuer: true");
+
+        gateway.configure(both.formatted(", consumer: { per-issuer: true }"));
+
+        assertThat(gateway.statuses(2, "/own", gateway.bearer("kim"))).containsExactly(200, 429);
+        assertThat(gateway.statuses(2, "/partners", gateway.bearer("kim", "iss", "other")))
+                .containsExactly(200, 429);
+        assertThat(gateway.get("/partners", gateway.bearer("ann", "iss", "other"))
+                        .status())
+                .as("the name of a consumer")
+                .isEqualTo(401);
+        assertThat(cluster.tryPut(0, gateway.document("", both.formatted(", consumer: { per-issuer: false }")))
+                        .body())
+                .contains("the subjects of other start anew in yearly", "not-accepted");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rate: 1/h", "quota: { requests: 1, per: year }"})
+    void aLimitCountsTheAddressesOfOneNetworkTogether(String allowance) {
         gateway.configure("""
-              - { name: per-network, rate-limit: { key: address, rate: 1/h } }
+              - { name: per-network, rate-limit: { key: address, %s } }
             routes:
               - { name: limited, match: { path: /limited }, policies: [per-network], to: app }
-            """);
+            """.formatted(allowance));
 
         assertThat(Stream.of("2001:db8:0:1::a", "2001:db8:0:1::b", "2001:db8:0:2::a")
                         .map(address -> gateway.get("/limited", CallerGateway.sentBy(address))

@@ -12,6 +12,7 @@ import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
+import io.weir.node.state.NetworkCounts;
 import io.weir.node.state.NodeServices;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.Secrets;
@@ -95,6 +96,7 @@ public final class FakePorts {
                         .with(PolicyStates.class, FakeServices.localStates())
                         .with(UnservedFiles.class, UNSERVED)
                         .with(Spending.class, Spending.NONE)
+                        .with(NetworkCounts.class, NetworkCounts.ALWAYS)
                         .with(Thresholds.class, use -> {})
                         .with(Limiters.class, limiters)
                         .with(

@@ -16,6 +16,7 @@ import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ public final class KeyReader {
     /** The request has no such key. */
     public static final long NONE = -1;
 
+    private static final int V4_BYTES = 4;
     private static final byte[] EVERYTHING = RequestKey.EVERYTHING.getBytes(StandardCharsets.US_ASCII);
 
     private final RequestKey key;
@@ -40,9 +42,9 @@ public final class KeyReader {
     private final boolean personal;
 
     /** Whether an address counts as its {@link ClientAddress}. */
-    private final boolean byNetwork;
+    private final BooleanSupplier byNetwork;
 
-    private KeyReader(RequestKey key, byte[] routeKey, String claimSuffix, boolean byNetwork) {
+    private KeyReader(RequestKey key, byte[] routeKey, String claimSuffix, BooleanSupplier byNetwork) {
         this.byNetwork = byNetwork;
         this.claimSuffix = claimSuffix;
         personal = switch (key.kind()) {
@@ -59,20 +61,20 @@ public final class KeyReader {
 
     /** @param routeKey the value for the {@code route} key; must not be modified */
     public static KeyReader of(RequestKey key, byte[] routeKey) {
-        return new KeyReader(key, routeKey, "", false);
+        return new KeyReader(key, routeKey, "", () -> false);
     }
 
     /** @param claimSuffix is added to the values of claims, to keep those of a team's issuer apart from all others */
     public static KeyReader[] of(List<RequestKey> keys, byte[] routeKey, String claimSuffix) {
         return keys.stream()
-                .map(key -> new KeyReader(key, routeKey, claimSuffix, false))
+                .map(key -> new KeyReader(key, routeKey, claimSuffix, () -> false))
                 .toArray(KeyReader[]::new);
     }
 
     /** The same keys, in which the IPv6 addresses of one /64 are one client. */
-    public static KeyReader[] byNetwork(KeyReader[] keys) {
+    public static KeyReader[] byNetwork(KeyReader[] keys, BooleanSupplier when) {
         return Stream.of(keys)
-                .map(one -> new KeyReader(one.key, one.routeKey, one.claimSuffix, true))
+                .map(one -> new KeyReader(one.key, one.routeKey, one.claimSuffix, when))
                 .toArray(KeyReader[]::new);
     }
 
@@ -214,7 +216,9 @@ public final class KeyReader {
     }
 
     private long addressRange(byte[] address) {
-        return byNetwork ? QueryBytes.range(ClientAddress.start(address), ClientAddress.end(address)) : address.length;
+        return address.length > V4_BYTES && byNetwork.getAsBoolean()
+                ? QueryBytes.range(ClientAddress.start(address), ClientAddress.end(address))
+                : address.length;
     }
 
     private long headerRange(RequestHead head) {

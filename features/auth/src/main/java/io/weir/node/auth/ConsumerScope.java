@@ -70,7 +70,7 @@ final class ConsumerScope {
                 ? claimed.withGroups(kept)
                 : ConsumerPlan.undeclared(claimed.name(), kept)
                         .knownIn(claimed.knownGroups())
-                        .in(place);
+                        .in(CallerNames.within(place, claimed.key()));
         return new Identity(
                 plan,
                 identity.method(),

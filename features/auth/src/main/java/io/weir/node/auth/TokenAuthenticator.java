@@ -67,11 +67,8 @@ public final class TokenAuthenticator implements Authenticator, CoreContext.Acce
                 parts.ports().providers().validator(policy),
                 new TokenIdentities(parts.consumers(), revocations, claims -> issuer, policy.mapping(), INTROSPECTION)
                         .withDefaultIssuer(
-                                parts.severalServers()
-                                        ? policy.issuer()
-                                                .orElseGet(() -> policy.endpoint()
-                                                        .toString()
-                                                        .replaceFirst("\\?.*", ""))
+                                parts.severalServers() || policy.mapping().isPerIssuer()
+                                        ? policy.issuerOrServer()
                                         : ""),
                 parts);
     }

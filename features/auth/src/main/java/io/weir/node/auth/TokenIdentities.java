@@ -1,5 +1,6 @@
 package io.weir.node.auth;
 
+import io.weir.config.model.CallerNames;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential.ClaimMapping;
 import io.weir.policy.api.ConsumerPlan;
@@ -121,13 +122,22 @@ final class TokenIdentities {
                 : credentialLifetime.and(revocations.lifetime(Revocations.Kind.TOKEN, id));
     }
 
+    private ConsumerPlan undeclared(Map<String, Object> claims, String subject, Set<String> groups) {
+        ConsumerPlan plan = ConsumerPlan.undeclared(subject, groups);
+        if (!mapping.isPerIssuer()) {
+            return plan;
+        }
+        String configured = issuer.apply(claims);
+        return plan.in(CallerNames.placeOfIssuer(configured.isEmpty() ? Claims.text(claims, "iss") : configured));
+    }
+
     private Identity identity(
             Map<String, Object> claims, String subject, @Nullable ConsumerPlan declared, List<String> keptGroups) {
         Set<String> groups = new LinkedHashSet<>(declared == null ? Set.of() : declared.groups());
         mapping.groups().ifPresent(claim -> groups.addAll(Claims.values(claims, claim)));
         Set<String> scopes = new LinkedHashSet<>(Claims.words(claims, mapping.scopes()));
         ConsumerPlan consumerPlan =
-                declared == null ? ConsumerPlan.undeclared(subject, groups) : declared.withGroups(groups);
+                declared == null ? undeclared(claims, subject, groups) : declared.withGroups(groups);
         boolean incomplete = mapping.groups()
                 .filter(claim -> Claims.isIncomplete(claims, claim))
                 .isPresent();

@@ -115,8 +115,8 @@ class TokenAuthenticatorTest {
                 "sub  |          | nobody   |             | it names nobody",
             })
     void theTokenSaysWhoItIs(String claim, String value, String name, String groups, String reason) {
-        TokenAuthenticator authenticator =
-                authenticator(new ClaimMapping("sub", false, true, "scp", Optional.of("realm.roles"), false));
+        TokenAuthenticator authenticator = authenticator(
+                new ClaimMapping("sub", false, true, "scp", Optional.of("realm.roles"), false, Optional.empty()));
         Map<String, Object> claims = claims();
         claims.put(claim, value == null ? "" : value);
         claims.put("realm", Map.of("roles", List.of("extra")));
@@ -138,7 +138,7 @@ class TokenAuthenticatorTest {
     @Test
     void onlyDeclaredConsumersAreLetInWhereThatIsAskedFor() {
         TokenAuthenticator authenticator =
-                authenticator(new ClaimMapping("sub", true, true, "scope", Optional.empty(), false));
+                authenticator(new ClaimMapping("sub", true, true, "scope", Optional.empty(), false, Optional.empty()));
         Map<String, Object> claims = claims();
         claims.put("sub", "stranger");
         assertThat(examine(authenticator, bearing(KEY.sign(claims)))).isInstanceOf(Result.InvalidCredential.class);
@@ -148,8 +148,8 @@ class TokenAuthenticatorTest {
 
     @Test
     void nobodyTakesTheNameOfAConsumerWhereThatIsAskedFor() {
-        TokenAuthenticator authenticator =
-                authenticator(new ClaimMapping("sub", false, false, "scope", Optional.empty(), false));
+        TokenAuthenticator authenticator = authenticator(
+                new ClaimMapping("sub", false, false, "scope", Optional.empty(), false, Optional.empty()));
         Map<String, Object> claims = claims();
         claims.put("sub", "acme");
         assertThat(examine(authenticator, bearing(KEY.sign(claims))))

@@ -67,7 +67,7 @@ public final class ConcurrencyFilter implements UpstreamAdmission {
     private ConcurrencyFilter(Limit usual, Map<String, Limit> plans, KeyReader[] keys, Problem problem) {
         this.usual = usual;
         this.plans = plans;
-        this.keys = KeyReader.byNetwork(keys);
+        this.keys = KeyReader.byNetwork(keys, () -> true);
         this.problem = problem;
     }
 

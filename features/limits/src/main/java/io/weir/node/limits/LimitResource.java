@@ -14,6 +14,7 @@ import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.state.LimitQuery;
+import io.weir.node.state.NetworkCounts;
 import io.weir.protocol.http.value.ClientAddress;
 import io.weir.protocol.http.value.IpAddress;
 import java.nio.charset.StandardCharsets;
@@ -33,8 +34,10 @@ public final class LimitResource implements AdminExtension {
     private final ConfigService config;
     private final LimitQuery limits;
     private final StoredConsumers stored;
+    private final NetworkCounts networks;
 
-    public LimitResource(ConfigService config, LimitQuery limits, StoredConsumers stored) {
+    public LimitResource(ConfigService config, LimitQuery limits, StoredConsumers stored, NetworkCounts networks) {
+        this.networks = networks;
         this.stored = stored;
         this.config = config;
         this.limits = limits;
@@ -78,7 +81,7 @@ public final class LimitResource implements AdminExtension {
         boolean byNetwork = document.policies().stream()
                 .anyMatch(any -> any instanceof Policy.RateLimit whole
                         && whole.withPlanLimits().anyMatch(named::equals)
-                        && RateLimitModule.countsNetworks(whole));
+                        && networks.of(whole).getAsBoolean());
         byte[] bytes = limitKey(policy.keys(), key, consumers, byNetwork);
         Optional<String> region = call.query("region");
         if (region.isPresent()) {

@@ -17,6 +17,7 @@ import io.weir.node.state.KeyReader;
 import io.weir.node.state.LimitQuery;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.McpRound;
+import io.weir.node.state.NetworkCounts;
 import io.weir.node.state.PortalLink;
 import io.weir.node.state.Replaying;
 import io.weir.node.state.RouteLimit;
@@ -69,7 +70,9 @@ public final class RateLimitModule implements NodeModule {
                         policy,
                         shared,
                         keys -> new RateLimitFilter(
-                                countsNetworks(policy) ? KeyReader.byNetwork(keys) : keys,
+                                KeyReader.byNetwork(
+                                        keys,
+                                        gateway.service(NetworkCounts.class).of(policy)),
                                 Objects.requireNonNull(limits.get(policy.name()))));
         // Among like keys, quotas come last, so that requests which a rate denies do not use them.
         filters.limits(
@@ -112,11 +115,6 @@ public final class RateLimitModule implements NodeModule {
 
     public static boolean hasQuota(Policy.RateLimit limit) {
         return limit.withPlanLimits().anyMatch(own -> own.allowance().quota().isPresent());
-    }
-
-    /** The stored counts of a quota belong to whole addresses. */
-    static boolean countsNetworks(Policy.RateLimit limit) {
-        return !hasQuota(limit);
     }
 
     private static Filter oncePerCall(Policy.RateLimit limit, CoreRoute route, RateLimitFilter filter) {
@@ -169,13 +167,14 @@ public final class RateLimitModule implements NodeModule {
     @Override
     public void addWarmUp(WarmUpParts parts) {
         parts.provide(Limiters.class, new WarmUpLimits(parts.worker(), parts.clock()));
+        parts.provide(NetworkCounts.class, NetworkCounts.ALWAYS);
     }
 
     @Override
     public void addAdmin(AdminParts admin) {
         LimitQuery limits = admin.get(LimitQuery.class);
         StoredConsumers stored = admin.get(StoredConsumers.class);
-        admin.add(new LimitResource(admin.config(), limits, stored));
+        admin.add(new LimitResource(admin.config(), limits, stored, admin.get(NetworkCounts.class)));
         admin.add(new ConsumerLimitsResource(
                 limits, admin.get(ClusterUsage.class), stored, admin.get(ConsumerKeys.class), admin.clock()));
         admin.changes()

@@ -4,6 +4,7 @@ import io.weir.node.admin.FakeNode;
 import io.weir.node.concurrency.decide.GateTable;
 import io.weir.node.limits.FakeLimits;
 import io.weir.node.state.LimitQuery;
+import io.weir.node.state.NetworkCounts;
 import io.weir.node.state.NodeServices;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.testkit.FakeServices;
@@ -24,6 +25,7 @@ public final class LimitFakes implements FakeServices, FakeNode.Feature {
     @Override
     public void addTo(FakeNode node) {
         node.provide(LimitQuery.class, node.provide(FakeLimits.class, new FakeLimits()));
+        node.provide(NetworkCounts.class, NetworkCounts.ALWAYS);
         node.provide(HoldService.class, new FakeHolds());
     }
 

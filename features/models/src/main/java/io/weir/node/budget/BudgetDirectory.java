@@ -6,12 +6,13 @@ import io.weir.config.model.RequestKey;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.limits.LimitResource;
+import io.weir.node.state.NetworkCounts;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds the budgets and keys of the live configuration by the names that operators use. Thread-safe. */
-record BudgetDirectory(ConfigService config, StoredConsumers stored) {
+record BudgetDirectory(ConfigService config, StoredConsumers stored, NetworkCounts networks) {
     GatewayConfig live() {
         return config.live().document();
     }
@@ -50,7 +51,11 @@ record BudgetDirectory(ConfigService config, StoredConsumers stored) {
                         live().consumers().stream())
                 .toList();
         return BudgetKey.of(
-                LimitResource.limitKey(policy.keys(), text, consumers, /* byNetwork= */ false),
+                LimitResource.limitKey(
+                        policy.keys(),
+                        text,
+                        consumers,
+                        networks.of(policy::periodEnd).getAsBoolean()),
                 text,
                 planOf(policy.keys(), text).orElse(""));
     }

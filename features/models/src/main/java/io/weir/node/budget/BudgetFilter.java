@@ -12,6 +12,7 @@ import io.weir.node.state.KeyReader;
 import io.weir.node.state.Limiter.Admission;
 import io.weir.node.state.McpCall;
 import io.weir.node.state.McpRound;
+import io.weir.node.state.NetworkCounts;
 import io.weir.node.state.Spending;
 import io.weir.node.state.Thresholds;
 import io.weir.node.support.Failures;
@@ -66,7 +67,8 @@ final class BudgetFilter implements Filter {
         this.policy = policy;
         this.terms = terms;
         period = new CurrentPeriod(policy::periodEnd);
-        keys = route.keyReaders(policy);
+        keys = KeyReader.byNetwork(
+                route.keyReaders(policy), gateway.service(NetworkCounts.class).of(policy::periodEnd));
         state = gateway.clusterState(policy);
         bodies = new ModelBodies(terms.maxBody(), gateway);
         counters = gateway.service(BudgetCounters.class);

@@ -37,8 +37,11 @@ record BudgetKey(String id, String text, String plan) {
             parts.add(part);
             text.add(
                     switch (keys.get(i).kind()) {
-                        case CONSUMER -> consumer == null ? IpAddress.text(part) : CallerNames.shown(consumer.key());
-                        case ADDRESS -> IpAddress.text(part);
+                        case CONSUMER ->
+                            consumer == null
+                                    ? IpAddress.text(exchange.head().clientAddress())
+                                    : CallerNames.shown(consumer.key());
+                        case ADDRESS -> IpAddress.text(exchange.head().clientAddress());
                         default -> keys.get(i).mayBeSecret() ? HIDDEN : new String(part, StandardCharsets.UTF_8);
                     });
         }

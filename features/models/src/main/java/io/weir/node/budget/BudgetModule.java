@@ -14,6 +14,7 @@ import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.models.ModelErrors;
 import io.weir.node.models.ModelsPolicy;
+import io.weir.node.state.NetworkCounts;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.state.PolicyStates;
 import io.weir.node.state.RouteLimit;
@@ -183,7 +184,8 @@ public final class BudgetModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         Budgets budgets = new Budgets(admin.get(PolicyStates.class), admin.clock());
-        BudgetDirectory directory = new BudgetDirectory(admin.config(), admin.get(StoredConsumers.class));
+        BudgetDirectory directory =
+                new BudgetDirectory(admin.config(), admin.get(StoredConsumers.class), admin.get(NetworkCounts.class));
         BudgetStatus status = new BudgetStatus(
                 directory, budgets, admin.get(BudgetCounters.class).notices, admin.get(NodeCalls.class));
         admin.add(new BudgetResource(directory, budgets, status, admin.get(SpendReports.class), admin.blocking()));

@@ -9,6 +9,7 @@ import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.ConfigService.Live;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.consumers.ConsumerStore;
+import io.weir.node.state.NetworkCounts;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.TestConsumers;
 import io.weir.policy.api.ClusterState;
@@ -91,7 +92,7 @@ class BudgetResourceTest {
     private List<String> problems() {
         ConsumerStore consumers = new TestConsumers(node.get(ConsumerStore.KeyCheck.class)).store(List::of);
         BudgetStatus status = new BudgetStatus(
-                new BudgetDirectory(node, consumers.consumers()),
+                new BudgetDirectory(node, consumers.consumers(), NetworkCounts.ALWAYS),
                 new Budgets(node.states, InstantSource.system()),
                 notices,
                 new LocalCalls("node-1"));
