@@ -17,7 +17,8 @@ groups:
           summary: "{{ $labels.instance }} cannot reach a majority"
           description: Start the missing nodes or repair the network.
       - alert: WeirCredentialsEndSoon
-        expr: weir_credentials_accepted_seconds < 2700 and weir_cluster_isolated == 1
+        expr: weir_credentials_accepted_seconds and weir_cluster_isolated == 1 and delta(weir_credentials_accepted_seconds[5m]) < -60
+          or weir_credentials_accepted_seconds == 0
         for: 1m
         labels: { severity: critical }
         annotations:

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 public final class SharedSubjects {
     private static final Set<String> COUNTING = Set.of("rate-limit", "concurrency", "budget");
     private static final RequestKey ISSUER = new RequestKey(RequestKey.Kind.CLAIM, "iss");
+    private static final String REASON = "equal subjects of ";
     private static final String REMEDY = "consumer: { per-issuer: true } for all issuers but one, and for a pattern;"
             + " or per-issuer: false if equal subjects are the same people";
 
@@ -42,7 +43,24 @@ public final class SharedSubjects {
     /** By the name of the route on which an issuer meets another, unless one of the two says how its subjects count. */
     public static Map<String, ClosedRoute> undecided(GatewayConfig config) {
         Map<String, List<Source>> sources = sources(config);
+        // One namespace must not hold back the changes of all others.
         sources.keySet().removeIf(Policy.Authenticate::isOfNamespace);
+        return undecided(config, sources);
+    }
+
+    /** One line for each, also where the issuers are those of Kubernetes namespaces. */
+    public static List<String> warnings(GatewayConfig config) {
+        return undecided(config, sources(config)).values().stream()
+                .map(shared -> shared.reason() + " (expected " + shared.remedy() + ")")
+                .distinct()
+                .toList();
+    }
+
+    public static boolean isReason(String message) {
+        return message.startsWith(REASON);
+    }
+
+    private static Map<String, ClosedRoute> undecided(GatewayConfig config, Map<String, List<Source>> sources) {
         sources.replaceAll((policy, own) ->
                 own.stream().filter(source -> source.perIssuer.isEmpty()).toList());
         Set<String> issuers = sources.values().stream()
@@ -66,9 +84,7 @@ public final class SharedSubjects {
                         found.putIfAbsent(
                                 use.route.name(),
                                 new ClosedRoute(
-                                        "equal subjects of " + whose + " share the counts of \"" + use.policy.name()
-                                                + "\"",
-                                        REMEDY));
+                                        REASON + whose + " share the counts of \"" + use.policy.name() + "\"", REMEDY));
                     }
                 });
         return found;

@@ -56,9 +56,10 @@ public final class AdaptationChain {
                         .toList()));
     }
 
-    /** What a version drops from responses it drops from errors too, unless their rules name that place. */
+    /** What a version drops from responses it drops from errors too, unless their rules move or convert that place. */
     private static Stream<AdaptationRule> dropsOfErrors(Adaptation adaptation) {
         Set<ValuePlace> named = adaptation.errors().stream()
+                .filter(rule -> !(rule.action() instanceof AdaptationRule.Drop))
                 .flatMap(rule -> RulePlaces.of(rule).stream())
                 .collect(Collectors.toSet());
         return adaptation.response().stream()

@@ -100,9 +100,13 @@ public record RewritePolicy(
         return !request.secrets.isEmpty()
                 || Stream.of(request.headers, request.query)
                         .flatMap(edits -> Stream.concat(edits.set.entrySet().stream(), edits.add.entrySet().stream()))
-                        .anyMatch(edit -> edit.getValue().variables().findAny().isEmpty()
-                                && (Uses.isCredential(edit.getKey())
-                                        || edit.getKey().matches("(?i)key|token")));
+                        .anyMatch(
+                                edit -> edit.getValue().variables().findAny().isEmpty() && isCredential(edit.getKey()));
+    }
+
+    /** Whether the name of this header or query parameter suggests a credential. */
+    public static boolean isCredential(String name) {
+        return Uses.isCredential(name) || name.equalsIgnoreCase("key");
     }
 
     /** All request and response templates. */

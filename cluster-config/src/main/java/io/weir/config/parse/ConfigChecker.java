@@ -37,6 +37,16 @@ public final class ConfigChecker {
             BiFunction<String, Path, String> fill,
             PrintStream out,
             BiFunction<GatewayConfig, Path, Findings> files) {
+        return run(paths, fill, out, ConfigReader::read, files);
+    }
+
+    /** @param reader gets the text and its name */
+    public static int run(
+            List<Path> paths,
+            BiFunction<String, Path, String> fill,
+            PrintStream out,
+            BiFunction<String, String, ParseResult> reader,
+            BiFunction<GatewayConfig, Path, Findings> files) {
         PartFiles parts;
         try {
             parts = PartFiles.read(
@@ -52,7 +62,7 @@ public final class ConfigChecker {
         Path file = parts.main();
         ParseResult result;
         try {
-            result = parts.parse(ConfigReader::read);
+            result = parts.parse(reader);
         } catch (HeapFullException e) {
             out.println(file + ": " + e.reason());
             return 2;

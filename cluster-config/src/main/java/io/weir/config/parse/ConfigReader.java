@@ -44,6 +44,13 @@ public final class ConfigReader {
         return read(text, fileName, ReadContext.tolerant(fileName));
     }
 
+    /** As {@link #read}, but accepts the {@link SharedSubjects}, for which the release before has no field. */
+    public static ParseResult readBeforeUpdate(String text, String fileName) {
+        ReadContext reading = ReadContext.of(fileName);
+        reading.checks().tolerate(SharedSubjects::isReason);
+        return read(text, fileName, reading);
+    }
+
     static ParseResult read(String text, String fileName, ReadContext reading) {
         return read(text, fileName, reading, new ConfigLists(reading, HeapGuard.start()));
     }

@@ -30,10 +30,7 @@ final class RouteWarnings {
                                 "\"" + closed.getKey() + "\" is closed, and responds with 503: " + closed.getValue())
                         .toList());
         all.add(ofForwardingKeys(config.policies()));
-        all.add(SharedSubjects.undecided(config).values().stream()
-                .map(shared -> shared.reason() + " (expected " + shared.remedy() + ")")
-                .distinct()
-                .toList());
+        all.add(SharedSubjects.warnings(config));
         PolicyKind.providers().forEach(provider -> all.add(provider.warnings(config, routes)));
         return all;
     }

@@ -5,6 +5,7 @@ import io.weir.config.formation.Setting;
 import io.weir.config.formation.SettingHelp;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigChecker;
+import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ConfigurationSchema;
 import io.weir.config.parse.Field;
 import io.weir.config.parse.FieldHelp;
@@ -184,10 +185,15 @@ public final class Main {
                 return 2;
             }
             List<GatewayConfig> valid = new ArrayList<>();
-            int status = ConfigChecker.run(parts, this::fill, System.out, (document, main) -> {
-                valid.add(document);
-                return contracts(document, main);
-            });
+            int status = ConfigChecker.run(
+                    parts,
+                    this::fill,
+                    System.out,
+                    update ? ConfigReader::readBeforeUpdate : ConfigReader::read,
+                    (document, main) -> {
+                        valid.add(document);
+                        return contracts(document, main);
+                    });
             if (update && !valid.isEmpty()) {
                 List<String> changed = ChangedRoutes.of(valid.get(0));
                 (changed.isEmpty() ? List.of("the update changes no route") : changed).forEach(System.out::println);

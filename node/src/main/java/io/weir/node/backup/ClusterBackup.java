@@ -169,14 +169,13 @@ public final class ClusterBackup implements BackupService {
             String text;
             try {
                 plan = new RestorePlan(live, backup.sets(), backup.secret(), target);
-                keepAddresses(plan, live, backup);
+
                 text = LoggedRevision.NONE
                         .after(backup.sets().getOrDefault(LoggedRevision.SET, Map.of()))
                         .text();
             } catch (IllegalArgumentException
                     | IndexOutOfBoundsException
                     | BufferUnderflowException
-                    | DateTimeException
                     | UncheckedIOException e) {
                 throw BackupLine.malformed();
             }
@@ -184,23 +183,30 @@ public final class ClusterBackup implements BackupService {
             next = text.isEmpty() ? Optional.empty() : Optional.of(configuration(text));
             undone.addAll(plan.undoneAccess);
             next.ifPresent(wanted -> compare(wanted.document(), backup));
+            try {
+                next.ifPresent(wanted -> keepAddresses(live, backup, wanted.document()));
+            } catch (NumberFormatException | DateTimeException e) {
+                throw BackupLine.malformed();
+            }
             undone.addAll(plan.undoneOther);
             undone.addAll(plan.withheld);
         }
 
         /** The counts of the backup stay with their owners. One without that entry has only those of whole addresses. */
-        private static void keepAddresses(RestorePlan plan, Map<String, Map<String, String>> live, Backup backup) {
-            long saved = networksSince(backup.sets())
-                    .orElseGet(() -> Instant.parse(backup.created()).toEpochMilli());
-            if (saved > networksSince(live).orElse(-1L)) {
-                plan.afterRevision.add(Change.put(NetworkCounts.SET, NetworkCounts.SINCE, Long.toString(saved)));
+        private void keepAddresses(Map<String, Map<String, String>> live, Backup backup, GatewayConfig wanted) {
+            NetworkCounts.Former now = formerAddresses(live).orElse(NetworkCounts.Former.NONE);
+            NetworkCounts.Former both = now.and(formerAddresses(backup.sets())
+                    .orElseGet(() -> NetworkCounts.Former.of(
+                            wanted, Instant.parse(backup.created()).toEpochMilli())));
+            if (!both.equals(now)) {
+                plan.afterRevision.add(Change.put(NetworkCounts.SET, NetworkCounts.ENTRY, both.text()));
             }
         }
 
-        private static Optional<Long> networksSince(Map<String, Map<String, String>> sets) {
+        private static Optional<NetworkCounts.Former> formerAddresses(Map<String, Map<String, String>> sets) {
             return Optional.ofNullable(
-                            sets.getOrDefault(NetworkCounts.SET, Map.of()).get(NetworkCounts.SINCE))
-                    .map(Long::valueOf);
+                            sets.getOrDefault(NetworkCounts.SET, Map.of()).get(NetworkCounts.ENTRY))
+                    .map(NetworkCounts.Former::parse);
         }
 
         /** No page of the backup would set back the quotas of a period that it does not have. */

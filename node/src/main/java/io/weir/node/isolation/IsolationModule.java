@@ -45,6 +45,7 @@ public final class IsolationModule implements NodeModule {
     public void start(NodeContext node) throws IOException {
         IsolationLimit limit = node.snapshots().isolation();
         limit.set(node.settings().maxIsolation());
+        StoppedVoter.start(node, limit);
         // Only the nodes of a region start without a majority.
         if (!node.settings().region().isEmpty()) {
             rememberContact(node, limit);

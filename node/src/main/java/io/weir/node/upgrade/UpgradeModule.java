@@ -9,12 +9,10 @@ import io.weir.node.feature.NodeModule;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.node.quotas.FormerQuotas;
-import io.weir.node.quotas.QuotaRows;
 import io.weir.node.state.NetworkCounts;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /** Reads what releases up to 0.3.0 have stored outside of the log, and notes when a cluster has begun to count networks. */
@@ -25,40 +23,7 @@ public final class UpgradeModule implements NodeModule {
         node.provide(
                 FormerQuotas.class, () -> OldQuotas.carryOver(log, node.clock().millis()));
         node.provide(OldAlerts.class, new OldAlerts(node.settings().dataDir().resolve("errors/alerts"), node.calls()));
-        NetworkCounts networks = node.provide(NetworkCounts.class, new NetworkCounts(node.clock()));
-        AtomicBoolean known = new AtomicBoolean();
-        log.subscribe(NetworkCounts.SET, texts -> {
-            String since = texts.getOrDefault(NetworkCounts.SINCE, "");
-            if (!since.isEmpty()) {
-                networks.since(Long.parseLong(since));
-                known.set(true);
-            }
-        });
-        log.whenCaughtUpAsMember().thenRun(() -> {
-            if (!known.get()) {
-                beginNetworks(log);
-            }
-        });
-    }
-
-    /** The first node decides. If it fails, the next one that starts does. */
-    private static void beginNetworks(ClusterLog log) {
-        log.tableNames()
-                .thenAccept(tables -> log.write(
-                        new Command(
-                                List.of(Change.put(NetworkCounts.SET, NetworkCounts.SINCE, "")),
-                                List.of(Change.put(
-                                        NetworkCounts.SET,
-                                        NetworkCounts.SINCE,
-                                        Long.toString(
-                                                tables.stream().anyMatch(UpgradeModule::hasCounts)
-                                                        ? log.clock().millis()
-                                                        : 0)))),
-                        ClusterLog.PATIENCE));
-    }
-
-    private static boolean hasCounts(String table) {
-        return QuotaRows.isTable(table) || table.startsWith(Change.UNFOLLOWED + "policy-sums@");
+        node.provide(NetworkCounts.class, FormerAddresses.start(node));
     }
 
     /** The states of alerts and error groups on all core nodes, as entries of the log. */

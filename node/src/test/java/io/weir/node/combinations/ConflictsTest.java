@@ -126,5 +126,6 @@ class ConflictsTest {
         assertThat(Warnings.of(stored).toString().contains("share the counts of \"each\""))
                 .isEqualTo(shared);
         assertThat(stored.closed()).isEmpty();
+        assertThat(ConfigReader.readBeforeUpdate(text, "weir.yaml").mistakes()).isEmpty();
     }
 }

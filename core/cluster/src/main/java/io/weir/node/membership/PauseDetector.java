@@ -145,7 +145,7 @@ public final class PauseDetector {
         apply(operators, entriesSynced || presumed, nowNanos);
         wasCutOff = (alone || isolated && connects) && rejectsWhenIsolated || wasCutOff && !cluster.areEntriesSynced();
         boolean wasEnforced = limit.isEnforced();
-        limit.pass(sinceTick, !isolated && cluster.areEntriesSynced(), !entriesSynced);
+        limit.pass(sinceTick, !isolated && cluster.areEntriesSynced() && !cluster.isBehind(), !entriesSynced);
         if (limit.isEnforced() && !wasEnforced) {
             LOG.warn(
                     "this node has had no revocations for {} s, so it rejects credentials",

@@ -183,6 +183,22 @@ final class MirrorTest {
     }
 
     @Test
+    void aMirrorGetsNoKeyThatARewritePutsIntoTheQuery() {
+        try (TestBackend main = TestBackend.saying("main");
+                TestBackend shadow = TestBackend.saying("shadow");
+                TestGateway gateway = TestGateway.start(config(at(main.address()), at(shadow.address()), "share: 100%")
+                                .replace("to: main,", "to: main, policies: [keyed],")
+                        + "policies: [{ name: keyed, rewrite: { request: { query: { set: { key: s3cret } } } } }]");
+                WireClient client = gateway.client()) {
+            client.get("/x?token=own", "");
+            Await.until(() -> "a copy", () -> !shadow.requests().isEmpty());
+
+            assertThat(main.request().target()).isEqualTo("/x?token=own&key=s3cret");
+            assertThat(shadow.request().target()).isEqualTo("/x?token=own");
+        }
+    }
+
+    @Test
     void aMirrorGetsNoCredentialsThatTheRouteSets() {
         try (TestBackend main = TestBackend.saying("main");
                 TestBackend shadow = TestBackend.saying("shadow");

@@ -49,7 +49,7 @@ abstract class AddressList implements DataSource, AddressLists.Source {
 
     /** Takes up the state in which the last process has left the list. */
     final void resume(AddressSet ofCopy, Instant date) {
-        boolean wasBlank = blankMark.exists();
+        boolean wasBlank = blank || blankMark.exists();
         use(ofCopy, date);
         if (wasBlank) {
             becomeBlank(new AddressListParser.BlankException(status.name()));

@@ -50,6 +50,12 @@ public final class IsolationLimit {
         }
     }
 
+    /** The node is cut off, but knows that it has missed nothing so far. */
+    public synchronized void confirm() {
+        cutOff = Duration.ZERO;
+        enforced = false;
+    }
+
     /** For a node that has started with a state of this age. It has no effect once the node has had contact. */
     public synchronized void startedWith(Duration age) {
         if (!hadContact && age.compareTo(cutOff) > 0) {

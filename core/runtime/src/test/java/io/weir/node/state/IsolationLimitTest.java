@@ -76,4 +76,16 @@ final class IsolationLimitTest {
         cutOff(10);
         assertThat(reports).hasValue(3);
     }
+
+    @Test
+    void theTimeCountsFromWhenTheNodeLastKnewThatItHadMissedNothing() {
+        IsolationLimit confirmed = new IsolationLimit();
+        confirmed.set(Duration.ofHours(1));
+        confirmed.pass(Duration.ofMinutes(50), false, false);
+
+        confirmed.confirm();
+        confirmed.pass(Duration.ofMinutes(50), false, false);
+
+        assertThat(confirmed.left()).contains(Duration.ofMinutes(9));
+    }
 }

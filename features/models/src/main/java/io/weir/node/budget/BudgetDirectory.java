@@ -55,7 +55,7 @@ record BudgetDirectory(ConfigService config, StoredConsumers stored, NetworkCoun
                         policy.keys(),
                         text,
                         consumers,
-                        networks.of(policy::periodEnd).getAsBoolean()),
+                        networks.of(policy, policy.period()).getAsBoolean()),
                 text,
                 planOf(policy.keys(), text).orElse(""));
     }

@@ -68,7 +68,7 @@ final class BudgetFilter implements Filter {
         this.terms = terms;
         period = new CurrentPeriod(policy::periodEnd);
         keys = KeyReader.byNetwork(
-                route.keyReaders(policy), gateway.service(NetworkCounts.class).of(policy::periodEnd));
+                route.keyReaders(policy), gateway.service(NetworkCounts.class).of(policy, policy.period()));
         state = gateway.clusterState(policy);
         bodies = new ModelBodies(terms.maxBody(), gateway);
         counters = gateway.service(BudgetCounters.class);

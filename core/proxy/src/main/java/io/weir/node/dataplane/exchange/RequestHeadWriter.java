@@ -1,5 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
+import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Uses;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.state.EndpointPlan;
@@ -8,10 +9,12 @@ import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
+import io.weir.protocol.http.value.QueryParameter;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 
 /**
  * Writes the upstream request head: path and host as routed, without hop-by-hop headers, with forwarding headers.
@@ -63,7 +66,11 @@ final class RequestHeadWriter {
         RequestChanges changes = exchange.changes;
         ClientPeer peer = exchange.client().peer();
         byte[] buffer = request.buffer();
-        target(out.clear(), exchange, preparedRoute);
+        if (recipient == Recipient.MIRROR && changes.ownTarget != null) {
+            out.clear().add(changes.ownMethod).add(' ').add(withoutOwnCredentials(changes.ownTarget, request));
+        } else {
+            target(out.clear(), exchange, preparedRoute);
+        }
         out.add(VERSION).add(HOST);
         if (recipient != Recipient.OF_POLICY && preparedRoute.host != null) {
             out.add(preparedRoute.host).line();
@@ -138,6 +145,22 @@ final class RequestHeadWriter {
             }
         }
         return false;
+    }
+
+    /** Without the credentials that policies have put into the query. */
+    private static String withoutOwnCredentials(String target, ParsedRequest request) {
+        int mark = target.indexOf('?');
+        if (mark < 0) {
+            return target;
+        }
+        String sent = '&' + request.text(request.queryStart(), request.queryEnd()) + '&';
+        StringJoiner kept = new StringJoiner("&", "?", "").setEmptyValue("");
+        for (QueryParameter parameter : QueryParameter.in(target.substring(mark + 1))) {
+            if (!RewritePolicy.isCredential(parameter.name()) || sent.contains('&' + parameter.raw() + '&')) {
+                kept.add(parameter.raw());
+            }
+        }
+        return target.substring(0, mark) + kept;
     }
 
     static void target(HeadBuffer out, Exchange exchange, PreparedRoute preparedRoute) {

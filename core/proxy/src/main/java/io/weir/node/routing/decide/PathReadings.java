@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The other paths that a backend could take that of a request for, which a rule on the path has to admit too. Letters and a trailing slash
@@ -20,9 +21,11 @@ import java.util.regex.Pattern;
  * @param reading how the backends may normalize a path
  * @param texts of the rule, in lower case and without the {@code $} of a regex
  * @param capitals the words that the rule writes only with capitals, by their lower case
+ * @param pieces a segment has another case only if it has one of these, with its slashes. Others, such as names and ids, stay as they are
  */
-public record PathReadings(int reading, List<String> texts, Map<String, String> capitals)
+public record PathReadings(int reading, List<String> texts, Map<String, String> capitals, List<String> pieces)
         implements Function<RequestHead, List<String>> {
+    private static final Pattern PIECE = Pattern.compile("[a-z0-9]+");
     private static final Pattern WORD = Pattern.compile("%[0-9A-F]{2}|[A-Za-z0-9]{2,}");
 
     /** @param texts those that the rule compares paths with */
@@ -36,7 +39,42 @@ public record PathReadings(int reading, List<String> texts, Map<String, String> 
         return new PathReadings(
                 PathInterpretation.of(ignored),
                 texts.stream().map(text -> lower(text).replaceFirst("\\$$", "")).toList(),
-                Map.copyOf(capitals));
+                Map.copyOf(capitals),
+                texts.stream().flatMap(PathReadings::pieces).distinct().toList());
+    }
+
+    /** A class of only small letters concerns all segments. */
+    private static Stream<String> pieces(String text) {
+        if (text.contains("a-z") && !text.contains("A-Z")) {
+            return Stream.of("");
+        }
+        String lower = lower(text);
+        return PIECE.matcher(lower)
+                .results()
+                .map(word -> (lower.startsWith("/", word.start() - 1) ? "/" : "")
+                        + word.group()
+                        + (lower.startsWith("/", word.end()) ? "/" : ""))
+                .filter(piece -> piece.length() > 1);
+    }
+
+    /** @param kept the same path in the case that it has */
+    private String inRulesCase(String folded, String kept) {
+        String[] segments = folded.split("/", -1);
+        String[] own = kept.split("/", -1);
+        for (int i = 0; i < segments.length; i++) {
+            String framed = '/' + lower(segments[i]) + '/';
+            segments[i] = own.length == segments.length && pieces.stream().noneMatch(framed::contains)
+                    ? own[i]
+                    : WORD.matcher(segments[i])
+                            .replaceAll(word ->
+                                    Matcher.quoteReplacement(capitals.getOrDefault(word.group(), word.group())));
+        }
+        return String.join("/", segments);
+    }
+
+    private static String read(RequestHead head, int aspects) {
+        byte[] form = PathInterpretation.normalize(head.buffer(), head.pathStart(), head.pathEnd(), aspects);
+        return PathInterpretation.encoded(form, head.pathStart(), form.length);
     }
 
     private static String lower(String text) {
@@ -53,12 +91,9 @@ public record PathReadings(int reading, List<String> texts, Map<String, String> 
         List<String> paths = new ArrayList<>(0);
         addOtherSlash(written, paths);
         for (int some = bits; some > 0 || (cues & PathInterpretation.ESCAPE) != 0; some = (some - 1) & bits) {
-            byte[] form = PathInterpretation.normalize(head.buffer(), start, head.pathEnd(), some);
-            String path = PathInterpretation.encoded(form, start, form.length);
-            if ((some & PathInterpretation.CASE) != 0 && !capitals.isEmpty()) {
-                path = WORD.matcher(path)
-                        .replaceAll(
-                                word -> Matcher.quoteReplacement(capitals.getOrDefault(word.group(), word.group())));
+            String path = read(head, some);
+            if ((some & PathInterpretation.CASE) != 0) {
+                path = inRulesCase(path, read(head, some & ~PathInterpretation.CASE));
             }
             if (!path.equals(written) && !paths.contains(path)) {
                 paths.add(path);
