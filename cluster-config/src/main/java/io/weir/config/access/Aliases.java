@@ -84,10 +84,12 @@ public final class Aliases {
         for (RouteDescription block : blocks) {
             enclosing.of(block).stream()
                     .flatMap(route -> of(route).stream())
-                    .filter(outer -> !outer.isMapped())
+                    .flatMap(outer -> outer
+                            .receivedFor(block.match().path())
+                            .map(path -> new BackendPaths(block, path, outer.upstreams()))
+                            .stream())
                     .findFirst()
-                    .ifPresent(
-                            outer -> index(new BackendPaths(block, block.match().path(), outer.upstreams())));
+                    .ifPresent(this::index);
         }
     }
 
@@ -262,7 +264,7 @@ public final class Aliases {
                 && RoutePaths.overlap(
                         own.route().match().methods(), other.route().match().methods())
                 && (!other.isMapped() || looksAlike(own.route(), other.route()) && !own.mapsLike(other))
-                && !isTakenOver(own, other);
+                && (own.isVague() || !isTakenOver(own, other));
     }
 
     private boolean looksAlike(RouteDescription one, RouteDescription other) {

@@ -6,10 +6,12 @@ import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.model.ShapeMap;
 import io.weir.config.model.Template;
+import io.weir.config.model.Template.Variable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The paths that the backend of a route can get, after its adaptation, its {@code path-rewrite} and its {@code rewrite} policies.
@@ -20,6 +22,9 @@ import java.util.Set;
  * @param received the same, as the backend gets it
  */
 record BackendPaths(RouteDescription route, String pattern, Set<String> upstreams, String sent, String received) {
+    /** A literal prefix, and a group for all that follows it. */
+    private static final Pattern ONLY_REST = Pattern.compile("\\^?[\\w/-]*\\((\\?<\\w+>)?/?\\.[*+]\\)\\$?");
+
     BackendPaths(RouteDescription route, String pattern, Set<String> upstreams) {
         this(route, pattern, upstreams, RoutePaths.prefix(route.match()), RoutePaths.prefix(pattern));
     }
@@ -128,6 +133,18 @@ record BackendPaths(RouteDescription route, String pattern, Set<String> upstream
     }
 
     boolean isMapped() {
-        return !pattern.equals(RoutePaths.pattern(route.match()));
+        return !pattern.equals(RoutePaths.pattern(route.match())) || isVague();
+    }
+
+    /** Whether a regex consumes more of the path than its prefix, so that it is not known which paths clients send. */
+    boolean isVague() {
+        return route.match()
+                .pathRegex()
+                .filter(regex -> route.policies(RewritePolicy.class)
+                        .flatMap(rewrite -> rewrite.request().path().stream())
+                        .flatMap(Template::variables)
+                        .anyMatch(variable -> variable.kind() == Variable.Kind.MATCH))
+                .filter(regex -> !ONLY_REST.matcher(regex.pattern()).matches())
+                .isPresent();
     }
 }

@@ -1,17 +1,25 @@
 package io.weir.config.access;
 
+import io.weir.config.model.Api;
 import io.weir.config.model.ClosedRoute;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the rule that a guard covers every way to its resource, unless that way is declared open. A way is a route that a client can
@@ -22,11 +30,18 @@ public final class Bypasses {
     private static final String OR_OPEN =
             "; or, to declare it open, a policy with `authorize: { anyone: true }` in its policies";
 
+    /** Finds the parts of a regex that concern a query. */
+    private static final Pattern QUERY = Pattern.compile("=|&|\\\\\\?|\\[\\?");
+
     private final Access access;
     private final RouteGuards guards;
     private final boolean closes;
 
-    private Bypasses(GatewayConfig config, boolean closes) {
+    /** The routes of a team, if the search is for its ways into those of others. A team cannot declare these open. */
+    private final @Nullable Predicate<RouteDescription> team;
+
+    private Bypasses(GatewayConfig config, boolean closes, @Nullable Predicate<RouteDescription> team) {
+        this.team = team;
         access = new Access(config.with(config.routes(), Map.of()), false);
         guards = new RouteGuards(access, closes);
         this.closes = closes;
@@ -37,6 +52,7 @@ public final class Bypasses {
         search(
                 config,
                 true,
+                null,
                 (route, way) ->
                         closed.putIfAbsent(route.name(), new ClosedRoute(way.reason(), way.remedy() + OR_OPEN)));
         return closed;
@@ -45,7 +61,7 @@ public final class Bypasses {
     /** Of the routes that are not closed. */
     public static List<String> warnings(GatewayConfig config) {
         Stream.Builder<String> lines = Stream.builder();
-        search(config, false, (route, way) -> {
+        search(config, false, null, (route, way) -> {
             if (!config.closed().containsKey(route.name())) {
                 lines.add(way.toString());
             }
@@ -53,11 +69,24 @@ public final class Bypasses {
         return lines.build().toList();
     }
 
-    private static void search(GatewayConfig config, boolean closes, BiConsumer<RouteDescription, ClosedRoute> found) {
-        boolean hasChoices = config.routes().stream().anyMatch(route -> isChosenByClient(route.match()));
+    /** How the routes of a team lead around the guards of other routes, whichever policies they have in their place. */
+    public static Set<String> ofTeam(GatewayConfig config, Predicate<RouteDescription> team) {
+        Set<String> reasons = new LinkedHashSet<>();
+        search(config, true, team, (route, way) -> reasons.add(way.reason()));
+        return reasons;
+    }
+
+    private static void search(
+            GatewayConfig config,
+            boolean closes,
+            @Nullable Predicate<RouteDescription> team,
+            BiConsumer<RouteDescription, ClosedRoute> found) {
+        boolean hasChoices = config.routes().stream()
+                .anyMatch(route -> isChosenByClient(route.match())
+                        || (team != null && route.match().priority() != 0));
         boolean hasAliases = mayChangePaths(config);
         if (hasChoices || hasAliases) {
-            Bypasses bypasses = new Bypasses(config, closes);
+            Bypasses bypasses = new Bypasses(config, closes, team);
             if (!bypasses.guards.mayDiffer()) {
                 return;
             }
@@ -66,16 +95,26 @@ public final class Bypasses {
             }
             if (hasAliases) {
                 bypasses.findAliases(found);
+                bypasses.findVersions(found);
             }
         }
     }
 
     private static boolean isChosenByClient(Route.Match match) {
+        return readsFields(match)
+                && match.extras().addresses().isEmpty()
+                && !match.methods().equals(List.of("OPTIONS"));
+    }
+
+    private static boolean readsFields(Route.Match match) {
         return !(match.headers().isEmpty()
                         && match.query().isEmpty()
                         && match.cookies().isEmpty())
-                && match.extras().addresses().isEmpty()
-                && !match.methods().equals(List.of("OPTIONS"));
+                || match.extras()
+                        .uri()
+                        .filter(regex -> QUERY.matcher(regex.pattern()).find())
+                        .isPresent()
+                || match.extras().not().stream().anyMatch(Bypasses::readsFields);
     }
 
     private static boolean mayChangePaths(GatewayConfig config) {
@@ -89,21 +128,56 @@ public final class Bypasses {
 
     private Stream<RouteDescription> undeclared() {
         return access.routes().stream()
-                .filter(route ->
-                        !route.match().isInternal() && !guards.of(route).isDeclaredOpen());
+                .filter(route -> !route.match().isInternal())
+                .filter(route -> team == null ? !guards.of(route).isDeclaredOpen() : team.test(route));
     }
 
     private void findChoices(BiConsumer<RouteDescription, ClosedRoute> found) {
         EnclosingRoutes enclosing = new EnclosingRoutes(access.routes());
-        undeclared()
-                .filter(route -> isChosenByClient(route.match()) && serves(route))
-                .forEach(route -> enclosing.of(route).stream()
-                        .filter(usual -> serves(usual) && !(closes && isExceptionOf(route, usual)))
-                        .flatMap(usual -> way(
-                                route, usual, "any client can choose it instead of " + usual.label(), Optional.empty())
-                                .stream())
-                        .findFirst()
-                        .ifPresent(way -> found.accept(route, way)));
+        OvertakenRoutes overtaken = new OvertakenRoutes(access.routes(), guards);
+        undeclared().filter(Bypasses::serves).forEach(route -> {
+            Stream<ClosedRoute> ways = Stream.empty();
+            if (isChosenByClient(route.match())) {
+                Set<RouteDescription> usual = enclosing.of(route);
+                ways = Stream.concat(
+                        usual.stream()
+                                .filter(other -> serves(other) && !(closes && isExceptionOf(route, other)))
+                                .flatMap(other -> choice(route, other, Optional.empty())),
+                        overtaken
+                                .by(route, usual)
+                                .flatMap(
+                                        other -> choice(route, other, Optional.of(RoutePaths.pattern(other.match())))));
+            } else if (team != null) {
+                ways = overtaken
+                        .byPriority(route)
+                        .flatMap(other -> choice(route, other, Optional.of(RoutePaths.pattern(other.match()))));
+            }
+            ways.findFirst().ifPresent(way -> found.accept(route, way));
+        });
+    }
+
+    private Stream<ClosedRoute> choice(RouteDescription route, RouteDescription other, Optional<String> part) {
+        return way(route, other, "any client can choose it instead of " + other.label(), part).stream();
+    }
+
+    /** Where the path does not have the version, two of them can send the same requests to one backend. */
+    private void findVersions(BiConsumer<RouteDescription, ClosedRoute> found) {
+        Map<String, List<BackendPaths>> byApi = new HashMap<>();
+        for (RouteDescription route : access.routes()) {
+            route.version()
+                    .filter(version -> version.api().versioning().by() != Api.By.PATH && !version.isAdapted())
+                    .ifPresent(version -> BackendPaths.of(route)
+                            .ifPresent(byApi.computeIfAbsent(version.api().name(), any -> new ArrayList<>())::add));
+        }
+        byApi.values()
+                .forEach(versions -> versions.stream()
+                        .filter(own -> team == null && !guards.of(own.route()).isDeclaredOpen())
+                        .forEach(own -> versions.stream()
+                                .filter(other -> other.pattern().equals(own.pattern())
+                                        && !Collections.disjoint(own.upstreams(), other.upstreams()))
+                                .flatMap(other -> choice(own.route(), other.route(), Optional.empty()))
+                                .findFirst()
+                                .ifPresent(way -> found.accept(own.route(), way))));
     }
 
     private static boolean serves(RouteDescription route) {
@@ -132,17 +206,23 @@ public final class Bypasses {
                 own.route(),
                 other.route(),
                 "its backend gets "
-                        + (own.sent().equals(own.received())
+                        + (own.sent().equals(own.received()) || own.isVague()
                                 ? "the same requests as through "
                                         + other.route().label()
                                 : own.sent() + " as " + own.received()),
-                Optional.of(own.sentFor(other)).filter(part -> !RoutePaths.covers(other.pattern(), own.pattern())));
+                Optional.of(own.sentFor(other))
+                        .filter(part -> !own.isVague())
+                        .filter(part -> !RoutePaths.covers(other.pattern(), own.pattern())));
     }
 
     /** @param part the paths of the route that lead to the other one, unless all do */
     private Optional<ClosedRoute> way(
             RouteDescription route, RouteDescription other, String how, Optional<String> part) {
-        List<String> avoided = guards.avoided(route, other, part.isEmpty());
+        if (team != null && team.test(other)) {
+            return Optional.empty();
+        }
+        List<String> avoided =
+                team == null ? guards.avoided(route, other, part.isEmpty()) : guards.avoidedByAnyone(route, other);
         return avoided.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new ClosedRoute(
@@ -153,7 +233,10 @@ public final class Bypasses {
     }
 
     /** A rule reads the path that the client sends. So it protects nothing on an alias, unless it has the paths of that too. */
-    private static Optional<ClosedRoute> ofPathRules(BackendPaths own, BackendPaths other) {
+    private Optional<ClosedRoute> ofPathRules(BackendPaths own, BackendPaths other) {
+        if (team != null && team.test(other.route())) {
+            return Optional.empty();
+        }
         for (Policy.Authorize policy : other.route()
                 .policies(Policy.Authorize.class)
                 .filter(own.route().policies()::contains)

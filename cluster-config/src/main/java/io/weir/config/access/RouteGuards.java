@@ -133,7 +133,16 @@ final class RouteGuards {
      * @param whole all requests of the route lead to the other one. Then guards of its own show that it is meant for other callers
      */
     List<String> avoided(RouteDescription route, RouteDescription other, boolean whole) {
-        if (!of(route).mayLack(of(other)) || closes && isForOtherClients(route.match(), other.match())) {
+        return closes && isForOtherClients(route.match(), other.match()) ? List.of() : lacking(route, other, whole);
+    }
+
+    /** The same, also if the route seems to be meant for other callers. */
+    List<String> avoidedByAnyone(RouteDescription route, RouteDescription other) {
+        return lacking(route, other, false);
+    }
+
+    private List<String> lacking(RouteDescription route, RouteDescription other, boolean whole) {
+        if (!of(route).mayLack(of(other))) {
             return List.of();
         }
         List<Policy> missing = missing(route, other);

@@ -3,6 +3,7 @@ package io.weir.config.access;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Finds the routes whose requests a new one would get, and with them their cookies and credentials. */
@@ -15,10 +16,16 @@ public final class Takeovers {
 
     /** Methods make no difference to cookies. A fixed response for all paths, such as a 404, only stands in for missing routes. */
     public Optional<RouteDescription> by(RouteDescription route) {
+        String path = route.match().path();
+        String lower = path.toLowerCase(Locale.ROOT); // most backends read /Admin as /admin
+        return by(route, path).or(() -> lower.equals(path) ? Optional.empty() : by(route, lower));
+    }
+
+    private Optional<RouteDescription> by(RouteDescription route, String path) {
         Route.Match match = route.match();
         Route.Match anyMethod = new Route.Match(
                 match.hosts(),
-                match.path(),
+                path,
                 List.of(),
                 match.headers(),
                 match.query(),

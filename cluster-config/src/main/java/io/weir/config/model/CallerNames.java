@@ -31,11 +31,6 @@ public final class CallerNames {
                 .replace("" + SEPARATOR, "%00");
     }
 
-    /** The place of a caller that has the key, once it is confined to another place too. */
-    public static String within(String place, String key) {
-        return hasPlace(key) ? place + " at " + key.substring(0, key.indexOf(SEPARATOR)) : place;
-    }
-
     public static String key(String place, String name) {
         return place + SEPARATOR + name;
     }

@@ -17,8 +17,17 @@ import java.util.Map;
  */
 public final class Uses {
     /** How the names of headers with credentials usually end. */
-    public static final List<String> CREDENTIAL_ENDINGS =
-            List.of("authorization", "api-key", "apikey", "auth-key", "subscription-key", "token", "session-id");
+    public static final List<String> CREDENTIAL_ENDINGS = List.of(
+            "authorization",
+            "api-key",
+            "apikey",
+            "auth-key",
+            "subscription-key",
+            "token",
+            "session-id",
+            "password",
+            "secret",
+            "-auth");
 
     private final String owner;
     private final Step step;

@@ -207,14 +207,14 @@ final class JwtReader {
                         child.about("Only declared consumers are accepted.").flag("required", false))
                 .orElse(false);
         Optional<Boolean> perIssuer = consumer.flatMap(child -> child.about(
-                        "With `true`, limits, budgets and usage know a subject together with its issuer. With"
+                        "With `true`, the issuer is part of the name of a caller that is no consumer. With"
                                 + " `false`, it is the same caller as an equal subject of another issuer. See [Several"
                                 + " issuers](reference/policies/authenticate-jwt.md#several-issuers).",
                         "required where issuers meet")
                 .value("per-issuer", ValueTypes.BOOLEAN));
         boolean byName = consumer.map(child -> child.about(
                                 "With `false`, consumers are matched by their `jwt` only, and"
-                                        + " a subject that equals a consumer's name is rejected. Use"
+                                        + " a caller with the name of a consumer is rejected. Use"
                                         + " that where people choose their own subjects.",
                                 "`true`, unless `per-issuer` is")
                         .flag("by-name", !perIssuer.orElse(false)))

@@ -31,6 +31,7 @@ class BypassesTest {
               - {name: staff, authorize: {group: staff}}
               - {name: writers, authorize: {any-of: [{method: GET}, {group: staff}]}}
               - {name: open, authorize: {anyone: true}}
+              - {name: rest, rewrite: {request: {path: "/{match.1}"}}}
               - {name: office, address: {allow: [10.0.0.0/16]}}
               - {name: abusers, address: {deny: [192.0.2.0/24]}}
               - {name: limit, rate-limit: {key: address, rate: 10/s}}
@@ -58,7 +59,14 @@ class BypassesTest {
             {path: /shop/**}, policies: [key, staff]   | {path: /pub/**}, policies: [key, writers], path-rewrite: {strip-prefix: /pub}, to: app | a route for /pub/shop/**
             {path: /shop/**}, policies: [key]          | {path: /old/**}, path-rewrite: {prefix: /old, replacement: /shop/a}, to: app | `policies: [key]`
             {path: /api/**}, policies: [key], path-rewrite: {strip-prefix: /api} | {path: /**}, to: app                          | `policies: [key]`
-            {path: /shop/**}, policies: [key]          | {path: /shop/health}, to: app                                           |
+            {path: /shop/**}, policies: [key]          | {path: /shop/**, uri: {regex: 'beta=1'}}, to: next                      | `policies: [key]`
+            {path: /shop/**}, policies: [key]          | {path: /shop/**, not: {cookies: [stable]}}, to: next                    | `policies: [key]`
+            {path: /shop/**}, policies: [key]          | {headers: [X-Canary]}, priority: 1, to: next                            | a route for /shop/** with `policies: [key]`
+            {path: /shop/**}, policies: [key]          | {hosts: [a.test], headers: [X-Canary]}, to: next                        | a route for /shop/** with `policies: [key]`
+            {path: /shop/**}, policies: [key]          | {path: {regex: '^/(?:en)/(.*)$'}}, policies: [rest], to: app            | `policies: [rest, key]`
+            {path: /shop/**}, policies: [key]          | {path: /shop/**, uri: {regex: '[.]css$'}}, to: app                      |
+            {path: /shop/**}, policies: [key]          | {headers: [X-Canary]}, to: next                                         |
+            {path: /shop/**}, policies: [key]          | {path: /shop/health}, to: app                                            |
             {path: /**}, policies: [key]               | {path: /login}, to: next                                                |
             {path: /shop/**}, policies: [key]          | {path: /shop/hook, headers: [Signature]}, to: app                       |
             {path: /shop/**}, policies: [key]          | {path: /shop/**, headers: [X-Canary]}, policies: [open], to: next       |
@@ -80,9 +88,34 @@ class BypassesTest {
 
         assertThat(ConfigReader.read(text, "weir.yaml").mistakes())
                 .hasSize(line == null ? 0 : 1)
-                .allMatch(mistake -> mistake.line() == 15
+                .allMatch(mistake -> mistake.line() == 16
                         && mistake.expected().contains(String.valueOf(line))
                         && mistake.expected().contains("authorize: { anyone: true }"));
+    }
+
+    @Test
+    void aVersionThatAHeaderChoosesNeedsTheGuardsOfTheOthersOfItsBackend() {
+        String text = BASE + SHOP + """
+                apis:
+                  - name: o
+                    path: /orders
+                    versioning: {by: "header:V"}
+                    versions: [{name: v2, to: app, default: true, policies: [key]}, {name: v1, to: %s}]
+                """;
+
+        assertThat(stored(text.formatted("app")).document().closed()).containsOnlyKeys("o/v1");
+        assertThat(stored(text.formatted("next")).document().closed()).isEmpty();
+    }
+
+    @Test
+    void pathsThatAreHiddenBelowOnePrefixAreNotServedBelowAnother() {
+        String text = BASE + """
+                  - {name: hidden, match: {path: /api/metrics}, respond: {status: 404}}
+                  - {name: api, match: {path: /api/**}, path-rewrite: {strip-prefix: /api}, to: app}
+                  - {name: way, match: {path: /v2/**}, path-rewrite: {strip-prefix: /v2}, to: app}
+                """;
+
+        assertThat(stored(text).document().closed()).containsOnlyKeys("way");
     }
 
     @Test
@@ -132,7 +165,7 @@ class BypassesTest {
         Configuration worse =
                 stored(later.text() + CANARY.replace("way", "second").replace("/shop/", "/shop/cart/"));
         assertThatThrownBy(() -> StoredMistakes.requireNoNew(live, worse, "main"))
-                .hasMessageStartingWith("main:17:")
+                .hasMessageStartingWith("main:18:")
                 .hasMessageNotContaining("\"way\"");
     }
 

@@ -327,6 +327,9 @@ class FoldersEndToEndTest {
         assertThat(first.cli(2, "rollback --yes " + withoutList)).contains("--accept clients.crl");
         write("tls/clients.crl", earlier);
         assertThat(first.cli(2, "apply tls --yes")).contains("older revocation list", "--accept clients.crl");
+        Files.move(folder.resolve("tls/clients.crl"), folder.resolve("tls/renamed.crl"));
+        write("tls/weir.yaml", Files.readString(folder.resolve("tls/weir.yaml")).replace("clients.crl", "renamed.crl"));
+        assertThat(first.cli(2, "apply tls --yes")).contains("--accept renamed.crl");
     }
 
     @Test

@@ -256,8 +256,16 @@ class RightCallerEndToEndTest {
                 .containsExactly(200, 429);
         assertThat(gateway.get("/partners", gateway.bearer("ann", "iss", "other"))
                         .status())
-                .as("the name of a consumer")
+                .isEqualTo(200);
+        assertThat(gateway.backend.requests().stream().flatMap(request -> request.field("X-Consumer-Name").stream()))
+                .contains("ann (in other)");
+        assertThat(gateway.get("/own", gateway.bearer("ivy (in other)")).status())
                 .isEqualTo(401);
+        gateway.post("/v1/revocations", "{'kind':'consumer','value':'joe (in other)'}");
+        assertThat(gateway.get("/partners", gateway.bearer("joe", "iss", "other"))
+                        .status())
+                .isEqualTo(401);
+        assertThat(gateway.get("/own", gateway.bearer("joe")).status()).isEqualTo(200);
         assertThat(cluster.tryPut(0, gateway.document("", both.formatted(", consumer: { per-issuer: false }")))
                         .body())
                 .contains("the subjects of other start anew in yearly", "not-accepted");

@@ -35,6 +35,7 @@ class PartScopeTest {
               - { name: doorman, ban: { on: 401 } }
               - { name: wallet, budget: { key: consumer, amount: 1, per: month } }
               - { name: tariff, budget: { key: consumer, amount: 1, per: month, prices: { m: { input: 1, output: 1 } } } }
+              - { name: literal, headers: { request: { set: { X-Api-Key: text } } } }
               - { name: vendor, headers: { request: { set: { X-Vendor: { from: "env:VENDOR" } } } } }
             routes:
               - { name: free-orders, match: { path: /free }, policies: [keys, shared, each], to: orders }
@@ -278,6 +279,7 @@ class PartScopeTest {
                     match: { path: /bank/**, headers: [Cookie] }   | route "bank" of another part
                     match: { path: { regex: login } }, priority: 1 | of another part
                     match: { hosts: [site.test], path: /site/a }   | route "site" of another part
+                    match: { path: /Bank/login }                   | route "bank" of another part
                     match: { path: /site/a }                       |
                     match: { path: /banking/** }                   |
                     match: { path: /** }                           |
@@ -286,5 +288,18 @@ class PartScopeTest {
         String route = "routes: [{ name: r, " + fields + ", respond: { status: %d } }]";
         assertChange(null, "", route.formatted(200), denial);
         assertChange(null, route.formatted(200), route.formatted(204), null);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                    policies: [open], path-rewrite: { prefix: /shop, replacement: /gold } | way around the guard
+                    policies: [open], path-rewrite: { prefix: /shop, replacement: /new }  |
+                    policies: [literal]                                                   | sets a credential
+                    """)
+    void aTeamCannotWaiveWhatOthersProtect(String fields, @Nullable String denial) {
+        String part =
+                "policies: [{ name: open, authorize: { anyone: true } }]; routes: [{ name: r, match: { path: /shop/** }, to: orders, "
+                        + fields + " }]";
+        assertChange("paths: [/shop], upstreams: [orders]", "", part, denial);
     }
 }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Keeps a bundled file of revocation lists from going back in time, which would make revoked certificates valid again. Blocks. */
 public final class NewestLists {
@@ -37,11 +38,27 @@ public final class NewestLists {
             if (list.kind() == SecretRef.Kind.BUNDLE) {
                 String path = Bundle.path(list.name());
                 read(before, path)
-                        .flatMap(
-                                now -> read(next.files(), path).flatMap(other -> RevocationLists.withNewer(other, now)))
-                        .ifPresent(text -> newest.put(path, text));
+                        .ifPresent(now -> successors(path, before)
+                                .forEach(other -> read(next.files(), other)
+                                        .flatMap(text -> RevocationLists.withNewer(text, now))
+                                        .ifPresent(text -> newest.put(other, text))));
             }
         }
+    }
+
+    /** The same path, or if that is gone the new files with its ending, one of which may take its place. */
+    private Stream<String> successors(String path, Map<String, Manifest> before) {
+        if (has(next.files(), path)) {
+            return Stream.of(path);
+        }
+        String ending = path.substring(path.lastIndexOf('.') + 1);
+        return next.files().values().stream()
+                .flatMap(manifest -> manifest.files().keySet().stream())
+                .filter(other -> other.endsWith(ending) && !has(before, other));
+    }
+
+    private static boolean has(Map<String, Manifest> manifests, String path) {
+        return manifests.values().stream().anyMatch(manifest -> manifest.files().containsKey(path));
     }
 
     private Optional<byte[]> read(Map<String, Manifest> manifests, String path) {

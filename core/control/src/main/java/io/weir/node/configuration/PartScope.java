@@ -1,5 +1,6 @@
 package io.weir.node.configuration;
 
+import io.weir.config.access.Bypasses;
 import io.weir.config.access.SharedCounts;
 import io.weir.config.access.Takeovers;
 import io.weir.config.model.AccessRule;
@@ -10,6 +11,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
+import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.model.Scope;
@@ -88,6 +90,8 @@ final class PartScope {
         Scope scope = document.defaults().parts().get(caller.part());
         References added = References.of(after, document, any -> true)
                 .without(References.of(before, live.document(), any -> true));
+        checkGuards(caller, live.document(), document, routesOf(before), routesOf(after));
+        checkCredentials(caller, scope == null ? List.of() : scope.policies(), added.policies, document);
         if (scope == null) {
             // Even without a scope, the credentials of another team's upstream are not this one's to use.
             for (Upstream upstream : document.upstreams()) {
@@ -113,6 +117,41 @@ final class PartScope {
         check.checkReferences(
                 References.of(after, document, touched::contains),
                 names(index.of(next.parts(), Parts.MAIN), "policies"));
+    }
+
+    /** Only those who own a guard can open a way around it. */
+    private static void checkGuards(
+            AdminCaller caller,
+            GatewayConfig live,
+            GatewayConfig document,
+            Predicate<RouteDescription> wasOwn,
+            Predicate<RouteDescription> isOwn) {
+        Set<String> ways = Bypasses.ofTeam(document, isOwn);
+        if (!ways.isEmpty()) {
+            ways.removeAll(Bypasses.ofTeam(live, wasOwn));
+        }
+        if (!ways.isEmpty()) {
+            throw PartAccess.denied(
+                    caller,
+                    "add a way around the guard of another part (expected that part's policies on "
+                            + ways.iterator().next() + ")");
+        }
+    }
+
+    /** The team's own backend would get the text that its token does not see. */
+    private static void checkCredentials(
+            AdminCaller caller, List<String> allowed, Set<String> added, GatewayConfig document) {
+        for (Policy policy : document.policies()) {
+            boolean sets = policy instanceof Policy.Headers headers
+                    ? headers.request().setsCredential()
+                    : policy instanceof RewritePolicy rewrite && rewrite.setsCredential();
+            if (sets && added.contains(policy.name()) && !Scope.lists(allowed, policy.name())) {
+                throw PartAccess.denied(
+                        caller,
+                        "begin to use the policy " + policy.name()
+                                + ", which sets a credential (expected it in policies of the part's scope)");
+            }
+        }
     }
 
     /** Without a scope, a part gets only the requests that no other part serves, or has in its scope. */

@@ -70,7 +70,7 @@ final class ConsumerScope {
                 ? claimed.withGroups(kept)
                 : ConsumerPlan.undeclared(claimed.name(), kept)
                         .knownIn(claimed.knownGroups())
-                        .in(CallerNames.within(place, claimed.key()));
+                        .in(place);
         return new Identity(
                 plan,
                 identity.method(),

@@ -9,10 +9,12 @@ import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.http.value.Unicode;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -74,10 +76,12 @@ final class TokenIdentities {
         if (subject.isEmpty() || subject.length() > MAX_NAME_LENGTH || isRevoked(claims)) {
             return null;
         }
-        ConsumerPlan declared = consumers.bySubject(issuer.apply(claims), subject);
         if (isNameOfAnother(claims, subject)) {
             return null;
         }
+        ConsumerPlan declared = mapping.byName() || consumers.isDeclared(issuer.apply(claims), subject)
+                ? consumers.bySubject(issuer.apply(claims), subject)
+                : null;
         return declared == null && mapping.declaredOnly() ? null : identity(claims, subject, declared, keptGroups);
     }
 
@@ -90,14 +94,17 @@ final class TokenIdentities {
         return Unicode.normalize(Claims.text(claims, mapping.consumer()));
     }
 
-    /** Whether the subject merely shares a consumer's name. Rules, limits and backends would confuse the two. */
+    /** Whether the subject merely shares the name of a consumer, or of another issuer's subject. Rules, limits and backends would confuse the two. */
     private boolean isNameOfAnother(Map<String, Object> claims, String subject) {
-        return !consumers.isDeclared(issuer.apply(claims), subject)
-                && consumers
-                        .consumer(subject)
-                        .filter(namesake ->
-                                !mapping.byName() || !namesake.tokens().isEmpty())
-                        .isPresent();
+        if (consumers.isDeclared(issuer.apply(claims), subject)) {
+            return false;
+        }
+        Optional<Consumer> namesake = mapping.byName() ? consumers.consumer(subject) : Optional.empty();
+        return namesake.map(consumer -> !consumer.tokens().isEmpty())
+                .orElseGet(() -> CallerNames.keyOfShown(subject).isPresent()
+                        || consumers
+                                .consumer(undeclared(claims, subject, Set.of()).name())
+                                .isPresent());
     }
 
     /** The reason why {@link #of} returns null. */
@@ -123,12 +130,13 @@ final class TokenIdentities {
     }
 
     private ConsumerPlan undeclared(Map<String, Object> claims, String subject, Set<String> groups) {
-        ConsumerPlan plan = ConsumerPlan.undeclared(subject, groups);
         if (!mapping.isPerIssuer()) {
-            return plan;
+            return ConsumerPlan.undeclared(subject, groups);
         }
         String configured = issuer.apply(claims);
-        return plan.in(CallerNames.placeOfIssuer(configured.isEmpty() ? Claims.text(claims, "iss") : configured));
+        String key = CallerNames.key(
+                CallerNames.placeOfIssuer(configured.isEmpty() ? Claims.text(claims, "iss") : configured), subject);
+        return new ConsumerPlan(CallerNames.shown(key), groups, key.getBytes(StandardCharsets.UTF_8));
     }
 
     private Identity identity(

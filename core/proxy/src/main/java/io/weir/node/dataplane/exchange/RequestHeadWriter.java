@@ -66,7 +66,7 @@ final class RequestHeadWriter {
         RequestChanges changes = exchange.changes;
         ClientPeer peer = exchange.client().peer();
         byte[] buffer = request.buffer();
-        if (recipient == Recipient.MIRROR && changes.ownTarget != null) {
+        if (recipient != Recipient.OF_ROUTE && changes.ownTarget != null) {
             out.clear().add(changes.ownMethod).add(' ').add(withoutOwnCredentials(changes.ownTarget, request));
         } else {
             target(out.clear(), exchange, preparedRoute);
