@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,7 @@ public final class Aliases {
         for (RouteDescription block : blocks) {
             enclosing.of(block).stream()
                     .flatMap(route -> of(route).stream())
+                    .filter(outer -> !outer.isVague())
                     .flatMap(outer -> outer
                             .receivedFor(block.match().path())
                             .map(path -> new BackendPaths(block, path, outer.upstreams()))
@@ -233,7 +235,19 @@ public final class Aliases {
 
     /** The nearest routes that have all its rewritten paths. If they have those that clients send too, this route is a plain exception. */
     private Stream<BackendPaths> enclosing(BackendPaths own) {
-        for (String prefix = own.received(); !own.sent().startsWith(prefix); prefix = parent(prefix)) {
+        return enclosing(own, own.sent()::startsWith);
+    }
+
+    /** The same of its upstreams, also for a plain exception. */
+    Stream<BackendPaths> around(BackendPaths own) {
+        return own.isMapped()
+                ? enclosing(own, String::isEmpty)
+                        .filter(other -> !Collections.disjoint(own.upstreams(), other.upstreams()))
+                : Stream.empty();
+    }
+
+    private Stream<BackendPaths> enclosing(BackendPaths own, Predicate<String> tooShort) {
+        for (String prefix = own.received(); !tooShort.test(prefix); prefix = parent(prefix)) {
             List<BackendPaths> whole = paths().at(prefix).stream()
                     .filter(route -> route.match().pathRegex().isEmpty()
                             && RoutePaths.covers(route.match().path(), own.pattern()))
@@ -310,9 +324,8 @@ public final class Aliases {
             for (RouteDescription route : paths().at(prefix)) {
                 Route.Match third = route.match();
                 if (takesAll(third, sent, match)
-                        && (RoutePaths.hasAll(third.methods(), match.methods())
-                                || RoutePaths.hasAll(
-                                        third.methods(), other.route().match().methods()))) {
+                        && RoutePaths.hasAllBesidesPath(
+                                third, match, other.route().match())) {
                     return true;
                 }
             }
@@ -321,17 +334,13 @@ public final class Aliases {
     }
 
     private static boolean takesAll(Route.Match third, String paths, Route.Match own) {
-        return third.fieldCount() == 0
-                && third.pathRegex().isEmpty()
-                && !third.isInternal()
+        return third.pathRegex().isEmpty()
                 && RoutePaths.covers(third.path(), paths)
                 && (third.priority() > own.priority()
                         || third.priority() == own.priority()
                                 && third.hosts().isEmpty() == own.hosts().isEmpty()
                                 && (!RoutePaths.covers(third.path(), own.path())
                                         || own.methods().isEmpty()
-                                                && !third.methods().isEmpty()))
-                && RoutePaths.hasAll(third.hosts(), own.hosts())
-                && RoutePaths.hasAll(third.listeners(), own.listeners());
+                                                && !third.methods().isEmpty()));
     }
 }

@@ -53,13 +53,18 @@ record BackendPaths(RouteDescription route, String pattern, Set<String> upstream
 
     /** Empty if the gateway or a table chooses a part of the path, so that nothing is known about it. */
     static Optional<BackendPaths> of(RouteDescription route) {
-        Optional<Template> template = route.allPolicies().stream()
+        Optional<Template> template = template(route);
+        return (template.isPresent() ? filled(template.get(), route) : Optional.of(rewritten(route)))
+                .map(pattern -> new BackendPaths(route, pattern, backendsOf(route)));
+    }
+
+    /** That of the last policy that rewrites the path. */
+    static Optional<Template> template(RouteDescription route) {
+        return route.allPolicies().stream()
                 .flatMap(policy -> policy instanceof RewritePolicy rewrite
                         ? rewrite.request().path().stream()
                         : Optional.<Template>empty().stream())
                 .reduce((earlier, later) -> later);
-        return (template.isPresent() ? filled(template.get(), route) : Optional.of(rewritten(route)))
-                .map(pattern -> new BackendPaths(route, pattern, backendsOf(route)));
     }
 
     private static Set<String> backendsOf(RouteDescription route) {
@@ -136,15 +141,24 @@ record BackendPaths(RouteDescription route, String pattern, Set<String> upstream
         return !pattern.equals(RoutePaths.pattern(route.match())) || isVague();
     }
 
-    /** Whether a regex consumes more of the path than its prefix, so that it is not known which paths clients send. */
+    /** Whether a regex or a parameter consumes more of the path than its prefix, so that it is not known which paths clients send. */
     boolean isVague() {
-        return route.match()
-                .pathRegex()
-                .filter(regex -> route.policies(RewritePolicy.class)
-                        .flatMap(rewrite -> rewrite.request().path().stream())
-                        .flatMap(Template::variables)
-                        .anyMatch(variable -> variable.kind() == Variable.Kind.MATCH))
-                .filter(regex -> !ONLY_REST.matcher(regex.pattern()).matches())
-                .isPresent();
+        Route.Match match = route.match();
+        if (match.pathRegex().isPresent()) {
+            return count(Variable.Kind.MATCH) > 0
+                    && !ONLY_REST.matcher(match.pathRegex().get().pattern()).matches();
+        }
+        return match.path().contains("{")
+                && count(Variable.Kind.PATH_REST) > 0
+                && count(Variable.Kind.PATH)
+                        < match.path().chars().filter(c -> c == '{').count();
+    }
+
+    private long count(Variable.Kind kind) {
+        return route.policies(RewritePolicy.class)
+                .flatMap(rewrite -> rewrite.request().path().stream())
+                .flatMap(Template::variables)
+                .filter(variable -> variable.kind() == kind)
+                .count();
     }
 }

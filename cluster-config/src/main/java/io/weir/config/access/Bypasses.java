@@ -40,6 +40,8 @@ public final class Bypasses {
     /** The routes of a team, if the search is for its ways into those of others. A team cannot declare these open. */
     private final @Nullable Predicate<RouteDescription> team;
 
+    private @Nullable AliasPaths samples;
+
     private Bypasses(GatewayConfig config, boolean closes, @Nullable Predicate<RouteDescription> team) {
         this.team = team;
         access = new Access(config.with(config.routes(), Map.of()), false);
@@ -101,7 +103,8 @@ public final class Bypasses {
     }
 
     private static boolean isChosenByClient(Route.Match match) {
-        return readsFields(match)
+        return match.fieldCount() > 0
+                && readsFields(match)
                 && match.extras().addresses().isEmpty()
                 && !match.methods().equals(List.of("OPTIONS"));
     }
@@ -157,10 +160,15 @@ public final class Bypasses {
     }
 
     private Stream<ClosedRoute> choice(RouteDescription route, RouteDescription other, Optional<String> part) {
-        return way(route, other, "any client can choose it instead of " + other.label(), part).stream();
+        return way(
+                route,
+                other,
+                "any client can choose it instead of " + other.label(),
+                part.map(paths -> paths + ", with the other conditions and the priority of this one, and"))
+                .stream();
     }
 
-    /** Where the path does not have the version, two of them can send the same requests to one backend. */
+    /** Where the path does not have the version, two of them can send the same requests to one backend. One with a guard of its own only gets a warning. */
     private void findVersions(BiConsumer<RouteDescription, ClosedRoute> found) {
         Map<String, List<BackendPaths>> byApi = new HashMap<>();
         for (RouteDescription route : access.routes()) {
@@ -171,7 +179,9 @@ public final class Bypasses {
         }
         byApi.values()
                 .forEach(versions -> versions.stream()
-                        .filter(own -> team == null && !guards.of(own.route()).isDeclaredOpen())
+                        .filter(own -> team == null
+                                && !guards.of(own.route()).isDeclaredOpen()
+                                && (!closes || guards.of(own.route()).isEmpty()))
                         .forEach(own -> versions.stream()
                                 .filter(other -> other.pattern().equals(own.pattern())
                                         && !Collections.disjoint(own.upstreams(), other.upstreams()))
@@ -197,8 +207,24 @@ public final class Bypasses {
         undeclared()
                 .flatMap(route -> aliases.of(route).stream())
                 .forEach(own -> aliases.findBehind(
-                                own, closes, other -> ofPathRules(own, other).or(() -> way(own, other)))
+                                own,
+                                closes,
+                                other -> ofPathRules(own, other)
+                                        .or(() -> way(own, other)
+                                                .filter(any -> samples().leadsTo(own, other))))
+                        .or(() -> guards.of(own.route()).readsPath()
+                                ? aliases.around(own)
+                                        .flatMap(other -> ofPathRules(own, other).stream())
+                                        .findFirst()
+                                : Optional.empty())
                         .ifPresent(way -> found.accept(own.route(), way)));
+    }
+
+    private AliasPaths samples() {
+        if (samples == null) {
+            samples = new AliasPaths(access.routes());
+        }
+        return samples;
     }
 
     private Optional<ClosedRoute> way(BackendPaths own, BackendPaths other) {
@@ -237,24 +263,18 @@ public final class Bypasses {
         if (team != null && team.test(other.route())) {
             return Optional.empty();
         }
-        for (Policy.Authorize policy : other.route()
+        return other.route()
                 .policies(Policy.Authorize.class)
                 .filter(own.route().policies()::contains)
-                .toList()) {
-            List<String> tested = policy.rule().pathTexts().orElse(List.of()).stream()
-                    .map(text -> text.startsWith("^") ? text.substring(1) : text)
-                    .toList();
-            for (String path : tested) {
-                Optional<String> untested =
-                        other.receivedFor(path).flatMap(own::sentFor).filter(alias -> !tested.contains(alias));
-                if (untested.isPresent()) {
-                    return Optional.of(new ClosedRoute(
-                            own.route().label() + ": \"" + policy.name() + "\" tests paths below " + other.sent()
-                                    + ", but reads the path that the client sends",
-                            "a rule that tests " + untested.get() + " too"));
-                }
-            }
-        }
-        return Optional.empty();
+                .flatMap(policy -> policy
+                        .rule()
+                        .pathTests()
+                        .flatMap(tests -> samples().untested(own, other, tests))
+                        .map(path -> new ClosedRoute(
+                                own.route().label() + ": \"" + policy.name() + "\" tests paths below " + other.sent()
+                                        + ", but reads the path that the client sends",
+                                "a rule that tests " + path + " too"))
+                        .stream())
+                .findFirst();
     }
 }

@@ -46,14 +46,25 @@ final class OvertakenRoutes {
     }
 
     private Stream<RouteDescription> below(RoutePaths routes, Match match, Predicate<Match> loses) {
-        return match.pathRegex().isPresent()
-                ? Stream.empty()
-                : routes.below(RoutePaths.prefix(match))
-                        .filter(other -> loses.test(other.match())
-                                && other.match().fieldCount() == 0
-                                && RoutePaths.mayOverlap(match, other.match())
-                                && !RoutePaths.covers(other.match().path(), match.path())
-                                && !isTakenOver(match, other.match()));
+        return routes.below(RoutePaths.prefix(match))
+                .filter(other -> loses.test(other.match())
+                        && other.match().fieldCount() == 0
+                        && RoutePaths.mayOverlap(match, other.match())
+                        && !RoutePaths.covers(other.match().path(), match.path())
+                        && !isTakenOver(match, other.match())
+                        && hasPathsOf(match, other.match()));
+    }
+
+    /** Its regex or its {@code not} may leave out all paths of a route that it overlaps. */
+    private static boolean hasPathsOf(Match match, Match other) {
+        List<PathSet> excluded = match.extras().not().stream()
+                .filter(not -> RoutePaths.hasAllBesidesPath(not, match, other))
+                .map(PathSet::of)
+                .toList();
+        return match.pathRegex().isEmpty() && excluded.isEmpty()
+                || PathSet.of(other).samples().stream()
+                        .filter(path -> excluded.stream().noneMatch(not -> not.has(path)))
+                        .anyMatch(match.pathRegex().map(PathSet::new).orElse(PathSet.ALL)::has);
     }
 
     private static boolean wins(Match one, Match other) {

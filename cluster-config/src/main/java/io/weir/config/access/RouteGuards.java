@@ -76,7 +76,7 @@ final class RouteGuards {
                 route.match().extras().addresses(),
                 blocks(route),
                 route.policies(Policy.Authorize.class)
-                        .anyMatch(policy -> policy.rule().pathTexts().isPresent()),
+                        .anyMatch(policy -> policy.rule().pathTests().isPresent()),
                 route.policies().stream().anyMatch(Policy::declaresOpen));
     }
 

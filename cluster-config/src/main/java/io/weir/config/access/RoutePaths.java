@@ -170,6 +170,15 @@ final class RoutePaths {
         return own.isEmpty() || !other.isEmpty() && own.containsAll(other);
     }
 
+    /** Whether the third one has all requests of the route that matter to the guarded one, if it has their paths. */
+    static boolean hasAllBesidesPath(Match third, Match route, Match guarded) {
+        return third.fieldCount() == 0
+                && !third.isInternal()
+                && hasAll(third.hosts(), route.hosts())
+                && hasAll(third.listeners(), route.listeners())
+                && (hasAll(third.methods(), route.methods()) || hasAll(third.methods(), guarded.methods()));
+    }
+
     private static boolean isPrefixOf(Match shorter, Match longer) {
         return shorter.path().equals(prefix(shorter) + REST) && prefix(longer).startsWith(prefix(shorter));
     }

@@ -127,8 +127,8 @@ public sealed interface AccessRule {
         return names;
     }
 
-    /** The texts that its expressions compare {@code request.path} with; empty if none reads the path. */
-    default Optional<List<String>> pathTexts() {
+    /** How its expressions compare {@code request.path} with texts; empty if none reads the path. */
+    default Optional<List<PathTest>> pathTests() {
         List<Cel> reading = new ArrayList<>();
         has(condition -> {
             if (condition instanceof Cel cel && cel.variables().contains(Variables.PATH)) {
@@ -141,7 +141,8 @@ public sealed interface AccessRule {
                 .map(all -> all.stream()
                         .flatMap(cel -> Cel.TEXT.matcher(cel.text()).results())
                         .flatMap(found -> Stream.of(Objects.requireNonNullElse(found.group(2), found.group(3)))
-                                .filter(text -> found.group(1) != null || text.startsWith("/")))
+                                .filter(text -> found.group(1) != null || text.startsWith("/"))
+                                .map(text -> new PathTest(Objects.requireNonNullElse(found.group(1), ""), text)))
                         .toList());
     }
 

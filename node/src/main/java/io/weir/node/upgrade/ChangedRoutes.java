@@ -44,7 +44,7 @@ public final class ChangedRoutes {
                     route -> !route.match().extras().not().isEmpty()
                             || route.policies(Policy.Authorize.class)
                                     .anyMatch(
-                                            policy -> policy.rule().pathTexts().isPresent()),
+                                            policy -> policy.rule().pathTests().isPresent()),
                     "a condition on the path also applies to its other spellings"),
             new Change(
                     route -> route.route().flatMap(Route::files).isPresent(),

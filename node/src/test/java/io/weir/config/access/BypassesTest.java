@@ -12,6 +12,7 @@ import io.weir.config.parse.StoredMistakes;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -61,9 +62,13 @@ class BypassesTest {
             {path: /api/**}, policies: [key], path-rewrite: {strip-prefix: /api} | {path: /**}, to: app                          | `policies: [key]`
             {path: /shop/**}, policies: [key]          | {path: /shop/**, uri: {regex: 'beta=1'}}, to: next                      | `policies: [key]`
             {path: /shop/**}, policies: [key]          | {path: /shop/**, not: {cookies: [stable]}}, to: next                    | `policies: [key]`
-            {path: /shop/**}, policies: [key]          | {headers: [X-Canary]}, priority: 1, to: next                            | a route for /shop/** with `policies: [key]`
-            {path: /shop/**}, policies: [key]          | {hosts: [a.test], headers: [X-Canary]}, to: next                        | a route for /shop/** with `policies: [key]`
+            {path: /shop/**}, policies: [key]          | {headers: [X-Canary]}, priority: 1, to: next                            | the priority of this one, and with `policies: [key]`
+            {path: /shop/**}, policies: [key]          | {hosts: [a.test], headers: [X-Canary]}, to: next                        | the priority of this one, and with `policies: [key]`
             {path: /shop/**}, policies: [key]          | {path: {regex: '^/(?:en)/(.*)$'}}, policies: [rest], to: app            | `policies: [rest, key]`
+            {path: /shop/**}, policies: [key]          | {headers: [X], not: {path: /shop/a/**}}, priority: 1, to: next          | `policies: [key]`
+            {path: /shop/**}, policies: [key]          | {headers: [X], path: {regex: '^/[a-z]+/'}}, priority: 1, to: next       | `policies: [key]`
+            {path: /shop/**}, policies: [key]          | {headers: [X], not: {path: /shop/**}}, priority: 1, to: next            |
+            {path: /shop/**}, policies: [key]          | {headers: [X], path: {regex: '^/[a-z]{2}/'}}, priority: 1, to: next     |
             {path: /shop/**}, policies: [key]          | {path: /shop/**, uri: {regex: '[.]css$'}}, to: app                      |
             {path: /shop/**}, policies: [key]          | {headers: [X-Canary]}, to: next                                         |
             {path: /shop/**}, policies: [key]          | {path: /shop/health}, to: app                                            |
@@ -93,6 +98,60 @@ class BypassesTest {
                         && mistake.expected().contains("authorize: { anyone: true }"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
+            {regex: '^/(en|de)/(.*)$'}        ; /{match.2}           ;                                              ; true
+            {regex: '^/(en|de)(/.*)?$'}       ; /{match.2}           ;                                              ; true
+            {regex: '(?i)^/[a-z]{2}/(?P<a>.+)'} ; /{match.a}         ;                                              ; true
+            {regex: '^/x/([^/]+)/([^/]+)$'}   ; /{match.2}/{match.1} ;                                              ; true
+            {regex: '^/x/([a-z]+)$'}          ; /sh{match.1}         ;                                              ; true
+            {regex: '/x/(.*)[.]html'}         ; /{match.1}           ;                                              ; true
+            {regex: '^/(en|de)/(shop|blog)$'} ; /{match.2}           ;                                              ; true
+            '/{lang}/**'                      ; /{path.**}           ;                                              ; true
+            {regex: '^/(en|de)/(.*)$'}        ; /{match.2}           ; /en/shop/**}                                 ; true
+            {regex: '^/(en|de)/(.*)$'}        ; /{match.2}           ; {regex: '^/(en|de)/shop(/[^/]*)?$'}}, priority: 1 ; true
+            {regex: '^/(en|de)/(.*)$'}        ; /{match.2}           ; {regex: '^/(en|de)/shop'}, methods: [PUT]}, priority: 1 ; true
+            {regex: '^/(en|de)/(.*)$'}        ; /{match.2}           ; {regex: '^/(en|de)/shop'}}, priority: -1     ; true
+            {regex: '^/v([12])/(.*)$'}        ; /{match.2}           ; /v1/shop/**}                                 ; true
+            {regex: '^/(en|de)/(.*)$'}        ; /{match.2}           ; {regex: '^/(en|de)/shop(/.*)?$'}}, priority: 1 ; false
+            {regex: '^/(en)/(.*)$'}           ; /{match.2}           ; /en/shop/**}                                 ; false
+            '/{lang}/**'                      ; /{path.**}           ; '/{lang}/shop/**'}                           ; false
+            /en/**                            ; /{path.**}           ; {regex: '^/en/shop'}}                        ; false
+            {regex: '^/(en|de)/(news|blog)$'} ; /{match.2}           ;                                              ; false
+            {regex: '^/(about|contact)$'}     ; /{match.1}.html      ;                                              ; false
+            """)
+    void aRewriteIsAWayOnlyIfOneOfItsOwnPathsLeadsBehindTheGuard(
+            String path, String rewritten, @Nullable String third, boolean isClosed) {
+        String text = BASE.replace("/{match.1}", rewritten) + SHOP
+                + "  - {name: way, match: {path: " + path + "}, policies: [rest], to: app}\n"
+                + (third == null ? "" : "  - {name: third, match: {path: " + third + ", respond: {status: 404}}\n");
+
+        assertThat(stored(text).document().closed().keySet()).isEqualTo(isClosed ? Set.of("way") : Set.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
+            !request.path.startsWith('/v2/admin/')                                          ; /v2 ; /v1/admin/
+            !request.path.matches('(?i)^/admin')                                            ; /   ; /v1/admin
+            !request.path.matches('^/(admin|internal)/') && !request.path.startsWith('/v1/admin/') ; / ; /v1/internal/
+            !request.path.matches('^/users/[0-9]+/keys$')                                   ; /   ; /v1/users/0/keys
+            !request.path.startsWith('/admin/') && !request.path.startsWith('/v1/admin/')   ; /   ;
+            !request.path.matches('^(/v1)?/(admin|internal)/')                              ; /   ;
+            !request.path.contains('/internal')                                             ; /   ;
+            !request.path.endsWith('.bak')                                                  ; /   ;
+            !request.path.startsWith('/admin/')                                             ; /v2 ;
+            """)
+    void aRuleOnThePathIsTriedOnThePathsOfTheAlias(String rule, String replacement, @Nullable String untested) {
+        String text = BASE.replace("{group: staff}}", "{cel: \"" + rule + "\"}}") + """
+                  - {name: all, policies: [key, staff], to: app}
+                  - {name: way, match: {path: /v1/**}, policies: [key, staff], path-rewrite: {prefix: /v1, replacement: %s}, to: app}
+                """.formatted(replacement);
+
+        assertThat(ConfigReader.read(text, "weir.yaml").mistakes())
+                .hasSize(untested == null ? 0 : 1)
+                .allMatch(mistake -> mistake.expected().contains("tests " + untested + " too"));
+    }
+
     @Test
     void aVersionThatAHeaderChoosesNeedsTheGuardsOfTheOthersOfItsBackend() {
         String text = BASE + SHOP + """
@@ -105,6 +164,8 @@ class BypassesTest {
 
         assertThat(stored(text.formatted("app")).document().closed()).containsOnlyKeys("o/v1");
         assertThat(stored(text.formatted("next")).document().closed()).isEmpty();
+        assertThat(stored(text.formatted("app, policies: [office]")).document().closed())
+                .isEmpty();
     }
 
     @Test

@@ -61,7 +61,7 @@ final class PathSpellingsTest {
               - { name: elsewhere, authenticate: { any-of: [{ api-key: { header: X-Other-Key } }] } }
               - { name: items, rewrite: { request: { path: "/i/{path.id}" } } }
               - { name: not-admin, authorize: { cel: "!request.path.contains('/admin/') && request.path != '/e/Secret'" } }
-              - { name: listed, authorize: { cel: "request.path.startsWith('/l/API/') || request.path == '/l/health' || request.path.matches('^/l/orders/[A-Z]{3}[0-9]+$')" } }
+              - { name: listed, authorize: { cel: "request.path.startsWith('/l/API/') || request.path == '/l/health' || request.path.matches('^/l/orders/[A-Z]{3}[0-9]+$') || request.path.matches('^/l/[0-9]+/$')" } }
               - { name: admins, authorize: { group: admins } }
               - { name: customers, authorize: { group: portal } }
             consumers:
@@ -146,6 +146,7 @@ final class PathSpellingsTest {
                 "/es/ADMIN/x               |      | /es/ADMIN/x | ",
                 "/l/API/Orders/            |      | /l/API/Orders/ | a rule admits its own spelling",
                 "/l/API/                   |      | /l/API/ | ",
+                "/l/12/                    |      | /l/12/ | a rule can ask for the slash",
                 "/l/health                 |      | /l/health | ",
                 "/l/orders/ABC1            |      | /l/orders/ABC1 | an id keeps its case",
                 "/strict/ADMIN/x           |      | /strict/ADMIN/x | the backends tell these paths apart",

@@ -1,6 +1,7 @@
 package io.weir.node.routing;
 
 import io.weir.config.model.PathHandling;
+import io.weir.config.model.PathTest;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.model.Upstream;
@@ -101,7 +102,7 @@ final class RouteFilters implements CoreModule.CoreRoute {
     }
 
     @Override
-    public PathReadings pathReadings(List<String> texts) {
+    public PathReadings pathReadings(List<PathTest> tests) {
         readMoreThanPolicies = true;
         List<String> chosen = description.chosenUpstreams();
         Stream<PathHandling> backends = Stream.concat(
@@ -115,7 +116,7 @@ final class RouteFilters implements CoreModule.CoreRoute {
                 PathHandling.ignored(
                         targets.length == 0 ? Stream.of(PathHandling.NONE) : backends,
                         chain.configuration().defaults().paths()),
-                texts);
+                tests);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.weir.node.state;
 
 import io.weir.config.access.SharedCounts;
 import io.weir.config.model.FieldEdits;
+import io.weir.config.model.PathTest;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.Route;
@@ -156,9 +157,9 @@ public interface CoreModule extends PolicyModule {
         /**
          * Finds the other paths that its backends could take that of a request for. Results that do the same are equal.
          *
-         * @param texts those that a rule compares paths with. The paths are spelled like them
+         * @param tests those of a rule. The paths are spelled like their texts
          */
-        Function<RequestHead, List<String>> pathReadings(List<String> texts);
+        Function<RequestHead, List<String>> pathReadings(List<PathTest> tests);
 
         /** The value of the key {@code route}. */
         byte[] key();

@@ -181,7 +181,7 @@ public final class AuthFilters {
                         () -> AccessCondition.of(policy.rule())));
         Optional<Policy.Authenticate> who = gateway.firstPolicy(route.policies(), Policy.Authenticate.class);
         Optional<Function<RequestHead, List<String>>> readings =
-                policy.rule().pathTexts().map(route::pathReadings);
+                policy.rule().pathTests().map(route::pathReadings);
         return authorize.computeIfAbsent(
                 List.of(policy.name(), who.map(Policy::name).orElse(""), readings),
                 name -> new AuthorizeFilter(

@@ -1,6 +1,7 @@
 package io.weir.node.routing.decide;
 
 import io.weir.config.model.PathHandling;
+import io.weir.config.model.PathTest;
 import io.weir.protocol.http.RequestHead;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,15 +23,22 @@ import java.util.stream.Stream;
  * @param reading how the backends may normalize a path
  * @param texts of the rule, in lower case and without the {@code $} of a regex
  * @param capitals the words that the rule writes only with capitals, by their lower case
- * @param pieces a segment has another case only if it has one of these, with its slashes. Others, such as names and ids, stay as they are
+ * @param pieces a segment has another case only if it has one of these, with its slashes. Others, such as names and ids,  stay as they are
+ * @param slashed they find the paths whose trailing slash the rule asks for, whatever the last segment is
  */
-public record PathReadings(int reading, List<String> texts, Map<String, String> capitals, List<String> pieces)
+public record PathReadings(
+        int reading,
+        List<String> texts,
+        Map<String, String> capitals,
+        List<String> pieces,
+        List<Predicate<String>> slashed)
         implements Function<RequestHead, List<String>> {
     private static final Pattern PIECE = Pattern.compile("[a-z0-9]+");
     private static final Pattern WORD = Pattern.compile("%[0-9A-F]{2}|[A-Za-z0-9]{2,}");
 
-    /** @param texts those that the rule compares paths with */
-    public static PathReadings of(Set<PathHandling.Aspect> ignored, List<String> texts) {
+    public static PathReadings of(Set<PathHandling.Aspect> ignored, List<PathTest> tests) {
+        List<String> texts = tests.stream().map(PathTest::text).toList();
+
         Map<String, String> capitals = new HashMap<>();
         texts.forEach(text -> WORD.matcher(text).results().forEach(word -> {
             String lower = lower(word.group());
@@ -40,7 +49,13 @@ public record PathReadings(int reading, List<String> texts, Map<String, String> 
                 PathInterpretation.of(ignored),
                 texts.stream().map(text -> lower(text).replaceFirst("\\$$", "")).toList(),
                 Map.copyOf(capitals),
-                texts.stream().flatMap(PathReadings::pieces).distinct().toList());
+                texts.stream().flatMap(PathReadings::pieces).distinct().toList(),
+                tests.stream()
+                        .map(PathTest::regex)
+                        .filter(regex -> regex.pattern().endsWith("/$"))
+                        .<Predicate<String>>map(
+                                regex -> path -> regex.matcher(path).find())
+                        .toList());
     }
 
     /** A class of only small letters concerns all segments. */
@@ -114,7 +129,8 @@ public record PathReadings(int reading, List<String> texts, Map<String, String> 
         boolean hasSlash = path.endsWith("/");
         String bare = hasSlash ? path.substring(0, path.length() - 1) : path;
         String last = lower(bare.substring(bare.lastIndexOf('/')));
-        boolean needsSlash = false;
+        boolean needsSlash = hasSlash && !slashed.isEmpty() && slashed.stream().anyMatch(test -> test.test(path));
+
         for (String text : texts) {
             if (text.endsWith(last)) {
                 needsSlash = false;

@@ -93,7 +93,7 @@ public final class SentPathGuards {
     public static boolean decidesByPath(Collection<Policy> policies) {
         return policies.stream().anyMatch(policy -> {
             if (policy instanceof Policy.Authorize authorize) {
-                return authorize.rule().pathTexts().isPresent();
+                return authorize.rule().pathTests().isPresent();
             }
             if (policy instanceof Policy.Authenticate authenticate) {
                 return authenticate.requirement().credentials().stream()
