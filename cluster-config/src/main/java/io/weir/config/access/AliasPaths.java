@@ -4,10 +4,9 @@ import io.weir.config.model.PathTest;
 import io.weir.config.model.Route.Match;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.model.Template;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -19,7 +18,7 @@ import java.util.stream.Stream;
 /** Tries sample paths on one of the {@link Aliases}, where regexes and parameters keep its prefixes from telling. Not thread-safe. */
 final class AliasPaths {
     private final RoutePaths routes;
-    private final Map<String, PathSet> pathsByRoute = new HashMap<>();
+    private final IdentityHashMap<Match, PathSet> pathsByMatch = new IdentityHashMap<>();
 
     AliasPaths(List<RouteDescription> routes) {
         this.routes = new RoutePaths(routes);
@@ -50,6 +49,11 @@ final class AliasPaths {
                         .filter(own -> count(tested, own) < count(tested, path)))
                 .filter(path -> gets(alias.route(), path, other.route()))
                 .findFirst();
+    }
+
+    /** The routes for all or some of its paths. */
+    Stream<RouteDescription> below(Match match) {
+        return routes.below(RoutePaths.prefix(match)).filter(other -> RoutePaths.mayOverlap(match, other.match()));
     }
 
     private static long count(List<PathSet> tests, String path) {
@@ -127,6 +131,6 @@ final class AliasPaths {
     }
 
     private PathSet pathsOf(RouteDescription route) {
-        return pathsByRoute.computeIfAbsent(route.name(), any -> PathSet.of(route.match()));
+        return pathsByMatch.computeIfAbsent(route.match(), PathSet::of);
     }
 }

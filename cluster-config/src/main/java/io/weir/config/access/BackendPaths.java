@@ -58,6 +58,12 @@ record BackendPaths(RouteDescription route, String pattern, Set<String> upstream
                 .map(pattern -> new BackendPaths(route, pattern, backendsOf(route)));
     }
 
+    /** Compares paths before any rewrite: those of the match stand for those of the pattern. */
+    static BackendPaths asSent(String name, Route.Match match, String pattern) {
+        return new BackendPaths(
+                new RouteDescription(name, match, List.of(), Optional.empty(), Optional.empty()), pattern, Set.of());
+    }
+
     /** That of the last policy that rewrites the path. */
     static Optional<Template> template(RouteDescription route) {
         return route.allPolicies().stream()

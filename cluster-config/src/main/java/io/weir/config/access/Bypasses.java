@@ -98,6 +98,7 @@ public final class Bypasses {
             if (hasAliases) {
                 bypasses.findAliases(found);
                 bypasses.findVersions(found);
+                bypasses.findDefaultVersions(found);
             }
         }
     }
@@ -190,6 +191,38 @@ public final class Bypasses {
                                 .ifPresent(way -> found.accept(own.route(), way))));
     }
 
+    /** A path without a version leads to the default one, but misses the routes and rules for some of its paths. */
+    private void findDefaultVersions(BiConsumer<RouteDescription, ClosedRoute> found) {
+        undeclared()
+                .forEach(route -> route.version()
+                        .filter(version -> version.own().isDefault()
+                                && version.api().versioning().by() == Api.By.PATH)
+                        .flatMap(version -> withoutVersion(route, version.api()))
+                        .ifPresent(way -> found.accept(route, way)));
+    }
+
+    private Optional<ClosedRoute> withoutVersion(RouteDescription route, Api api) {
+        BackendPaths bare = BackendPaths.asSent(
+                route.name(), api.match(api.basePath()), route.match().path());
+        Stream<ClosedRoute> ways = samples()
+                .below(route.match())
+                .filter(other ->
+                        RouteGuards.blocks(other) || !Collections.disjoint(route.upstreams(), other.upstreams()))
+                .flatMap(other -> {
+                    BackendPaths paths =
+                            BackendPaths.asSent(other.name(), other.match(), RoutePaths.pattern(other.match()));
+                    return ofPathRules(route, other, bare, paths)
+                            .or(() -> way(
+                                            route,
+                                            other,
+                                            "its paths can lack the version",
+                                            Optional.of(bare.sentFor(paths)))
+                                    .filter(any -> samples().leadsTo(bare, paths)))
+                            .stream();
+                });
+        return ways.findFirst();
+    }
+
     private static boolean serves(RouteDescription route) {
         return route.forwards() || route.route().flatMap(Route::files).isPresent();
     }
@@ -260,18 +293,22 @@ public final class Bypasses {
 
     /** A rule reads the path that the client sends. So it protects nothing on an alias, unless it has the paths of that too. */
     private Optional<ClosedRoute> ofPathRules(BackendPaths own, BackendPaths other) {
-        if (team != null && team.test(other.route())) {
+        return ofPathRules(own.route(), other.route(), own, other);
+    }
+
+    private Optional<ClosedRoute> ofPathRules(
+            RouteDescription route, RouteDescription guarded, BackendPaths own, BackendPaths other) {
+        if (team != null && team.test(guarded)) {
             return Optional.empty();
         }
-        return other.route()
-                .policies(Policy.Authorize.class)
-                .filter(own.route().policies()::contains)
+        return guarded.policies(Policy.Authorize.class)
+                .filter(route.policies()::contains)
                 .flatMap(policy -> policy
                         .rule()
                         .pathTests()
                         .flatMap(tests -> samples().untested(own, other, tests))
                         .map(path -> new ClosedRoute(
-                                own.route().label() + ": \"" + policy.name() + "\" tests paths below " + other.sent()
+                                route.label() + ": \"" + policy.name() + "\" tests paths below " + other.sent()
                                         + ", but reads the path that the client sends",
                                 "a rule that tests " + path + " too"))
                         .stream())

@@ -169,6 +169,29 @@ class BypassesTest {
     }
 
     @Test
+    void aPathWithoutAVersionMeetsTheGuardsOfTheDefaultOne() {
+        String api = "apis: [{name: o, path: /o, policies: [%s], versions: [{name: v2, to: app, default: true}]}]\n";
+        String admin = "  - {name: admin, match: {path: /o/v2/admin/**}, policies: [key, staff], to: app}\n";
+        String twin = admin.replace("name: admin", "name: twin").replace("/v2", "");
+        String ruled = BASE.replace("{group: staff}}", "{cel: \"!request.path.matches('^/o%s/admin/')\"}}")
+                + SHOP
+                + api.formatted("key, staff");
+
+        assertThat(stored(BASE + admin + api.formatted("key"))
+                        .document()
+                        .closed()
+                        .toString())
+                .contains("o/v2=", "a route for /o/admin/** with `policies: [key, staff]`");
+        assertThat(stored(ruled.formatted("/v2")).document().closed().toString())
+                .contains("tests /o/admin/ too");
+        assertThat(List.of(
+                        BASE + admin + twin + api.formatted("key"),
+                        BASE + admin.replace("to: app", "to: next") + api.formatted("key"),
+                        ruled.formatted("(/v2)?")))
+                .allMatch(text -> stored(text).document().closed().isEmpty());
+    }
+
+    @Test
     void pathsThatAreHiddenBelowOnePrefixAreNotServedBelowAnother() {
         String text = BASE + """
                   - {name: hidden, match: {path: /api/metrics}, respond: {status: 404}}
