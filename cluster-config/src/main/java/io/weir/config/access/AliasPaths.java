@@ -4,9 +4,11 @@ import io.weir.config.model.PathTest;
 import io.weir.config.model.Route.Match;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.model.Template;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -19,6 +21,24 @@ import java.util.stream.Stream;
 final class AliasPaths {
     private final RoutePaths routes;
     private final IdentityHashMap<Match, PathSet> pathsByMatch = new IdentityHashMap<>();
+    private final Map<List<PathTest>, Rule> rules = new HashMap<>();
+
+    private record Rule(List<PathSet> tests, List<String> samples) {
+        static Rule of(List<PathTest> written) {
+            List<PathSet> tests =
+                    written.stream().map(PathTest::regex).map(PathSet::new).toList();
+            return new Rule(
+                    tests,
+                    tests.stream()
+                            .flatMap(test -> test.samples().stream())
+                            .distinct()
+                            .toList());
+        }
+
+        long count(String path) {
+            return tests.stream().filter(test -> test.has(path)).count();
+        }
+    }
 
     AliasPaths(List<RouteDescription> routes) {
         this.routes = new RoutePaths(routes);
@@ -37,16 +57,14 @@ final class AliasPaths {
 
     /** A path of the alias that meets fewer tests of a rule than the path of the other route for which it stands. */
     Optional<String> untested(BackendPaths alias, BackendPaths other, List<PathTest> tests) {
-        List<PathSet> tested =
-                tests.stream().map(PathTest::regex).map(PathSet::new).toList();
-        return tested.stream()
-                .flatMap(test -> test.samples().stream())
-                .distinct()
+        Rule rule = rules.computeIfAbsent(tests, Rule::of);
+        return rule.samples.stream()
+                .filter(path -> (path + "/").startsWith(other.sent()))
                 .filter(path -> pathsOf(other.route()).has(path) && gets(other.route(), path, other.route()))
                 .flatMap(path -> received(other, path).stream()
                         .flatMap(target -> sent(alias, List.of(target), target::equals)
                                 .orElseGet(() -> alias.sentFor(target).stream()))
-                        .filter(own -> count(tested, own) < count(tested, path)))
+                        .filter(own -> rule.count(own) < rule.count(path)))
                 .filter(path -> gets(alias.route(), path, other.route()))
                 .findFirst();
     }
@@ -54,10 +72,6 @@ final class AliasPaths {
     /** The routes for all or some of its paths. */
     Stream<RouteDescription> below(Match match) {
         return routes.below(RoutePaths.prefix(match)).filter(other -> RoutePaths.mayOverlap(match, other.match()));
-    }
-
-    private static long count(List<PathSet> tests, String path) {
-        return tests.stream().filter(test -> test.has(path)).count();
     }
 
     /**

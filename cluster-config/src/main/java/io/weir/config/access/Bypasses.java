@@ -147,26 +147,23 @@ public final class Bypasses {
                         usual.stream()
                                 .filter(other -> serves(other) && !(closes && isExceptionOf(route, other)))
                                 .flatMap(other -> choice(route, other, Optional.empty())),
-                        overtaken
-                                .by(route, usual)
-                                .flatMap(
-                                        other -> choice(route, other, Optional.of(RoutePaths.pattern(other.match())))));
+                        overtaken.by(route, usual).flatMap(other -> overtaking(route, other)));
             } else if (team != null) {
-                ways = overtaken
-                        .byPriority(route)
-                        .flatMap(other -> choice(route, other, Optional.of(RoutePaths.pattern(other.match()))));
+                ways = overtaken.byPriority(route).flatMap(other -> overtaking(route, other));
             }
             ways.findFirst().ifPresent(way -> found.accept(route, way));
         });
     }
 
+    private Stream<ClosedRoute> overtaking(RouteDescription route, RouteDescription other) {
+        String part =
+                RoutePaths.pattern(other.match()) + ", with the other conditions and the priority of this one, and";
+        return choice(route, other, Optional.of(part))
+                .filter(any -> OvertakenRoutes.hasPathsOf(route.match(), other.match()));
+    }
+
     private Stream<ClosedRoute> choice(RouteDescription route, RouteDescription other, Optional<String> part) {
-        return way(
-                route,
-                other,
-                "any client can choose it instead of " + other.label(),
-                part.map(paths -> paths + ", with the other conditions and the priority of this one, and"))
-                .stream();
+        return way(route, other, "any client can choose it instead of " + other.label(), part).stream();
     }
 
     /** Where the path does not have the version, two of them can send the same requests to one backend. One with a guard of its own only gets a warning. */
@@ -204,7 +201,7 @@ public final class Bypasses {
     private Optional<ClosedRoute> withoutVersion(RouteDescription route, Api api) {
         BackendPaths bare = BackendPaths.asSent(
                 route.name(), api.match(api.basePath()), route.match().path());
-        Stream<ClosedRoute> ways = samples()
+        return samples()
                 .below(route.match())
                 .filter(other ->
                         RouteGuards.blocks(other) || !Collections.disjoint(route.upstreams(), other.upstreams()))
@@ -219,8 +216,8 @@ public final class Bypasses {
                                             Optional.of(bare.sentFor(paths)))
                                     .filter(any -> samples().leadsTo(bare, paths)))
                             .stream();
-                });
-        return ways.findFirst();
+                })
+                .findFirst();
     }
 
     private static boolean serves(RouteDescription route) {

@@ -51,12 +51,11 @@ final class OvertakenRoutes {
                         && other.match().fieldCount() == 0
                         && RoutePaths.mayOverlap(match, other.match())
                         && !RoutePaths.covers(other.match().path(), match.path())
-                        && !isTakenOver(match, other.match())
-                        && hasPathsOf(match, other.match()));
+                        && !isTakenOver(match, other.match()));
     }
 
     /** Its regex or its {@code not} may leave out all paths of a route that it overlaps. */
-    private static boolean hasPathsOf(Match match, Match other) {
+    static boolean hasPathsOf(Match match, Match other) {
         List<PathSet> excluded = match.extras().not().stream()
                 .filter(not -> RoutePaths.hasAllBesidesPath(not, match, other))
                 .map(PathSet::of)
