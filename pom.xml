@@ -22,8 +22,7 @@
   </modules>
 
   <properties>
-    <!-- The build needs JDK 25. Its result also runs on Java 17, like all earlier releases. -->
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
     <scala.version>2.13.18</scala.version>
@@ -181,7 +180,6 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <release>17</release>
             <parameters>true</parameters>
             <fork>false</fork>
             <proc>none</proc>
@@ -232,7 +230,7 @@
             <recompileMode>all</recompileMode>
             <!-- Specs use main classes only; parsing the Java tests as well would double the time. -->
             <includes><include>**/*.scala</include></includes>
-            <args><arg>-deprecation</arg><arg>-feature</arg><arg>${weir.scala.warnings}</arg><arg>-release</arg><arg>17</arg></args>
+            <args><arg>-deprecation</arg><arg>-feature</arg><arg>${weir.scala.warnings}</arg><arg>-release</arg><arg>${maven.compiler.release}</arg></args>
           </configuration>
         </plugin>
       </plugins>

@@ -51,13 +51,15 @@ build_deb() {
     install -D -m 755 -t "$tree/DEBIAN" "$here/postinst" "$here/prerm" "$here/postrm"
     (cd "$tree" && find etc -type f | sort | sed 's:^:/:') >"$tree/DEBIAN/conffiles"
     echo 'interest-noawait /usr/lib/jvm' >"$tree/DEBIAN/triggers"
+    # Java is only recommended, because Debian 12 has no package of version 25.
     cat >"$tree/DEBIAN/control" <<CONTROL
 Package: weir
 Version: $version
 Architecture: all
 Maintainer: The Weir project
 Installed-Size: $size
-Depends: openjdk-25-jre-headless | java17-runtime-headless, passwd
+Depends: passwd
+Recommends: openjdk-25-jre-headless | java25-runtime-headless | temurin-25-jre
 Suggests: libmodsecurity3, modsecurity-crs
 Section: httpd
 Priority: optional

@@ -13,7 +13,7 @@ Summary: Clustered API gateway and load balancer
 License: NOASSERTION
 BuildArch: noarch
 AutoReqProv: no
-Requires: (jre-17-headless or jre-21-headless or jre-25-headless)
+Requires: jre-25-headless
 Requires(post): /usr/sbin/useradd
 Suggests: libmodsecurity, mod_security_crs
 

@@ -48,7 +48,7 @@
                 <include>io/weir/protocol/http/RequestHead.java</include>
               </sourceFileIncludes>
               <sourceFileExcludes><exclude>**/*Test.java</exclude></sourceFileExcludes>
-              <!-- All other types come from the class path: Javadoc 17 fails on sealed types that it finds in sources. -->
+              <!-- All other types come from the class path. -->
               <additionalOptions>-sourcepath ${project.basedir}/src/main/java</additionalOptions>
             </configuration>
             <executions><execution><goals><goal>jar</goal></goals></execution></executions>

@@ -72,7 +72,7 @@ final class Invocation {
         if (has(option.name()) && !option.value().endsWith("...")) {
             throw usage(name + " is given twice");
         }
-        options.computeIfAbsent(option.name(), unused -> new ArrayList<>()).add(value);
+        options.computeIfAbsent(option.name(), _ -> new ArrayList<>()).add(value);
     }
 
     private static String optionName(String word) {

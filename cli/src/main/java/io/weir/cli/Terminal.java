@@ -46,7 +46,7 @@ public record Terminal(
     }
 
     /** Asks without echo. Empty if there is no terminal to ask on. */
-    @SuppressWarnings("SystemConsoleNull") // null before Java 22
+    @SuppressWarnings("SystemConsoleNull") // null without a terminal
     Optional<String> readSecret(String question) {
         Console console = interactive && screen ? System.console() : null;
         return Optional.ofNullable(console == null ? null : console.readPassword("%s", question))

@@ -156,29 +156,27 @@ final class OpenApiSecurity {
     /** Empty if it cannot be converted. */
     private Map<String, Object> credential(String name, Statement security) {
         Statement scheme = schemes.child(name);
-        switch (type(scheme)) {
+        return switch (type(scheme)) {
             case "apiKey" -> {
                 // Swagger 2.0 has no other way to describe bearer tokens.
                 if (scheme.text("name", "").equalsIgnoreCase("Authorization")
                         && !options.issuer().isEmpty()) {
-                    return token(scheme, security);
+                    yield token(scheme, security);
                 }
                 security.differs(
                         "callers of " + name + " need the API key of a consumer, from a portal or weir key new");
-                return key(scheme);
+                yield key(scheme);
             }
             case "basic" -> {
                 security.differs("callers of " + name + " need the password of a consumer");
-                return map("basic", map("realm", "api"));
+                yield map("basic", map("realm", "api"));
             }
-            case "bearer", "oauth2", "openIdConnect" -> {
-                return token(scheme, security);
-            }
+            case "bearer", "oauth2", "openIdConnect" -> token(scheme, security);
             default -> {
                 security.differs(name + " is not imported: add a policy authenticate, or use " + OR_BACKEND);
-                return map();
+                yield map();
             }
-        }
+        };
     }
 
     /** Empty if it needs an issuer that is not known. */

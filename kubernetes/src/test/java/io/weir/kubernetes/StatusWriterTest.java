@@ -84,7 +84,7 @@ class StatusWriterTest {
             writer.submit(
                     new Translation("", Map.of(), Set.of(), Set.of(), statuses, List.of(), item -> Optional.empty()),
                     store::get);
-            var unused = thread.submit(() -> {
+            var _ = thread.submit(() -> {
                 writer.run();
                 return writer;
             });
@@ -120,7 +120,7 @@ class StatusWriterTest {
                     new Translation(
                             "", Map.of(), Set.of(), Set.of(), Map.of(), List.of(event), item -> Optional.empty()),
                     store::get);
-            var unused = thread.submit(() -> {
+            var _ = thread.submit(() -> {
                 writer.run();
                 return writer;
             });

@@ -70,8 +70,8 @@ public final class Main {
     }
 
     /**
-     * If the common pool has only one thread, as on two cores, Java 17 starts a new thread for each asynchronous stage of a future. The
-     * reply to every ask of an actor is such a stage. Call before the pool is used.
+     * On two cores the common pool would have one thread, so any slow task would delay the reply to every ask of an actor. Call before
+     * the pool is used.
      */
     private static void usePoolForFutures() {
         if (Runtime.getRuntime().availableProcessors() <= 2) {

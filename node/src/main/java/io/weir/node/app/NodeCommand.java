@@ -221,7 +221,7 @@ final class NodeCommand implements Callable<Integer> {
         }
     }
 
-    @SuppressWarnings("SystemConsoleNull") // only Java 22 to 24 have a console without a terminal; there, USR1 remains
+    @SuppressWarnings("SystemConsoleNull") // null without a terminal
     private static boolean hasTerminal() {
         return System.console() != null;
     }

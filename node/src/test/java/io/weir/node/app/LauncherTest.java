@@ -129,14 +129,13 @@ class LauncherTest {
 
     @Test
     void anOldJavaIsNamedWithItsVersionAndWhatToDo() throws Exception {
-        script("jdk/bin/java", "echo 'openjdk version \"11.0.2\" 2019-01-15' >&2");
+        script("jdk/bin/java", "echo 'openjdk version \"24.0.2\" 2025-07-15' >&2");
         script("bin/java", "echo 'java version \"1.8.0_402\"' >&2");
         Map<String, String> environment =
                 Map.of("JAVA_HOME", folder.resolve("jdk").toString(), "PATH", folder.resolve("bin") + ":/usr/bin:/bin");
         Outcome outcome = run(distribution(), environment, "node");
         assertThat(outcome.status()).isEqualTo(1);
-        assertThat(outcome.output())
-                .contains("needs Java 17 or newer", "(version 11)", "(version 1)", "apt-get install openjdk-25");
+        assertThat(outcome.output()).contains("needs Java 25 or newer", "JAVA_HOME", "(version 24)", "(version 1)");
     }
 
     @ParameterizedTest
@@ -144,7 +143,7 @@ class LauncherTest {
     void aNodeReadsItsVariablesAsUtf8(String locale, String expected) throws Exception {
         script(
                 "jdk/bin/java",
-                "case $1 in -version) echo 'openjdk version \"17.0.9\"' >&2;; *) echo \"<$LC_CTYPE>\";; esac");
+                "case $1 in -version) echo 'openjdk version \"25.0.1\"' >&2;; *) echo \"<$LC_CTYPE>\";; esac");
         Map<String, String> environment =
                 Map.of("JAVA_HOME", folder.resolve("jdk").toString(), "LC_ALL", locale);
         assertThat(run(distribution(), environment, "node").output()).contains("<" + expected + ">");
@@ -196,7 +195,7 @@ class LauncherTest {
     void theHeapAndCollectorInTheVariablesOfTheJvmWinToo(String variable) throws Exception {
         script(
                 "jdk/bin/java",
-                "case $1 in -version) echo 'openjdk version \"17.0.9\"' >&2;; *) echo \"$@ and $" + variable
+                "case $1 in -version) echo 'openjdk version \"25.0.1\"' >&2;; *) echo \"$@ and $" + variable
                         + "\";; esac");
         Path launcher = distribution();
         Map<String, String> environment = Map.of(
@@ -219,7 +218,7 @@ class LauncherTest {
      */
     private String onMachine(int mebibytes, int cores, String groups, String options, String... arguments)
             throws Exception {
-        script("jdk/bin/java", "case $1 in -version) echo 'openjdk version \"17.0.9\"' >&2;; *) echo \"$@\";; esac");
+        script("jdk/bin/java", "case $1 in -version) echo 'openjdk version \"25.0.1\"' >&2;; *) echo \"$@\";; esac");
         script("bin/nproc", "echo " + cores);
         Files.writeString(folder.resolve("meminfo"), "MemTotal:  " + mebibytes * 1024L + " kB\nMemFree:  1 kB\n");
         Files.writeString(folder.resolve("cgroup"), "2:memory:/pods/a\n1:cpu:/pods/a\n0::/pods/a\n");
@@ -250,7 +249,7 @@ class LauncherTest {
     @Test
     void firstStartsDoNotWaitForTheArchiveAndMakeItOnce() throws Exception {
         Path launcher = installation();
-        Map<String, String> environment = new HashMap<>(java("17.0.9"));
+        Map<String, String> environment = new HashMap<>(java("25.0.1"));
         environment.putAll(Map.of("NOTIFY_SOCKET", "of-the-node", "JAVA_TOOL_OPTIONS", "-Xverify:none"));
         Path hold = Files.createFile(folder.resolve("hold"));
 
@@ -263,8 +262,8 @@ class LauncherTest {
         Files.delete(hold);
         awaitBackground();
 
-        assertThat(trials()).containsExactly("-XX:ArchiveClassesAtExit nice=19 notify= options=");
-        assertThat(made()).singleElement().asString().matches("node-17-\\d+-\\d+\\.jsa");
+        assertThat(trials()).containsExactly("-XX:AOTCacheOutput nice=19 notify= options=");
+        assertThat(made()).singleElement().asString().matches("node-25-\\d+-\\d+\\.jsa");
         String flag = "-XX:SharedArchiveFile=" + jvmFolder().resolve(made().get(0));
         assertThat(run(launcher, environment, "node").output()).contains(" " + flag);
         assertThat(run(launcher, environment, "demo").output())
@@ -276,32 +275,29 @@ class LauncherTest {
     void eachJavaVersionKeepsItsArchivesUntilItOrTheJarsChange() throws Exception {
         Path launcher = installation();
         script("weir-test/jvm/classes-1.jar", "of release 0.3.0");
-        for (String version : List.of("17.0.9", "25.0.1", "17.0.9", "25.0.1")) {
+        for (String version : List.of("25.0.1", "26.0.1", "25.0.1", "26.0.1")) {
             assertThat(run(launcher, java(version), "prepare").status()).isZero();
         }
-        assertThat(trials())
-                .hasSize(4)
-                .filteredOn(trial -> trial.startsWith("-XX:AOTCacheOutput "))
-                .hasSize(2);
+        assertThat(trials()).hasSize(4);
         List<String> both = made();
         assertThat(both)
                 .map(name -> name.replaceAll("-\\d+-\\d+.jsa", ""))
-                .containsExactly("cli-17", "cli-25", "node-17", "node-25");
+                .containsExactly("cli-25", "cli-26", "node-25", "node-26");
 
-        run(launcher, java("17.0.10"), "prepare");
+        run(launcher, java("25.0.2"), "prepare");
         assertThat(made()).hasSize(4).filteredOn(both::contains).containsExactly(both.get(1), both.get(3));
 
         // As in two builds: only the content differs.
         Path jar = folder.resolve("weir-test/lib/weir-node-1.jar");
         FileTime time = Files.getLastModifiedTime(jar);
         Files.setLastModifiedTime(Files.writeString(jar, Files.readString(jar).replace('#', '!')), time);
-        run(launcher, java("25.0.1"), "prepare");
+        run(launcher, java("26.0.1"), "prepare");
         assertThat(made())
                 .filteredOn(name -> name.startsWith("node"))
                 .singleElement()
                 .isNotIn(both)
                 .asString()
-                .startsWith("node-25");
+                .startsWith("node-26");
     }
 
     @Test
@@ -322,7 +318,7 @@ class LauncherTest {
     @Test
     void aFailedTrialIsRepeatedOnRequestOrAfterADay() throws Exception {
         Path launcher = installation();
-        Map<String, String> java = java("17.0.9");
+        Map<String, String> java = java("25.0.1");
         Path broken = Files.createFile(folder.resolve("broken"));
         for (int start = 0; start < 2; start++) {
             assertThat(run(launcher, java, "node").output()).doesNotContain("SharedArchiveFile");
@@ -346,7 +342,7 @@ class LauncherTest {
     @ValueSource(booleans = {false, true})
     void anInterruptedTrialIsCleanedUpAndRepeated(boolean forcibly) throws Exception {
         Path launcher = installation();
-        Map<String, String> java = java("17.0.9");
+        Map<String, String> java = java("25.0.1");
         Path hold = Files.createFile(folder.resolve("hold"));
         run(launcher, java, "node");
         awaitTrial();
@@ -380,7 +376,7 @@ class LauncherTest {
         Path container = folder.resolve("container");
         script("container", "exec unshare --map-root-user --pid --fork --mount-proc sh -c \"$@\"");
         assumeTrue(run(container, Map.of(), "true").status() == 0, "there are no user namespaces");
-        Map<String, String> environment = new HashMap<>(java("17.0.9"));
+        Map<String, String> environment = new HashMap<>(java("25.0.1"));
         environment.put("LIST_SHELLS", "yes");
         Files.createFile(folder.resolve("hold"));
 
@@ -406,14 +402,14 @@ class LauncherTest {
                 .as("without jars")
                 .isEqualTo(2);
         Path launcher = installation();
-        Map<String, String> environment = new HashMap<>(java("17.0.9"));
+        Map<String, String> environment = new HashMap<>(java("25.0.1"));
         environment.putAll(Map.of("LC_ALL", "C", "TZ", "UTC"));
         assertThat(run(launcher, environment, "status", "--help").output()).doesNotContain("SharedArchiveFile");
         awaitBackground();
 
         environment.putAll(Map.of("LC_ALL", "C.UTF-8", "TZ", "JST-9"));
         assertThat(run(launcher, environment, "cert", "list").output())
-                .contains("-XX:SharedArchiveFile=" + jvmFolder() + "/cli-17-", "io.weir.cli.Cli cert list")
+                .contains("-XX:SharedArchiveFile=" + jvmFolder() + "/cli-25-", "io.weir.cli.Cli cert list")
                 .doesNotContain("weir-node");
         assertThat(Files.readAllLines(folder.resolve("calls"))).hasSize(3);
         assertThat(run(launcher, environment, "cert", "local").output()).contains("Main cert local");
@@ -465,7 +461,7 @@ class LauncherTest {
                     cd "${0%/jdk-*}"
                     echo >>calls
                     case $1 in
-                    -XX:ArchiveClassesAtExit=* | -XX:AOTCacheOutput=*)
+                    -XX:AOTCacheOutput=*)
                         echo part >"${1#*=}"
                         echo "${1%%=*} nice=$(nice) notify=$NOTIFY_SOCKET options=$JAVA_TOOL_OPTIONS" >>trials
                         while [ -f hold ]; do sleep 0.02; done

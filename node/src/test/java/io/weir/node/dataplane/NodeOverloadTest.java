@@ -146,7 +146,7 @@ final class NodeOverloadTest {
                 clients.add(gateway.client());
             }
             Await.until(() -> "connected", () -> gateway.connections() == 7);
-            var unused = catchThrowable(() -> clients.add(gateway.client())); // the reset may arrive at once
+            var _ = catchThrowable(() -> clients.add(gateway.client())); // the reset may arrive at once
             Await.until(() -> "refused", () -> gateway.refusals().contains(ConnectionRefusal.OVERLOADED));
 
             clients.get(0).send(GET);

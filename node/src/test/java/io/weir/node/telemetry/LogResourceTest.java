@@ -71,7 +71,7 @@ class LogResourceTest {
     private LocalCalls join(String name, Telemetry telemetry) {
         LocalCalls calls = node.logCalls.join(name);
         FakeNode other = new FakeNode();
-        var unused = new LogResource(
+        var _ = new LogResource(
                 calls,
                 telemetry.recentRequests(),
                 new NameCheck(other.config, other.usage, StoredConsumers.NONE, InstantSource.system()),

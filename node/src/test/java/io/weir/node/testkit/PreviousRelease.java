@@ -183,7 +183,7 @@ public enum PreviousRelease {
                                 JAVA_HOME + "/bin/javac",
                                 "-J-XX:+UseSerialGC",
                                 "-J-XX:TieredStopAtLevel=1",
-                                "--release=17", // every supported JDK uses the same cache
+                                "--release=17", // as these releases were built
                                 "-parameters",
                                 "-proc:none",
                                 "-nowarn",

@@ -124,7 +124,7 @@ public final class LifeDriver {
         moving = present;
         moved = new CompletableFuture<>();
         update();
-        var unused = scheduler.schedule(() -> on(present.system, Event.MOVES), BEFORE_MOVE);
+        var _ = scheduler.schedule(() -> on(present.system, Event.MOVES), BEFORE_MOVE);
     }
 
     /** Completes when the member system after a {@link #move} is up to date. */

@@ -1,6 +1,5 @@
 package io.weir.node.log;
 
-import io.weir.config.change.CommonEnds;
 import java.lang.ref.WeakReference;
 
 /**
@@ -30,9 +29,8 @@ final class LongTexts {
             if (known != null
                     && known.length() == keepStart + middle.length() + keepEnd
                     && known.startsWith(middle, keepStart)
-                    && CommonEnds.areSame(known, 0, before, 0, keepStart)
-                    && CommonEnds.areSame(
-                            known, known.length() - keepEnd, before, before.length() - keepEnd, keepEnd)) {
+                    && known.regionMatches(0, before, 0, keepStart)
+                    && known.regionMatches(known.length() - keepEnd, before, before.length() - keepEnd, keepEnd)) {
                 return known;
             }
         }

@@ -188,8 +188,8 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
     }
 
     /**
-     * With HTTP/2, the client of JDK 17 fails the calls beyond the server's limit of streams, and all open calls at a
-     * GOAWAY. But only with HTTP/2 does it keep header bytes beyond ASCII.
+     * With HTTP/2, the JDK's client can fail the calls beyond the server's limit of streams.
+     * But only with HTTP/2 does it keep header bytes beyond ASCII.
      */
     private static HttpClient.Version version(Call call) {
         boolean needsHttp2 = "https".equalsIgnoreCase(call.uri().getScheme())

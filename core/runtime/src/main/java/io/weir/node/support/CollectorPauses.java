@@ -47,7 +47,7 @@ public final class CollectorPauses {
             // ZGC and Shenandoah also report their cycles, which run beside the program.
             if (collector instanceof NotificationEmitter emitter
                     && !collector.getName().endsWith(" Cycles")) {
-                emitter.addNotificationListener((notification, unused) -> onNotification(notification), null, null);
+                emitter.addNotificationListener((notification, _) -> onNotification(notification), null, null);
             }
         }
         return this;

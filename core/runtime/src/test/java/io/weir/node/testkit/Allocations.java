@@ -15,7 +15,7 @@ public final class Allocations {
      */
     public static long leastOf(Runnable round) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        long self = Thread.currentThread().getId();
+        long self = Thread.currentThread().threadId();
         long min = Long.MAX_VALUE;
         for (int i = 0; i < ROUNDS; i++) {
             long before = threads.getThreadAllocatedBytes(self);

@@ -187,7 +187,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
         if (!warmedUp.getAndSet(true) && Members.of(system).isCore()) {
             // The first placement loads many classes and can take a second. No request should wait for
             // that.
-            var unused = bucket(limit, new byte[0], false, "");
+            var _ = bucket(limit, new byte[0], false, "");
         }
         return wide;
     }

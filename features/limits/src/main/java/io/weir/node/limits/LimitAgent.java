@@ -345,7 +345,7 @@ final class LimitAgent {
         if (nanos > 0 && !awaitsRound) {
             awaitsRound = true;
             circle.called.set(true);
-            var unused = scheduler.schedule(nextRound, Duration.ofNanos(nanos));
+            var _ = scheduler.schedule(nextRound, Duration.ofNanos(nanos));
         }
     }
 

@@ -22,7 +22,7 @@ final class MediaBound {
     static CostBound of(ModelRequest sent, Price price) throws InvalidException, NoPriceException {
         Price.Units units = price.units();
         long bytes = sent.bytes().length;
-        switch (sent.api()) {
+        return switch (sent.api()) {
             case IMAGE, IMAGE_EDIT -> {
                 String variant = orAuto(sent.text("quality")) + "/" + orAuto(sent.text("size"));
                 Long each = units.perImage().find(variant);
@@ -33,7 +33,7 @@ final class MediaBound {
                         BigDecimal.valueOf(each).multiply(BigDecimal.valueOf(Math.max(1, sent.positiveNumber("n"))));
                 long context = price.limits().maxInput();
                 long input = context > 0 && sent.api() == ModelApi.IMAGE_EDIT ? context : bytes;
-                return bound(
+                yield bound(
                         sent,
                         price,
                         images.add(ofTokens(price, TokenKind.IMAGE_INPUT, input, TokenKind.OUTPUT, 0)),
@@ -44,14 +44,14 @@ final class MediaBound {
                     String text = sent.json("input").asText();
                     BigDecimal each =
                             BigDecimal.valueOf(units.perMillionCharacters().get(), 6);
-                    return bound(
+                    yield bound(
                             sent,
                             price,
                             each.multiply(BigDecimal.valueOf(text.codePoints().count())),
                             true);
                 }
                 require(price.has(TokenKind.AUDIO_OUTPUT), "per-million-characters or audio-output");
-                return bound(
+                yield bound(
                         sent,
                         price,
                         ofTokens(
@@ -71,7 +71,7 @@ final class MediaBound {
                         seconds * TOKENS_PER_SECOND,
                         TokenKind.OUTPUT,
                         price.limits().maxOutput());
-                return bound(
+                yield bound(
                         sent,
                         price,
                         ofTokens.add(
@@ -80,9 +80,9 @@ final class MediaBound {
             }
             default -> {
                 require(units.perRequest().isPresent(), "per-request");
-                return bound(sent, price, BigDecimal.ZERO, true);
+                yield bound(sent, price, BigDecimal.ZERO, true);
             }
-        }
+        };
     }
 
     private static BigDecimal ofTokens(

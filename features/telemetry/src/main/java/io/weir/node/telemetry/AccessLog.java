@@ -39,7 +39,7 @@ final class AccessLog {
         // Reports mistakes before the node joins. The default has none, and a node without a log need not load the
         // formatter.
         if (!settings.format().equals("json") || !settings.fields().isEmpty()) {
-            var unused = new AccessLogFormatter(settings.format(), settings.fields());
+            var _ = new AccessLogFormatter(settings.format(), settings.fields());
         }
         this.settings = settings;
         this.writer = writer;

@@ -77,7 +77,7 @@ final class BackgroundOutput extends OutputStream {
         CountDownLatch written = new CountDownLatch(1);
         tasks.add(written::countDown);
         try {
-            var unused = written.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = written.await(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -182,7 +182,7 @@ public final class LogResource implements AdminExtension {
                     .filter(text -> !text.isEmpty())
                     .keepAlive(HEARTBEAT, () -> events ? ":\n\n" : "\n")
                     .map(ByteString::fromString)
-                    .watchTermination((unused, ended) -> {
+                    .watchTermination((_, ended) -> {
                         streams.incrementAndGet();
                         return ended.whenComplete((done, failure) -> streams.decrementAndGet());
                     });

@@ -77,7 +77,7 @@ final class LookupBatches<Q, R> {
         List<Waiting<Q, R>> batch = !waiting.isEmpty() && (overdue || calls < MAX_CALLS) ? nextCall() : List.of();
         if (!waiting.isEmpty() && !holding) {
             holding = true;
-            var unused = timer.schedule(() -> send(true), MAX_HOLD);
+            var _ = timer.schedule(() -> send(true), MAX_HOLD);
         }
         return batch;
     }

@@ -91,11 +91,11 @@ class OutboundStreamsTest {
         private final List<Socket> stalled = new CopyOnWriteArrayList<>();
 
         Relay(int target) throws IOException {
-            var unused = threads.submit(() -> {
+            var _ = threads.submit(() -> {
                 while (!front.isClosed()) {
                     Socket from = front.accept();
                     sockets.add(from);
-                    var unusedCopying = threads.submit(() -> copy(from, target));
+                    var _ = threads.submit(() -> copy(from, target));
                 }
                 return null;
             });

@@ -27,7 +27,7 @@ public enum TlsEngine {
         return provider;
     }
 
-    /** The display name, e.g. {@code BoringSSL} or {@code JDK 17.0.9}. */
+    /** The display name, e.g. {@code BoringSSL} or {@code JDK 25.0.3}. */
     public String text() {
         return this == BORINGSSL ? OpenSsl.versionString() : "JDK " + System.getProperty("java.version");
     }

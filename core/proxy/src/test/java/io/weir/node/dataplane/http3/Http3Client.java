@@ -119,7 +119,7 @@ final class Http3Client implements AutoCloseable {
     static byte[] initialPacket(QuicSslContext tls) throws IOException {
         Channel from = bind(tls, "example.com");
         try (DatagramSocket to = new DatagramSocket(new InetSocketAddress("127.0.0.1", 0))) {
-            Future<QuicChannel> unused = QuicChannel.newBootstrap(from)
+            var _ = QuicChannel.newBootstrap(from)
                     .handler(new ChannelInboundHandlerAdapter())
                     .remoteAddress(to.getLocalSocketAddress())
                     .connect();

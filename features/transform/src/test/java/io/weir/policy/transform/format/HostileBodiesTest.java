@@ -243,14 +243,14 @@ final class HostileBodiesTest {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long min = Long.MAX_VALUE;
         for (int round = 0; round < 2; round++) {
-            long before = threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+            long before = threads.getThreadAllocatedBytes(Thread.currentThread().threadId());
             try {
                 codec.read(body, "");
             } catch (BodyFault e) {
                 assertThat(e.problem().status()).isEqualTo(400);
             }
             min = Math.min(
-                    min, threads.getThreadAllocatedBytes(Thread.currentThread().getId()) - before);
+                    min, threads.getThreadAllocatedBytes(Thread.currentThread().threadId()) - before);
         }
         return min;
     }
