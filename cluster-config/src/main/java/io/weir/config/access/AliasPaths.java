@@ -132,9 +132,11 @@ final class AliasPaths {
     private static boolean wins(Match third, Match own) {
         if (third.priority() != own.priority()) {
             return third.priority() > own.priority();
-        } else if (third.hosts().isEmpty() != own.hosts().isEmpty()
-                || own.extras().rank() > 0) {
+        } else if (third.hosts().isEmpty() != own.hosts().isEmpty()) {
             return false;
+        } else if (third.path().equals(own.path())
+                && third.extras().rank() + own.extras().rank() > 0) {
+            return third.extras().rank() > own.extras().rank();
         }
         boolean isNarrower =
                 RoutePaths.covers(own.path(), third.path()) && !RoutePaths.covers(third.path(), own.path());

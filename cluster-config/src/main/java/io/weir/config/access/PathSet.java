@@ -19,6 +19,7 @@ record PathSet(Pattern regex, List<String> parameters) {
     static final PathSet ALL = new PathSet(Pattern.compile(""));
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^}]*)\\}|/\\*\\*$");
+    private static final Pattern COMPLETE = Pattern.compile("(\\$|\\.[*+]\\)*)$");
     private static final Pattern ANCHORED = Pattern.compile("^(\\(\\?\\w+\\))?\\^");
 
     /** With them, a set that has only some of the paths below a prefix is told from one that has all. */
@@ -56,8 +57,8 @@ record PathSet(Pattern regex, List<String> parameters) {
     /** Empty if there are too many. */
     Optional<List<String>> samples(Collection<String> fillers) {
         String own = regex.pattern();
-        String whole =
-                (ANCHORED.matcher(own).find() ? "" : "/?.*") + "(?:" + own + ")" + (own.endsWith("$") ? "" : ".*");
+        String whole = (ANCHORED.matcher(own).find() ? "" : "/?.*") + "(?:" + own + ")"
+                + (COMPLETE.matcher(own).find() ? "" : ".*");
         return Optional.of(RegexSamples.of(whole, fillers))
                 .filter(all -> all.size() < RegexSamples.MAX)
                 .map(all -> all.stream()

@@ -176,6 +176,7 @@ final class RoutePaths {
                 && !third.isInternal()
                 && hasAll(third.hosts(), route.hosts())
                 && hasAll(third.listeners(), route.listeners())
+                && hasAll(third.extras().sites(), route.extras().sites())
                 && (hasAll(third.methods(), route.methods()) || hasAll(third.methods(), guarded.methods()));
     }
 

@@ -114,6 +114,7 @@ class BypassesTest {
             {regex: '^/(en|de)/(.*)$'}        ; /{match.2}           ; {regex: '^/(en|de)/shop'}}, priority: -1     ; true
             {regex: '^/v([12])/(.*)$'}        ; /{match.2}           ; /v1/shop/**}                                 ; true
             {regex: '^/(en|de)/(.*)$'}        ; /{match.2}           ; {regex: '^/(en|de)/shop(/.*)?$'}}, priority: 1 ; false
+            {regex: '^/(en|de)/(.*)$'}        ; /{match.2}           ; {regex: '^/(en|de)/shop'}}, rank: 1          ; false
             {regex: '^/(en)/(.*)$'}           ; /{match.2}           ; /en/shop/**}                                 ; false
             '/{lang}/**'                      ; /{path.**}           ; '/{lang}/shop/**'}                           ; false
             /en/**                            ; /{path.**}           ; {regex: '^/en/shop'}}                        ; false
