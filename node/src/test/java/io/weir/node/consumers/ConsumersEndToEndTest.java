@@ -221,7 +221,7 @@ class ConsumersEndToEndTest {
         weir(0, "delete consumer c-1 --yes");
         weir(0, "key new late --stored");
         weir(0, "limit reset plan c-0 --yes");
-        assertThat(weir(0, "restore saved --yes"))
+        assertThat(weir(0, "restore saved --yes --accept c-1"))
                 .contains(
                         "delete 1 stored consumer",
                         "add 1 stored consumer",

@@ -40,12 +40,12 @@ final class VersionNamedOnceTest {
                 listeners: [ { name: public, address: 127.0.0.1:0 } ]
                 upstreams: [ { name: shop, endpoints: [ "%s" ] } ]
                 consumers: [ { name: ann, api-keys: [ { sha256: "%s" } ] } ]
-                policies: [ { name: known, authenticate: { any-of: [ { api-key: { header: X-Api-Key } } ] } } ]
+                policies: [ { name: known, authenticate: { any-of: [ { api-key: { header: X-Api-Key } } ] } }, { name: open, authorize: { anyone: true } } ]
                 apis:
                   - name: a
                     path: /a
                     versioning: { by: "%s" }
-                    versions: [ { name: v2, to: shop, default: true }, { name: v3, to: shop, policies: [ known ] } ]
+                    versions: [ { name: v2, to: shop, default: true, policies: [ open ] }, { name: v3, to: shop, policies: [ known ] } ]
                 """;
         try (TestBackend backend = TestBackend.saying("x");
                 TestGateway gateway = TestGateway.start(document.formatted(backend.address(), Hashes.sha256("k"), by));

@@ -164,6 +164,7 @@ final class FileFollower {
                             + live.revision());
             return;
         }
+        Configuration wanted = file.edited(reading, live);
         Optional<String> overtaken = reading.overtaken(awaited.keySet());
         if (overtaken.isPresent()) {
             holdBack(overtaken.get() + ". Bring that into the file, and run: weir reload --take-over");
@@ -172,7 +173,6 @@ final class FileFollower {
         Map<String, String> replaced =
                 awaited.keySet().stream().collect(Collectors.toMap(part -> part, parts::content));
         base = Optional.of(base.orElse(replaced));
-        Configuration wanted = file.edited(reading, live);
         boolean isAutomatic =
                 live.revision() == 0 || mode == DocumentMode.ALWAYS || mode == DocumentMode.RESTART && isUntouched;
         if (isAutomatic && base.get().equals(replaced)) {

@@ -245,10 +245,10 @@ final class OpenApiPolicyTest {
 
     @Test
     void whatWasSentIsNotRepeated() {
-        WireMessage response = ask("GET", "/v1/orders?limit=hunter2&any=hunter2", "Cookie: sid=abc", "");
+        WireMessage response = ask("GET", "/v1/orders?limit=hunter2&any=hunter2", "Cookie: sid=xyz", "");
         assertThat(response.body())
                 .contains("query:limit", "query:any", "cookie:sid")
-                .doesNotContain("hunter2", "abc\"");
+                .doesNotContain("hunter2", "xyz");
     }
 
     @Test
