@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -23,7 +22,7 @@ import java.util.stream.Stream;
  * @param reading how the backends may normalize a path
  * @param texts of the rule, in lower case and without the {@code $} of a regex
  * @param capitals the words that the rule writes only with capitals, by their lower case
- * @param pieces a segment has another case only if it has one of these, with its slashes. Others, such as names and ids,  stay as they are
+ * @param pieces a segment has another case only if it has one of these, with its slashes. Others, such as names and ids, stay as they are
  * @param slashed they find the paths whose trailing slash the rule asks for, whatever the last segment is
  */
 public record PathReadings(
@@ -31,7 +30,7 @@ public record PathReadings(
         List<String> texts,
         Map<String, String> capitals,
         List<String> pieces,
-        List<Predicate<String>> slashed)
+        List<com.google.re2j.Pattern> slashed)
         implements Function<RequestHead, List<String>> {
     private static final Pattern PIECE = Pattern.compile("[a-z0-9]+");
     private static final Pattern WORD = Pattern.compile("%[0-9A-F]{2}|[A-Za-z0-9]{2,}");
@@ -53,8 +52,6 @@ public record PathReadings(
                 tests.stream()
                         .map(PathTest::regex)
                         .filter(regex -> regex.pattern().endsWith("/$"))
-                        .<Predicate<String>>map(
-                                regex -> path -> regex.matcher(path).find())
                         .toList());
     }
 
@@ -129,7 +126,9 @@ public record PathReadings(
         boolean hasSlash = path.endsWith("/");
         String bare = hasSlash ? path.substring(0, path.length() - 1) : path;
         String last = lower(bare.substring(bare.lastIndexOf('/')));
-        boolean needsSlash = hasSlash && !slashed.isEmpty() && slashed.stream().anyMatch(test -> test.test(path));
+        boolean needsSlash = hasSlash
+                && !slashed.isEmpty()
+                && slashed.stream().anyMatch(regex -> regex.matcher(path).find());
 
         for (String text : texts) {
             if (text.endsWith(last)) {
