@@ -206,12 +206,16 @@ public record RouteDescription(
                         .anyMatch(upstream -> upstream.credentials().isPresent() && own.contains(upstream.name()));
     }
 
+    /** Whether the policy puts a credential of the gateway into a header or parameter. */
+    public static boolean isSettingCredential(Policy policy) {
+        return policy instanceof Policy.Headers headers
+                ? headers.request().setsCredential()
+                : policy instanceof RewritePolicy rewrite && rewrite.setsCredential();
+    }
+
     /** Whether it or one of its policies puts a credential of the gateway into a header or parameter. */
     public boolean setsCredential() {
-        return allPolicies().stream()
-                        .anyMatch(policy -> policy instanceof Policy.Headers headers
-                                ? headers.request().setsCredential()
-                                : policy instanceof RewritePolicy rewrite && rewrite.setsCredential())
+        return allPolicies().stream().anyMatch(RouteDescription::isSettingCredential)
                 || branches().stream()
                         .flatMap(branch -> branch.requestEdits().stream())
                         .anyMatch(FieldEdits::setsCredential);

@@ -11,7 +11,6 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
-import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.model.Scope;
@@ -142,10 +141,9 @@ final class PartScope {
     private static void checkCredentials(
             AdminCaller caller, List<String> allowed, Set<String> added, GatewayConfig document) {
         for (Policy policy : document.policies()) {
-            boolean sets = policy instanceof Policy.Headers headers
-                    ? headers.request().setsCredential()
-                    : policy instanceof RewritePolicy rewrite && rewrite.setsCredential();
-            if (sets && added.contains(policy.name()) && !Scope.lists(allowed, policy.name())) {
+            if (RouteDescription.isSettingCredential(policy)
+                    && added.contains(policy.name())
+                    && !Scope.lists(allowed, policy.name())) {
                 throw PartAccess.denied(
                         caller,
                         "begin to use the policy " + policy.name()
