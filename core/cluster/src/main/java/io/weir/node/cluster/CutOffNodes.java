@@ -122,14 +122,23 @@ public final class CutOffNodes implements Extension {
         silent = List.of();
     }
 
-    /** A removal can arrive before its entry. Only core nodes see that of a core node as an event, and then write the entry themselves. */
-    private synchronized void noteRemovedSilent() {
+    /** A member can be gone from the list before its entry or the event of its removal arrives. Returns the list that it has read. */
+    private synchronized Members noteRemovedSilent() {
         Members members = members();
-        silent.stream()
-                .filter(member -> !members.all().contains(member))
-                .forEach(member -> known.put(edgeId(Members.id(member), NOTED_WITHIN), CutOff.of(member)));
-        silent = (members.isCore() ? members.edges() : members.all())
-                .stream().filter(member -> !members.isReachable(member)).toList();
+        for (Member member : silent) {
+            if (members.all().contains(member)) {
+                continue;
+            }
+            if (!members.isCore() || !Members.isCore(member)) {
+                known.put(edgeId(Members.id(member), NOTED_WITHIN), CutOff.of(member));
+            } else if (member.status().equals(MemberStatus.down())) {
+                note(Members.id(member), CutOff.of(member));
+            }
+        }
+        silent = members.all().stream()
+                .filter(member -> !members.isReachable(member))
+                .toList();
+        return members;
     }
 
     /** The first call starts watching; make it before the node joins. */
@@ -244,8 +253,7 @@ public final class CutOffNodes implements Extension {
 
     /** The sorted node names. Takes up to a second if a node is unreachable. Between regions, a closed port proves nothing. */
     public CompletionStage<List<String>> names() {
-        noteRemovedSilent();
-        Members members = members();
+        Members members = noteRemovedSilent();
         returned.retainAll(Members.ids(members.all()));
         List<CompletableFuture<?>> checks = new ArrayList<>();
         present(members).filter(this::isCatchingUp).forEach(member -> checks.add(askIfCaughtUp(member)));
@@ -255,7 +263,7 @@ public final class CutOffNodes implements Extension {
             }
         });
         return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> left(members()));
+                .thenApply(done -> left(noteRemovedSilent()));
     }
 
     /** An edge node is listed just before it is removed. */
