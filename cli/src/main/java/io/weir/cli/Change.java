@@ -86,10 +86,7 @@ record Change(Invocation call, String method, String target, Map<String, String>
             return call.show(preview, () -> call.terminal().note("No changes."));
         }
         noteWarnings(preview);
-        // Nodes of earlier releases do not report the field.
-        if (preview.has("hiddenValues")
-                ? !preview.path("hiddenValues").isEmpty()
-                : Json.text(preview, "diff").contains("hidden")) {
+        if (!preview.path("hiddenValues").isEmpty()) {
             call.approve("set values to \"hidden\", which replaces secrets in a viewer's copy");
         }
         noteEffects(whatIf);

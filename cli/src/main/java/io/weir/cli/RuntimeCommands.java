@@ -226,7 +226,7 @@ final class RuntimeCommands {
         long used = method.equals("DELETE")
                 ? call.api().get(target).at("/quota/used").asLong()
                 : 0;
-        // Scripts for release 0.2.0 have no --yes.
+
         if (used > 0 && call.terminal().interactive()) {
             call.approve("erase a quota's count of " + used);
         }

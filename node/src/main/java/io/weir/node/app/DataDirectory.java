@@ -159,7 +159,7 @@ final class DataDirectory implements AutoCloseable {
             for (String store : STORES) {
                 PrivateFiles.open(folder.resolve(store));
             }
-            OldStores.prepare(folder);
+            OldStores.protect(folder);
             return FileChannel.open(
                     file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), PrivateFiles.attributes(file));
         } catch (IOException e) {

@@ -16,7 +16,6 @@ import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.CoreLog;
-import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
@@ -48,6 +47,7 @@ import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.Parallelism;
 import io.weir.node.support.WatchedFiles;
 import io.weir.node.tokens.ClusterTokens;
+import io.weir.node.upgrade.DurableDataAge;
 import io.weir.node.upgrade.OldStores;
 import io.weir.node.upgrade.Upgrade;
 import io.weir.node.upgrade.UpgradeModule;
@@ -214,7 +214,7 @@ final class NodeStart {
     private void startSystems() throws IOException {
         durable.set(OldStores.age(settings.dataDir(), process.scope.clock().instant()));
         Membership started =
-                membership.set(Membership.start(settings, this::readDurable, Plugins.roles(), process.scope));
+                membership.set(Membership.start(settings, () -> readDurable().role(), Plugins.roles(), process.scope));
         lifecycle.watchReturn(started.life()::isReturning, started.life()::isOverdue);
         process.follow(started);
     }

@@ -75,8 +75,7 @@ final class Findings {
             } else if (!member.status().equals("up")) {
                 found.add(ofNode(Finding.WARNING, name, member.status()));
             } else if (revision == null) {
-                found.add(ofNode(
-                        Finding.WARNING, name, "no reply: it is starting, overloaded, or of an earlier release"));
+                found.add(ofNode(Finding.WARNING, name, "no reply: it is starting or overloaded"));
             } else if (revision < newest) {
                 found.add(ofNode(Finding.WARNING, name, "runs revision " + revision + " instead of " + newest));
             }

@@ -1,10 +1,10 @@
 package io.weir.node.upgrade;
 
 import io.weir.node.cluster.ClusterView;
-import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.UnmergedData;
 import io.weir.node.isolation.IsolationModule;
 import io.weir.node.support.PrivateFiles;
 import java.io.IOException;
@@ -41,13 +41,20 @@ public final class OldStores {
     private static final String DATABASE = FOLDER + "/data.mdb";
     private static final String OUTDATED = "durable-outdated";
 
-    /** A copy of {@link DurableDataAge#mergedMarker} beside the data that it describes. It outlasts the loss of the log's folder. */
+    /** A copy of {@link UnmergedData#mergedMarker} beside the data that it describes. It outlasts the loss of the log's folder. */
     private static final String MERGED_COPY = FOLDER + "/merged";
 
     private OldStores() {}
 
+    /** Makes the folder of the stores private, if this node has one. */
+    public static void protect(Path dataDir) throws IOException {
+        if (Files.exists(dataDir.resolve(FOLDER))) {
+            PrivateFiles.open(dataDir.resolve(FOLDER));
+        }
+    }
+
     /** Creates the database in advance, because LMDB would make it world-readable. LMDB treats an empty file as new. */
-    public static void prepare(Path dataDir) throws IOException {
+    static void prepare(Path dataDir) throws IOException {
         PrivateFiles.open(dataDir.resolve(FOLDER));
         Path database = dataDir.resolve(DATABASE);
         if (Files.notExists(database)) {
@@ -75,11 +82,14 @@ public final class OldStores {
     }
 
     private static List<Path> markers(Path dataDir) {
-        return List.of(DurableDataAge.mergedMarker(dataDir), dataDir.resolve(MERGED_COPY));
+        return List.of(UnmergedData.mergedMarker(dataDir), dataDir.resolve(MERGED_COPY));
     }
 
     /** Writes the marker or its copy if only the other exists. Without them, outdated data would be merged a second time. */
     public static void completeMarkers(Path dataDir) throws IOException {
+        if (Files.notExists(dataDir.resolve(DATABASE))) {
+            return;
+        }
         List<Path> both = markers(dataDir);
         for (Path marker : both) {
             if (Files.notExists(marker) && both.stream().anyMatch(Files::exists)) {

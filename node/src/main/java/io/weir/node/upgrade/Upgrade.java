@@ -3,12 +3,12 @@ package io.weir.node.upgrade;
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
-import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.MemberSystem;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.Release;
 import io.weir.node.cluster.SystemActors;
+import io.weir.node.cluster.UnmergedData;
 import io.weir.node.configuration.ConfigControl;
 import io.weir.node.configuration.LoggedRevision;
 import io.weir.node.log.Change;
@@ -92,7 +92,7 @@ public final class Upgrade {
         log = ClusterLog.get(system);
         core = CoreLog.get(system);
         stored = storedRevision(
-                node.dataDir(), DurableDataAge.hasData(Members.of(system).self()));
+                node.dataDir(), UnmergedData.isHeldBy(Members.of(system).self()));
         actor = SystemActors.tasks(system, "weir-upgrade", Props.empty());
         timer = Periodic.onDemand(system, "upgrade", TICK, () -> {
             actor.tell(this::check);
@@ -130,13 +130,13 @@ public final class Upgrade {
 
     /** The old stores are the distributed data of a member system. */
     private static void startIn(ActorSystem<?> system, ClusterCalls calls, Node node) throws IOException {
-        if (Members.of(system).isCore() && Files.exists(DurableDataAge.mergedMarker(node.dataDir()))) {
+        if (Members.of(system).isCore() && Files.exists(UnmergedData.mergedMarker(node.dataDir()))) {
             // In place of the handlers of an earlier member system.
             List.of(INVENTORY, REVISION).forEach(calls::withdraw);
             return;
         }
         Upgrade upgrade = new Upgrade(system, calls, node);
-        if (DurableDataAge.hasData(Members.of(system).self())) {
+        if (UnmergedData.isHeldBy(Members.of(system).self())) {
             upgrade.log.holdWritesUntil(upgrade.majorityVotes);
         }
         calls.serve(
@@ -167,7 +167,7 @@ public final class Upgrade {
             finish(members);
         } else if (members.leads()
                 && members.allAtLeast(Release.REQUIRED)
-                && members.cores().stream().anyMatch(DurableDataAge::hasData)) {
+                && members.cores().stream().anyMatch(UnmergedData::isHeldBy)) {
             run(countSeeds().thenCompose(counted -> migrate()));
         }
     }
@@ -247,7 +247,7 @@ public final class Upgrade {
 
     /** A founder that crashes before others vote may be replaced by a second one, so it must have acknowledged nothing. */
     private void finish(Members members) {
-        boolean hasData = DurableDataAge.hasData(members.self());
+        boolean hasData = UnmergedData.isHeldBy(members.self());
         int voters = core.status().map(status -> status.voters().size()).orElse(0);
         if (!members.isCore()) {
             done = log.position().history().exists();
@@ -263,7 +263,7 @@ public final class Upgrade {
 
     private void mark() {
         try {
-            PrivateFiles.replace(DurableDataAge.mergedMarker(node.dataDir()));
+            PrivateFiles.replace(UnmergedData.mergedMarker(node.dataDir()));
             OldStores.completeMarkers(node.dataDir());
             actor.tell(() -> done = true);
         } catch (IOException e) {

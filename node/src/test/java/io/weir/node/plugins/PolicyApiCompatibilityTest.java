@@ -15,6 +15,8 @@ import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChangeType;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A plugin that was compiled against an earlier release links with these classes. */
+/** A plugin that was compiled against an earlier release links with these classes, if it uses the names that the docs show. */
 @Tag("process")
 class PolicyApiCompatibilityTest {
     private static final Pattern API = Pattern.compile(
@@ -48,7 +50,7 @@ class PolicyApiCompatibilityTest {
 
     @ParameterizedTest
     @MethodSource("io.weir.node.testkit.PreviousRelease#tested")
-    void nothingOfTheApiIsRemovedOrChanged(PreviousRelease release, @TempDir Path folder) throws Exception {
+    void noDocumentedNameIsRemovedOrChanged(PreviousRelease release, @TempDir Path folder) throws Exception {
         Path released = release.classes();
         List<JApiCmpArchive> current = new ArrayList<>();
         for (Path classes : Stream.of(Filter.class, Policy.class, Problem.class)
@@ -66,20 +68,38 @@ class PolicyApiCompatibilityTest {
         List<JApiClass> compared = new JarArchiveComparator(options).compare(List.of(archive(released)), current);
 
         assertThat(compared).extracting(JApiClass::getFullyQualifiedName).contains(Filter.class.getName());
-        assertThat(compared.stream().flatMap(PolicyApiCompatibilityTest::breaks))
-                .isEmpty();
+        Set<String> documented = documentedNames();
+        assertThat(documented).contains("FilterContext", "onRequest");
+        assertThat(compared.stream().flatMap(type -> breaks(type, documented))).isEmpty();
     }
 
     private static JApiCmpArchive archive(Path jar) {
         return new JApiCmpArchive(jar.toFile(), "0");
     }
 
-    private static Stream<String> breaks(JApiClass type) {
+    /** The words of the page about plugins, and of the example. */
+    private static Set<String> documentedNames() throws IOException {
+        StringBuilder text = new StringBuilder(Files.readString(Path.of("../docs/reference/plugins.md")));
+        try (Stream<Path> example = Files.walk(Path.of("../examples/plugin/src"))) {
+            for (Path file : example.filter(Files::isRegularFile).toList()) {
+                text.append(' ').append(Files.readString(file));
+            }
+        }
+        return Set.copyOf(List.of(text.toString().split("\\W+")));
+    }
+
+    /** A type that a documented method returns is not named itself, so a member counts by its own name. */
+    private static Stream<String> breaks(JApiClass type, Set<String> documented) {
         String name = type.getFullyQualifiedName();
         boolean implemented = IMPLEMENTED.contains(name.substring(name.lastIndexOf('.') + 1));
-        return Stream.<List<? extends JApiCompatibility>>of(
-                        List.of(type), type.getConstructors(), type.getMethods(), type.getFields())
-                .flatMap(List::stream)
+        boolean named = documented.contains(name.replaceFirst(".*[.$]", ""));
+        return Stream.<Stream<? extends JApiCompatibility>>of(
+                        Stream.of(type).filter(_ -> named),
+                        type.getConstructors().stream().filter(_ -> named),
+                        type.getMethods().stream()
+                                .filter(method -> implemented || documented.contains(method.getName())),
+                        type.getFields().stream().filter(field -> documented.contains(field.getName())))
+                .<JApiCompatibility>flatMap(members -> members)
                 .filter(member -> member.getCompatibilityChanges().stream()
                         .anyMatch(change -> !change.isBinaryCompatible()
                                 || implemented

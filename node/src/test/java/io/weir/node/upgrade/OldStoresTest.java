@@ -2,7 +2,6 @@ package io.weir.node.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.isolation.IsolationModule;
 import java.io.IOException;
 import java.nio.file.Files;

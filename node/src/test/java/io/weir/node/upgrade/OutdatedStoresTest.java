@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
-import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.membership.Membership;
 import io.weir.node.testkit.Ports;
 import io.weir.policy.api.testkit.Await;
@@ -60,7 +59,7 @@ class OutdatedStoresTest {
                 "weir.cluster.seeds=127.0.0.1:" + ports.get(0));
         Membership node = Membership.start(
                 NodeSettingsReader.read(new SettingSources(Optional.empty(), settings, Map.of(), "host")),
-                new DurableDataAge(since, Optional.empty()));
+                new DurableDataAge(since, Optional.empty()).role());
         started.add(node);
         node.join();
         node.whenUp().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);

@@ -14,7 +14,7 @@ import static io.weir.node.upgrade.StoredData.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weir.node.cluster.DurableDataAge;
+import io.weir.node.cluster.UnmergedData;
 import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.Ports;
@@ -285,7 +285,7 @@ class StoredDataTest {
 
     private void restartWithOnlyTheLog(NodeCluster cluster) throws IOException {
         Path data = folder.resolve("node-0");
-        Await.until(cluster.node(0)::output, () -> Files.exists(DurableDataAge.mergedMarker(data)));
+        Await.until(cluster.node(0)::output, () -> Files.exists(UnmergedData.mergedMarker(data)));
         cluster.node(0).kill();
         Files.delete(data.resolve("durable/data.mdb"));
         Files.deleteIfExists(data.resolve("errors/alerts"));

@@ -7,7 +7,7 @@ import java.util.Objects;
  * {@code GET /v1/diagnostics}.
  *
  * @param missing the members that did not reply
- * @param periodic the periodic work of the nodes; release 0.2.0 does not report it
+ * @param periodic the periodic work of the nodes
  */
 public record DiagnosticsReport(List<Check> checks, List<String> missing, List<Task> periodic) {
     public DiagnosticsReport {

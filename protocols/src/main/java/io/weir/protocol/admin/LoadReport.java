@@ -1,8 +1,6 @@
 package io.weir.protocol.admin;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * {@code GET /v1/cluster/load}.
@@ -16,11 +14,9 @@ public record LoadReport(List<Node> nodes, List<String> missing) {
      * @param requests HTTP requests that have ended since the start
      * @param cpuMillis processor time since the start
      * @param inFlight requests in progress, including WebSockets
-     * @param pauses of the garbage collector in the last minute; null for a node of 0.4.0
+     * @param pauses of the garbage collector in the last minute
      * @param longestPauseMillis of those
-     * @param log null for a node of 0.4.0
      */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
     @Schema(name = "NodeLoad")
     public record Node(
             String name,
@@ -32,9 +28,9 @@ public record LoadReport(List<Node> nodes, List<String> missing) {
             int inFlight,
             int sockets,
             int maxSockets,
-            @Nullable Long pauses,
-            @Nullable Long longestPauseMillis,
-            @Nullable Log log) {}
+            long pauses,
+            long longestPauseMillis,
+            Log log) {}
 
     /**
      * A node's copy of the replicated log.

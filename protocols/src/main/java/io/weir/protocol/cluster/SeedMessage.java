@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Messages between seeds before a cluster exists. Release 0.1.0 has no recipient for them. */
+/** Messages between seeds before a cluster exists.  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 @JsonSubTypes(@JsonSubTypes.Type(value = SeedMessage.Ask.class, name = "ask"))
 public sealed interface SeedMessage extends ClusterMessage {

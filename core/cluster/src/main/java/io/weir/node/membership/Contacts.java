@@ -16,9 +16,7 @@ import io.weir.node.support.FileCheck;
 import io.weir.node.support.OnDemandTask;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -51,7 +49,7 @@ final class Contacts {
     private final ActorRef<Runnable> actor;
     private final OnDemandTask timer;
     private final OnDemandTask storing;
-    private final Set<String> replied = new HashSet<>();
+
     private volatile KnownCores known;
     private volatile List<String> referred = List.of();
     /** The core nodes that have replied without a majority since a member has last replied. */
@@ -232,11 +230,6 @@ final class Contacts {
         all.forEach(node -> ask(node, ""));
         // A node of another cluster may have such an address by now.
         known.addresses().stream().filter(core -> !all.contains(core)).forEach(core -> ask(core, known.cluster()));
-        if (applicant != null) {
-            chosen.stream()
-                    .filter(seed -> !replied.contains(seed) && !seed.equals(wire.self()))
-                    .forEach(this::checkRelease);
-        }
     }
 
     static List<String> some(List<String> seeds, int turn) {
@@ -256,18 +249,8 @@ final class Contacts {
         }
     }
 
-    /** A seed of release 0.3.0 or older gives no role. This node then joins it instead of waiting, so that {@link ReleaseGuard} names the cause. */
-    private void checkRelease(String seed) {
-        CompletableFuture<Verdict> awaited = verdict;
-        wire.isOldCore(seed).thenAccept(old -> {
-            if (old) {
-                awaited.complete(Verdict.CORE);
-            }
-        });
-    }
-
     void onReply(Reply reply) {
-        replied.add(reply.from());
+
         List<String> cores = reply.cores();
         clusterExists = clusterExists || reply.founded();
         CoreLog.get(system).meet(cores);

@@ -20,7 +20,7 @@ import org.apache.pekko.cluster.Member;
 
 /**
  * Removes unreachable members using {@link IsolatedSideStays}. Pekko rejects joining nodes whose provider or strategy
- * name differs. For compatibility with release 0.1.0, that release's provider stays configured with an infinite
+ * name differs. So Pekko's own provider stays configured with an infinite
  * timeout, and this one runs alongside it.
  */
 final class Downing {

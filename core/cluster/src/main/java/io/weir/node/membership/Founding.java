@@ -1,8 +1,8 @@
 package io.weir.node.membership;
 
 import io.weir.node.cluster.CoreLog;
-import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.UnmergedData;
 import io.weir.node.log.LogStatus;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,7 +25,7 @@ public final class Founding {
 
     private static boolean isFounder(LogStatus status, Members members) {
         return members.isUp()
-                && members.all().stream().noneMatch(DurableDataAge::hasData)
+                && members.all().stream().noneMatch(UnmergedData::isHeldBy)
                 && members.leads()
                 && members.cores().stream()
                         .allMatch(core -> members.isSelf(core)

@@ -9,13 +9,13 @@ import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.CoreRole;
 import io.weir.node.cluster.CutOffNodes;
-import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SystemActors;
+import io.weir.node.cluster.UnmergedData;
 import io.weir.node.cluster.decide.CorePlan.Standing;
 import io.weir.node.cluster.decide.NodeLife;
 import io.weir.node.log.FileDisk;
@@ -77,19 +77,19 @@ final class Joining {
     private volatile boolean changesRole;
 
     /** Call before anything else is started in the member system. */
-    Joining(ActorSystem<?> system, NodeSettings settings, DurableDataAge durable, KnownCores known, LifeDriver life) {
+    Joining(ActorSystem<?> system, NodeSettings settings, String dataRole, KnownCores known, LifeDriver life) {
         this.system = system;
         this.life = life;
-        checksSeat = hasVoted(settings, durable) && known.exists();
+        checksSeat = hasVoted(settings, dataRole) && known.exists();
         this.settings = settings;
         log = CoreLog.get(system);
         ActorRef<Runnable> actor =
                 SystemActors.tasks(system, "weir-role-tasks", SystemActors.membershipDispatcher(system));
         RoleWire wire = new RoleWire(system);
-        if (settings.role() == Role.AUTO && startsAsCore(settings, durable, known)) {
+        if (settings.role() == Role.AUTO && startsAsCore(settings, dataRole, known)) {
             CoreRole.take(system);
         }
-        if (hasVoted(settings, durable)) {
+        if (hasVoted(settings, dataRole)) {
             log.setCandidacy(Peer.Candidacy.NONE); // it may have been replaced
         }
         contacts = new Contacts(system, settings, known, wire, actor);
@@ -120,7 +120,7 @@ final class Joining {
     }
 
     /** Whether the node is a core node without asking anyone: by its setting, by its data, or because it is alone. */
-    static boolean startsAsCore(NodeSettings settings, DurableDataAge durable, KnownCores known) {
+    static boolean startsAsCore(NodeSettings settings, String dataRole, KnownCores known) {
         NodeSettings.Cluster cluster = settings.cluster();
         boolean alone = !known.exists()
                 && settings.profile() != Profile.KUBERNETES
@@ -128,13 +128,14 @@ final class Joining {
         return switch (settings.role()) {
             case CORE -> true;
             case EDGE -> false;
-            case AUTO -> alone || durable.lastContact().isPresent() || hasVoted(settings, durable) && !known.exists();
+            case AUTO ->
+                alone || UnmergedData.isAnnouncedBy(dataRole) || hasVoted(settings, dataRole) && !known.exists();
         };
     }
 
-    private static boolean hasVoted(NodeSettings settings, DurableDataAge durable) {
+    private static boolean hasVoted(NodeSettings settings, String dataRole) {
         return settings.role() == Role.AUTO
-                && durable.lastContact().isEmpty()
+                && !UnmergedData.isAnnouncedBy(dataRole)
                 && new FileDisk(settings.dataDir()).exists();
     }
 

@@ -9,18 +9,17 @@ import io.weir.node.cluster.ClusterMembers;
 import io.weir.node.cluster.ClusterMembers.MembersLog;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.CoreRole;
-import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.LostNodes;
 import io.weir.node.cluster.MemberSystem;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Release;
+import io.weir.node.cluster.UnmergedData;
 import io.weir.node.cluster.decide.NodeLife;
 import io.weir.node.cluster.decide.NodeLife.Event;
 import io.weir.node.internals.pekko.PrivateActors;
 import io.weir.node.support.NodeClock;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,14 +55,13 @@ final class MemberRun {
     private final LifeDriver life;
 
     /** What a member system starts with. It is read anew for each, because the role may have changed. */
-    record Plan(NodeSettings settings, DurableDataAge durable, KnownCores known, Config plain) {
+    record Plan(NodeSettings settings, String dataRole, KnownCores known, Config plain) {
         /** Blocks on the disk. */
-        static Plan read(NodeSettings settings, DurableDataAge durable, boolean returns) {
+        static Plan read(NodeSettings settings, String dataRole, boolean returns) {
             KnownCores known = KnownCores.read(settings.dataDir());
-            Config plain = Notifications.bounded(
-                    ControlPlaneConfig.pekkoConfig(settings, Joining.startsAsCore(settings, durable, known), returns),
-                    settings.role());
-            return new Plan(settings, durable, known, plain);
+            Config plain =
+                    ControlPlaneConfig.pekkoConfig(settings, Joining.startsAsCore(settings, dataRole, known), returns);
+            return new Plan(settings, dataRole, known, plain);
         }
 
         private Config config(List<String> more) {
@@ -78,7 +76,7 @@ final class MemberRun {
             if (settings.kubernetes().isPresent()) {
                 roles.add(Members.KUBERNETES_ROLE);
             }
-            roles.add(settings.role() == NodeSettings.Role.EDGE ? Members.EDGE_ROLE : durable.role());
+            roles.add(settings.role() == NodeSettings.Role.EDGE ? Members.EDGE_ROLE : dataRole);
             if (settings.role() == NodeSettings.Role.AUTO) {
                 roles.add(Members.AUTO_ROLE);
             }
@@ -86,7 +84,7 @@ final class MemberRun {
             if (settings.cluster().tls().isPresent()) {
                 own.put("pekko.remote.artery.transport", "tls-tcp");
             }
-            if (Files.exists(DurableDataAge.mergedMarker(settings.dataDir()))) {
+            if (!UnmergedData.isAnnouncedBy(dataRole)) {
                 own.put("pekko.cluster.distributed-data.durable.keys", List.of());
             }
             return ConfigFactory.parseMap(own, "weir membership").withFallback(plain);
@@ -108,7 +106,7 @@ final class MemberRun {
         EndedProcesses.Detector.useClockOf(system);
         MemberSystem.begin(system);
         log = CoreLog.get(system);
-        joining = new Joining(system, plan.settings, plan.durable, plan.known, life);
+        joining = new Joining(system, plan.settings, plan.dataRole, plan.known, life);
         life.attach(new LifeDriver.Attached(system, ClusterLog.get(system), log, this::resign));
         watchShutdown();
         CoreRole.onTake(system, () -> downing.start(system, life.pauses.overload));

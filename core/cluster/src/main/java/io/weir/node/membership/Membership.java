@@ -12,11 +12,11 @@ import io.weir.node.cluster.ClusterMembers;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.CoreRole;
-import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.LostNodes;
 import io.weir.node.cluster.MemberSystem;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
+import io.weir.node.cluster.UnmergedData;
 import io.weir.node.cluster.decide.NodeLife;
 import io.weir.node.cluster.decide.NodeLife.Event;
 import io.weir.node.internals.pekko.PekkoInternals;
@@ -24,7 +24,6 @@ import io.weir.node.internals.pekko.PrivateActors;
 import io.weir.node.support.Daemons;
 import io.weir.node.support.Failures;
 import io.weir.node.support.FileCheck;
-import io.weir.node.support.NodeClock;
 import io.weir.node.support.NodeEnvironment;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -65,7 +64,7 @@ public final class Membership {
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(30);
 
     private final ClusterTls.Current tls = new ClusterTls.Current();
-    private final Supplier<DurableDataAge> durable;
+    private final Supplier<String> dataRole;
     private final List<String> pluginRoles;
     private final ActorSystem<Void> system;
     private final LifeDriver life;
@@ -91,12 +90,11 @@ public final class Membership {
     private final List<Runnable> closers = new CopyOnWriteArrayList<>();
     private volatile boolean aborted;
 
-    private Membership(
-            NodeSettings settings, Supplier<DurableDataAge> durable, List<String> pluginRoles, NodeScope scope) {
+    private Membership(NodeSettings settings, Supplier<String> dataRole, List<String> pluginRoles, NodeScope scope) {
         this.settings = settings;
-        this.durable = durable;
+        this.dataRole = dataRole;
         this.pluginRoles = pluginRoles;
-        MemberRun.Plan plan = MemberRun.Plan.read(settings, durable.get(), false);
+        MemberRun.Plan plan = MemberRun.Plan.read(settings, dataRole.get(), false);
         tls.tls = ClusterTls.open(settings, plan.plain());
         system = createProcessSystem(settings, plan.plain(), scope, tls);
         life = new LifeDriver(scope, settings);
@@ -114,15 +112,15 @@ public final class Membership {
         drained.thenRun(() -> current.leave());
     }
 
-    /** For a node without features and without data of release 0.3.0. */
+    /** For a node without features and without {@link UnmergedData}. */
     public static Membership start(NodeSettings settings) {
-        return start(settings, new DurableDataAge(NodeClock.SYSTEM.instant(), Optional.empty()));
+        return start(settings, UnmergedData.NONE);
     }
 
-    /** The same, with the age of its data. */
-    public static Membership start(NodeSettings settings, DurableDataAge durable) {
+    /** The same, with the role that announces such data. */
+    public static Membership start(NodeSettings settings, String dataRole) {
         NodeScope scope = new NodeScope(NodeEnvironment.ofProcess());
-        Membership membership = start(settings, () -> durable, List.of(), scope);
+        Membership membership = start(settings, () -> dataRole, List.of(), scope);
         membership.onEnd(scope::close);
         return membership;
     }
@@ -130,13 +128,13 @@ public final class Membership {
     /**
      * Starts the actor systems without joining. Start the features between {@link #chooseRole} and {@link #join}.
      *
-     * @param durable reads the age of the data on this node's disk
+     * @param dataRole reads the role that announces this node's {@link UnmergedData}
      * @throws RuntimeException if the cluster port cannot be bound or the certificate is unusable; no threads are leaked
      */
     public static Membership start(
-            NodeSettings settings, Supplier<DurableDataAge> durable, List<String> pluginRoles, NodeScope scope) {
+            NodeSettings settings, Supplier<String> dataRole, List<String> pluginRoles, NodeScope scope) {
         PekkoInternals.check();
-        Membership membership = new Membership(settings, durable, pluginRoles, scope);
+        Membership membership = new Membership(settings, dataRole, pluginRoles, scope);
         if (settings.cluster().tls().isEmpty() && settings.profile() != Profile.LOCAL) {
             LOG.warn(
                     "cluster traffic is not encrypted (weir.cluster.tls.allow-plaintext): anyone who can connect to {}"
@@ -184,7 +182,7 @@ public final class Membership {
     private MemberRun nextRun(NodeSettings next) {
         List<String> roles = new ArrayList<>(pluginRoles);
         roles.add(Members.RETURNING_ROLE);
-        return new MemberRun(system, MemberRun.Plan.read(next, durable.get(), true), roles, life, lost);
+        return new MemberRun(system, MemberRun.Plan.read(next, dataRole.get(), true), roles, life, lost);
     }
 
     /** Falls back on the former settings. */

@@ -2,11 +2,11 @@ package io.weir.node.membership;
 
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.CoreRole;
-import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
+import io.weir.node.cluster.UnmergedData;
 import io.weir.node.log.Peer;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.Failures;
@@ -120,9 +120,9 @@ final class Promotion {
         return true;
     }
 
-    /** An edge node has no data of release 0.3.0 to merge. Also shows that the disk can be written. */
+    /** An edge node has no data to merge. Also shows that the disk can be written. */
     private boolean markDisk() {
-        Path marker = DurableDataAge.mergedMarker(dataDir);
+        Path marker = UnmergedData.mergedMarker(dataDir);
         try {
             PrivateFiles.open(Objects.requireNonNull(marker.getParent()));
             PrivateFiles.replace(marker, ByteBuffer.wrap(new byte[] {'\n'}));

@@ -3,11 +3,11 @@ package io.weir.node.membership;
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
-import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.Seating;
+import io.weir.node.cluster.UnmergedData;
 import io.weir.node.cluster.decide.CorePlan;
 import io.weir.node.log.LogStatus;
 import io.weir.node.log.Peer;
@@ -282,9 +282,9 @@ final class RoleKeeper {
         return verdicts;
     }
 
-    /** The state of release 0.3.0 or older is still in its own stores, and moving it needs a majority of the seeds as core nodes. */
+    /** The state is not in the log yet, and moving it needs a majority of the seeds as core nodes. */
     private boolean isBeforeLog(Members members) {
-        return !CoreLog.get(system).knowsCluster() && members.all().stream().anyMatch(DurableDataAge::hasData);
+        return !CoreLog.get(system).knowsCluster() && members.all().stream().anyMatch(UnmergedData::isHeldBy);
     }
 
     private boolean decides(Members members) {

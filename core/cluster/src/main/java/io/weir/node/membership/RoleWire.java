@@ -9,12 +9,8 @@ import io.weir.node.cluster.SystemActors;
 import io.weir.node.cluster.decide.CorePlan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -24,13 +20,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries the questions of a node that is no member yet: where the core nodes are, and whether it is to be one. They travel as plain
- * bytes, which a node of an earlier release drops in silence. Names of fields are part of the protocol; unknown ones are ignored.
+ * bytes. Names of fields are part of the protocol; unknown ones are ignored.
  * Nodes are named by their addresses. Thread-safe.
  */
 final class RoleWire {
     private static final Logger LOG = LoggerFactory.getLogger(RoleWire.class);
     private static final String WIRE = "weir-roles";
-    private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(5);
+
     private static final ObjectMapper CBOR =
             new CBORMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
@@ -95,19 +91,6 @@ final class RoleWire {
 
     void reply(String node, Reply reply) {
         send(node, new Envelope(null, reply));
-    }
-
-    /** Whether the node is a core node of a release that has no roles to give. Fails if it does not reply. */
-    CompletionStage<Boolean> isOldCore(String node) {
-        return has(node, "sharding")
-                .thenCompose(started -> started
-                        ? has(node, WIRE).thenApply(current -> !current)
-                        : CompletableFuture.completedFuture(false));
-    }
-
-    private CompletionStage<Boolean> has(String node, String actor) {
-        return SystemActors.identify(system, select(node, actor), actor, IDENTIFY_TIMEOUT)
-                .thenApply(reply -> ((ActorIdentity) reply).getActorRef().isPresent());
     }
 
     private void send(String node, Envelope envelope) {

@@ -245,7 +245,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
                                         seed,
                                         identity.getActorRef().isPresent()
                                                 ? ClusterFormation.Seed.WAITING
-                                                : ClusterFormation.Seed.OLDER)
+                                                : ClusterFormation.Seed.SOLITARY)
                                 : new Command.Identified(seed, ClusterFormation.Seed.SILENT));
     }
 
@@ -313,7 +313,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
         candidate = false;
         if (!contacts.referred().isEmpty()
                 || known.containsValue(ClusterFormation.Seed.MEMBER)
-                || known.containsValue(ClusterFormation.Seed.OLDER)) {
+                || known.containsValue(ClusterFormation.Seed.SOLITARY)) {
             join();
         }
         switch (ClusterFormation.step(self, seeds, known, waited, formAfter)) {
@@ -428,8 +428,8 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
             WAITING,
             /** It is a cluster member. */
             MEMBER,
-            /** It runs but does not vote: it was started without seeds, or is of release 0.1.0. */
-            OLDER
+            /** It runs but does not vote: it was started without seeds. */
+            SOLITARY
         }
 
         /** The next step of a seed that has not found a cluster. */
@@ -459,7 +459,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
                 // It has nobody to ask. But if it has lost its disk, the leader of its cluster looks for it every 2 s.
                 return waited.compareTo(formAfter.dividedBy(2)) >= 0 ? Step.FORM : Step.WAIT;
             }
-            if (heard.containsValue(Seed.OLDER)) {
+            if (heard.containsValue(Seed.SOLITARY)) {
                 return seeds.get(0).equals(self) && patient ? Step.FORM : Step.WAIT;
             }
             if (patient

@@ -63,9 +63,9 @@ class ClusterFormationTest {
             xlw | 99 | WAIT          | a seed that has only stopped replying may have formed a cluster
             lxw | 99 | WAIT          | also if the others are a majority
             xmw | 99 | WAIT          | there is a cluster, wherever it was formed
-            xow | 10 | FORM          | nodes of release 0.1.0 wait for the first seed
+            xow | 10 | FORM          | a seed that does not vote waits for the first
             xow | 9  | WAIT          | but not for less than they always did
-            oxw | 99 | WAIT          | a first seed of release 0.1.0 forms the cluster by itself
+            oxw | 99 | WAIT          | a first seed that does not vote forms the cluster by itself
             """)
     void aMajorityOfTheSeedsFormsTheCluster(String seeds, int waitedSeconds, ClusterFormation.Step step, String why) {
         List<HostPort> all = new ArrayList<>();
@@ -80,7 +80,7 @@ class ClusterFormationTest {
                 case 'm' -> heard.put(seed, ClusterFormation.Seed.MEMBER);
                 case 'l' -> heard.put(seed, ClusterFormation.Seed.SLOW);
                 case 'e' -> heard.put(seed, ClusterFormation.Seed.ENDED);
-                case 'o' -> heard.put(seed, ClusterFormation.Seed.OLDER);
+                case 'o' -> heard.put(seed, ClusterFormation.Seed.SOLITARY);
                 default -> {}
             }
         }

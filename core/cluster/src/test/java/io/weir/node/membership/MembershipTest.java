@@ -270,33 +270,6 @@ class MembershipTest {
     }
 
     @Test
-    void subscribersAreNotifiedWithTheSettingsOfRelease030() throws Exception {
-        pekko = """
-                pekko.actor.replicator-mailbox.mailbox-type = io.weir.node.cluster.ReplicatorMailbox
-                pekko.actor.deployment {
-                  /ddataReplicator.mailbox = pekko.actor.replicator-mailbox
-                  /clusterReceptionist/replicator.mailbox = pekko.actor.replicator-mailbox
-                }
-                pekko.cluster.distributed-data.notify-subscribers-interval = 1 h
-                pekko.cluster.typed.receptionist.distributed-data.notify-subscribers-interval = 1 h
-                # No bursts, which notify as well
-                pekko.cluster.weir.replicators = []
-                """;
-        try (Logged logged = Logged.of(Notifications.class.getName())) {
-            Membership only = join(settings("only", Profile.LOCAL, 0, List.of()));
-            ServiceKey<String> service = ServiceKey.create(String.class, "service");
-            List<Object> arrived = new CopyOnWriteArrayList<>();
-            flag(only).subscribe(flag -> arrived.add("flag"));
-            Services.subscribe(only.system(), service, actors -> actors.forEach(actor -> arrived.add("service")));
-            flag(only).updateCores(Flag::switchOn);
-            Services.register(only.system(), service, message -> {});
-
-            Await.until(() -> "both, and not only " + arrived, () -> arrived.containsAll(List.of("flag", "service")));
-            assertThat(logged.lines()).hasSize(4);
-        }
-    }
-
-    @Test
     void aMajorityOfTheSeedsFormsTheClusterWithoutTheFirst() throws Exception {
         List<HostPort> seeds = List.of(
                 new HostPort("127.0.0.1", freePort()),

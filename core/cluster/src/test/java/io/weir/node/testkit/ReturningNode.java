@@ -4,9 +4,9 @@ import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
 import io.weir.node.cluster.ClusterLog;
-import io.weir.node.cluster.DurableDataAge;
 import io.weir.node.cluster.MemberSystem;
 import io.weir.node.cluster.NodeScope;
+import io.weir.node.cluster.UnmergedData;
 import io.weir.node.membership.Membership;
 import io.weir.node.support.NodeEnvironment;
 import io.weir.policy.api.testkit.Await;
@@ -29,10 +29,10 @@ public final class ReturningNode implements AutoCloseable {
                 "weir.node.data-dir=" + directory,
                 "weir.cluster.port=" + Ports.lasting(1).get(0),
                 "pekko.coordinated-shutdown.run-by-actor-system-terminate=off");
-        DurableDataAge age = new DurableDataAge(clock.instant(), Optional.empty());
+
         membership = Membership.start(
                 NodeSettingsReader.read(new SettingSources(Optional.empty(), settings, Map.of(), "returning")),
-                () -> age,
+                () -> UnmergedData.NONE,
                 List.of(),
                 scope);
     }

@@ -32,20 +32,10 @@ public final class EntityTagFilter implements Filter {
     private static final HeaderName IF_UNMODIFIED_SINCE = HeaderName.of("if-unmodified-since");
 
     private final RepresentationDigests digests;
-    private final String ownDigest;
-    /** False if the rules change only requests. The filter then only reads the tags that such routes have had up to 0.6.0. */
-    private final boolean marks;
-    /** The digest with which a write must name a tag; null for any, since the state of a resource does not depend on the rules. */
-    private final @Nullable String stateDigest;
-
     private final InstantSource clock;
 
-    /** @param othersMark whether other routes add marks, which a write on this one may then have */
-    EntityTagFilter(RouteRules rules, boolean othersMark, InstantSource clock) {
+    EntityTagFilter(RouteRules rules, InstantSource clock) {
         this.digests = new RepresentationDigests(rules);
-        this.marks = rules.changeResponses();
-        this.stateDigest = marks || othersMark ? null : rules.digest();
-        this.ownDigest = rules.digest();
         this.clock = clock;
     }
 
@@ -62,7 +52,7 @@ public final class EntityTagFilter implements Filter {
                 return Outcome.CONTINUE;
             }
             if (digests) {
-                unmark(exchange.request(), null);
+                unmark(exchange.request());
             } else {
                 Preconditions.restoreWeakened(exchange.request());
             }
@@ -70,12 +60,9 @@ public final class EntityTagFilter implements Filter {
         }
     }
 
-    private static void unmark(UpstreamRequest request, @Nullable String digest) {
-        Preconditions.map(
-                request,
-                Preconditions.IF_NONE_MATCH,
-                digest == null ? EntityTagFilter::withoutAnyMark : tag -> toBackend(tag, digest));
-        rewriteIfMatch(request, digest);
+    private static void unmark(UpstreamRequest request) {
+        Preconditions.map(request, Preconditions.IF_NONE_MATCH, EntityTagFilter::withoutAnyMark);
+        rewriteIfMatch(request, null);
     }
 
     @Override
@@ -86,10 +73,6 @@ public final class EntityTagFilter implements Filter {
         UpstreamRequest request = exchange.request();
         Method method = exchange.head().method();
         boolean reads = method == Method.GET || method == Method.HEAD;
-        if (!marks) {
-            unmark(request, reads ? ownDigest : stateDigest);
-            return Outcome.CONTINUE;
-        }
         String held = request.header(Preconditions.IF_NONE_MATCH);
         String digest = digests.of(exchange);
         String since = reads && held == null ? request.header(IF_MODIFIED_SINCE) : null;
@@ -97,7 +80,7 @@ public final class EntityTagFilter implements Filter {
             rewriteValidators(request, held, digest);
             rewriteIfMatch(request, digest); // a read asks for the same body, not only for the same state
         } else {
-            unmark(request, null);
+            unmark(request);
         }
         String ifRange = reads ? rewriteIfRange(request, digest) : null;
         String range = method == Method.GET ? request.header(RANGE) : null;

@@ -128,8 +128,8 @@ final class FilterChain implements CoreModule.CoreGateway {
     private Optional<Filter> entityTags(CoreModule.CoreRoute route) {
         boolean changesBodies = route.allPolicies().stream()
                 .anyMatch(policy -> PolicyKind.of(policy).has(PolicyKind.Rule.CHANGES_BODIES));
-        return changesBodies || route.version().isPresent() && route.rules().changeResponses()
-                ? Optional.of(new EntityTagFilter(route.rules(), marksTags, clock()))
+        return (changesBodies || route.version().isPresent()) && route.rules().changeResponses()
+                ? Optional.of(new EntityTagFilter(route.rules(), clock()))
                 : unmarking;
     }
 

@@ -87,11 +87,8 @@ final class PeerFetch implements PeerTransfer.TransferListener {
     }
 
     private static boolean isShared(CacheStore store, CacheRequest asked, PeerDirectory.Group circle) {
-        // Older nodes merge doubled slashes, and would return the response of another URL.
-        return store.policy().cluster()
-                && circle.members().size() > 1
-                && !asked.target().split("\\?", 2)[0].contains("//")
-                && !store.wasInvalidated(asked.primary());
+
+        return store.policy().cluster() && circle.members().size() > 1 && !store.wasInvalidated(asked.primary());
     }
 
     /** Returns false if no peer is left. */

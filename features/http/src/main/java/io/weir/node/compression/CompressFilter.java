@@ -14,7 +14,6 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
-import io.weir.protocol.http.value.EntityTags;
 import io.weir.protocol.http.value.MediaTypeSet;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -154,13 +153,9 @@ public final class CompressFilter implements Filter {
             ResponseHeaderLines lines = ResponseHeaderLines.of(head);
             int status = head.status();
             long length = head.headers().contentLength();
-            String tag = lines.value("etag");
             if (status == 304) {
                 if (!lines.confirmHeldTag(held) && coding.isPresent()) {
                     lines.weakTag(); // a date has identified the copy, which may be compressed
-                } else if (tag != null && EntityTags.isStrong(tag) && ("W/" + tag).equals(lines.value("etag"))) {
-                    // Up to 0.6.0, tags were weakened without a mark. The client needs one that works in If-Match.
-                    lines.set("ETag", EntityTags.weaken(tag));
                 }
                 to.passThrough(status, lines.vary(ACCEPT_ENCODING).bytes());
             } else if (status == 204

@@ -213,17 +213,6 @@ final class CompressionTest {
         }
     }
 
-    @Test
-    void a304ReplacesATagThatWasWeakenedWithoutAMark() {
-        try (WireClient client = gateway.client()) {
-            String held = "Accept-Encoding: br\r\nIf-None-Match: W/\"a\"\r\n";
-            response.set("HTTP/1.1 304 Not Modified\r\nETag: \"a\"\r\n\r\n");
-            assertThat(client.get("/", held).field("ETag")).contains("W/\"a~weir\"");
-            response.set("HTTP/1.1 304 Not Modified\r\nETag: W/\"a\"\r\n\r\n");
-            assertThat(client.get("/", held).field("ETag")).contains("W/\"a\"");
-        }
-    }
-
     @ParameterizedTest(name = "after {0}, {1} arrives as {2}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         "a"   | W/"a~weir"        | "a"

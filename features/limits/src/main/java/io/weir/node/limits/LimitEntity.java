@@ -23,8 +23,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 /**
  * The sharded entity that places partitions of the limits on a node. It takes the next incarnation number, reads what the previous
  * owner has handed over, and lets the {@link LimitAgent} run the owners until sharding stops it. A group has owners only
- * for the partitions that have been used. One that is
- * {@linkplain LimitShards split} only passes messages on.
+ * for the partitions that have been used.
  */
 final class LimitEntity {
     private static final int MAX_WAITING = 1_000;
@@ -43,7 +42,7 @@ final class LimitEntity {
     private final PartitionRange range;
     private final AgentMailbox agent;
     private final String member;
-    private final LimitShards shards;
+
     private final ActorContext<Command> context;
     private final OwnerRecords records;
     private final String id = Long.toHexString(ThreadLocalRandom.current().nextLong());
@@ -58,20 +57,19 @@ final class LimitEntity {
 
     private List<Integer> opening = List.of();
     private boolean started;
-    private boolean isSplit;
 
-    private LimitEntity(PartitionRange range, AgentMailbox agent, LimitShards shards, ActorContext<Command> context) {
+    private LimitEntity(PartitionRange range, AgentMailbox agent, ActorContext<Command> context) {
         this.range = range;
         this.agent = agent;
-        this.shards = shards;
+
         this.context = context;
         this.member = Members.id(Members.of(context.getSystem()).self());
         this.records = new OwnerRecords(context.getSystem());
     }
 
-    static Behavior<Command> create(PartitionRange range, AgentMailbox agent, LimitShards shards) {
+    static Behavior<Command> create(PartitionRange range, AgentMailbox agent) {
         return Behaviors.setup(context -> {
-            LimitEntity entity = new LimitEntity(range, agent, shards, context);
+            LimitEntity entity = new LimitEntity(range, agent, context);
 
             return Behaviors.receive(Command.class)
                     .onMessage(Routed.class, routed -> {
@@ -88,24 +86,15 @@ final class LimitEntity {
     private void start(int partition) {
         started = true;
         List<Integer> first = List.of(partition);
-        if (!range.isGroup()) {
-            then(records.next(range).thenCompose(number -> records.inherit(range, number - 1, first)), this::succeed);
-            return;
-        }
-
         List<String> entries = new ArrayList<>(GroupLog.used(first, id));
         entries.add(GroupLog.placed(id));
         // The read need not wait for the write: it finds all that earlier owners have acted on.
-        then(records.append(range, entries).thenCombine(records.read(range), (written, log) -> log.before(id)), log -> {
-            if (log.isClosed()) {
-                splitAfter(log);
-            } else {
-                then(last(log), last -> {
+        then(
+                records.append(range, entries).thenCombine(records.read(range), (written, log) -> log.before(id)),
+                log -> then(last(log), last -> {
                     own(last.partitions().contains(partition) ? List.of() : first, last.number() + 1);
                     succeed(last);
-                });
-            }
-        });
+                }));
     }
 
     private CompletionStage<Incarnation> last(GroupLog log) {
@@ -145,19 +134,6 @@ final class LimitEntity {
         });
     }
 
-    private void splitAfter(GroupLog log) {
-        if (log.isSplit()) {
-            relay();
-        } else {
-            then(last(log).thenCompose(stopped -> records.split(range, stopped)), done -> relay());
-        }
-    }
-
-    private void relay() {
-        isSplit = true;
-        deliverWaiting();
-    }
-
     private void deliverWaiting() {
         List<Routed> messages = List.copyOf(waiting);
         waiting.clear();
@@ -174,9 +150,7 @@ final class LimitEntity {
     }
 
     private void deliver(Routed routed) {
-        if (isSplit) {
-            shards.tellSingle(routed.partition(), routed.message());
-        } else if (incarnation > 0 && owned.contains(routed.partition())) {
+        if (incarnation > 0 && owned.contains(routed.partition())) {
             if (!(routed.message() instanceof LimitMessage.Rouse)) { // which only starts the owner
                 tell(new LimitAgentCommand.Routed(routed.message()));
             }

@@ -1,7 +1,6 @@
 package io.weir.node.limits;
 
 import io.weir.node.cluster.Members;
-import io.weir.node.cluster.PartitionExtractor;
 import io.weir.node.cluster.Placement;
 import io.weir.node.cluster.Wire;
 import io.weir.node.limits.decide.BucketKey;
@@ -20,22 +19,19 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /**
  * Reaches partitions through sharding. Sharding places one shard at a time, each with a write to a majority, so partitions are
- * placed in a few large groups.
- *
- * <p>If a node of release 0.2.0 has been a member, release 0.3.0 has split all groups for as long as the cluster runs. A split group
- * passes each message on to an entity for its partition. Thread-safe.
+ * placed in a few large groups. Thread-safe.
  */
 final class LimitShards {
     private static final EntityTypeKey<LimitEntity.Command> TYPE =
             EntityTypeKey.create(LimitEntity.Command.class, "weir-limit");
 
-    /** Added to the partition in an envelope for its group. */
+    /** Part of the protocol: it is added to the partition in an envelope. */
     private static final int TO_GROUP = BucketKey.PARTITIONS;
 
     private final ActorSystem<?> system;
     private final Wire<LimitEnvelope> region;
 
-    /** @param agent blocks until the agent and this object exist; other nodes can start an entity before that */
+    /** @param agent blocks until the agent exists; other nodes can start an entity before that */
     LimitShards(ActorSystem<?> system, Supplier<AgentMailbox> agent) {
         this.system = system;
         this.region = Placement.sharded(
@@ -43,8 +39,7 @@ final class LimitShards {
                 TYPE,
                 member -> Entity.of(
                                 TYPE,
-                                entity -> LimitEntity.create(
-                                        PartitionRange.parse(entity.getEntityId()), agent.get(), this))
+                                entity -> LimitEntity.create(PartitionRange.parse(entity.getEntityId()), agent.get()))
                         .withStopMessage(LimitEntity.STOP)
                         .withAllocationStrategy(new LimitAllocation(member))
                         .withMessageExtractor(new Extractor()));
@@ -67,23 +62,15 @@ final class LimitShards {
                         timeout);
     }
 
-    /** For a partition whose group is split. */
-    void tellSingle(int partition, LimitMessage message) {
-        region.ref().tell(new LimitEnvelope(partition, message));
-    }
-
     private static final class Extractor extends ShardingMessageExtractor<LimitEnvelope, LimitEntity.Command> {
         @Override
         public String entityId(LimitEnvelope envelope) {
-            int number = envelope.partition();
-            return (number < TO_GROUP ? PartitionRange.single(number) : PartitionRange.groupOf(number - TO_GROUP)).id();
+            return PartitionRange.groupOf(envelope.partition() % TO_GROUP).id();
         }
 
         @Override
         public String shardId(String entityId) {
-            return PartitionRange.isGroup(entityId)
-                    ? entityId
-                    : Integer.toString(Integer.parseInt(entityId) / PartitionExtractor.PARTITIONS_PER_SHARD);
+            return entityId;
         }
 
         @Override

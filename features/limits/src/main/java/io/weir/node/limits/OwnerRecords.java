@@ -3,7 +3,6 @@ package io.weir.node.limits;
 import io.weir.node.cluster.ReplicatedValue;
 import io.weir.node.limits.decide.GroupLog;
 import io.weir.node.limits.decide.HandoverState;
-import io.weir.protocol.cluster.LimitCarry;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -13,11 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.UniqueAddress;
-import org.apache.pekko.cluster.ddata.GCounter;
-import org.apache.pekko.cluster.ddata.GCounterKey;
 import org.apache.pekko.cluster.ddata.GSet;
 import org.apache.pekko.cluster.ddata.GSetKey;
 import org.apache.pekko.cluster.ddata.LWWRegister;
@@ -25,8 +20,8 @@ import org.apache.pekko.cluster.ddata.LWWRegisterKey;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
 
 /**
- * What the owners of limits keep on a majority of the core nodes: the logs of groups, the incarnation numbers of single
- * partitions, and handed-over state. Operations are repeated until they succeed or {@link #close} is called. Thread-safe.
+ * What the owners of limits keep on a majority of the core nodes: the logs of groups, and handed-over state.
+ * Operations are repeated until they succeed or {@link #close} is called. Thread-safe.
  */
 final class OwnerRecords {
     private static final Duration FIRST_RETRY = Duration.ofMillis(100);
@@ -52,16 +47,6 @@ final class OwnerRecords {
 
     void close() {
         closed = true;
-    }
-
-    /** Takes the next number of a single partition. */
-    CompletionStage<Long> next(PartitionRange single) {
-        ReplicatedValue<GCounter> counter = counter(single);
-        // An update that timed out was applied locally. Skipping a number would discard the predecessor's buckets.
-        return counter.updateMajority(count -> count.increment(counter.self(), 1))
-                .exceptionallyCompose(timeout -> repeat(() -> counter.updateMajority(count -> count)))
-                .thenCompose(written -> repeat(counter::readMajority))
-                .thenApply(count -> count.orElseThrow().getValue().longValueExact());
     }
 
     CompletionStage<GroupLog> read(PartitionRange group) {
@@ -93,8 +78,7 @@ final class OwnerRecords {
                     .map(LWWRegister::getValue)
                     .orElse("");
             if (!(value instanceof byte[] bytes)) {
-                return CompletableFuture.completedStage(
-                        value instanceof LimitCarry carry ? List.of(LimitWire.carry(carry)) : List.of());
+                return CompletableFuture.completedStage(List.of());
             }
             List<HandoverState> states = new BatchReader(bytes).handovers();
             return bytes.length > BatchWriter.FULL_BYTES
@@ -107,10 +91,7 @@ final class OwnerRecords {
 
     /** Writes the state for the next owner, once: state that is missing is recovered as after a crash. */
     CompletionStage<Void> handOver(PartitionRange range, Incarnation last) {
-        // Bytes, because gossip also takes them to nodes that know no new class.
-        List<?> parts = range.isGroup()
-                ? BatchWriter.handovers(last.carries())
-                : last.carries().stream().map(LimitWire::carry).toList();
+        List<byte[]> parts = BatchWriter.handovers(last.carries());
         ByIncarnation clock = new ByIncarnation(last.number());
         SelfUniqueAddress self = ReplicatedValue.self(system);
         return all(IntStream.range(0, parts.size())
@@ -118,37 +99,8 @@ final class OwnerRecords {
                         .updateMajority(register -> register.withValue(self, parts.get(part), clock))));
     }
 
-    /** Lets each partition continue from the group's last owner, which has stopped. It can be repeated on any node. */
-    CompletionStage<Void> split(PartitionRange group, Incarnation last) {
-        return append(group, List.of(GroupLog.CLOSED))
-                .thenCompose(closed -> all(last.partitions().stream().map(partition -> pass(partition, last))))
-                .thenCompose(passed -> append(group, List.of(GroupLog.SPLIT)));
-    }
-
-    private CompletionStage<Void> pass(int partition, Incarnation last) {
-        PartitionRange single = PartitionRange.single(partition);
-        Incarnation own = new Incarnation(
-                last.number(),
-                List.of(partition),
-                last.carries().stream()
-                        .filter(carry -> carry.partition() == partition)
-                        .toList());
-        // The counts of one address merge to their maximum, so two nodes that do this do not add up.
-        var any = new SelfUniqueAddress(new UniqueAddress(new Address("pekko", system.name(), "group", 1), 1L));
-        return repeat(() -> counter(single)
-                        .updateMajority(count -> count.increment(
-                                any,
-                                Math.max(0, last.number() - count.getValue().longValueExact()))))
-                .thenCompose(counted -> repeat(() -> handOver(single, own)));
-    }
-
     private ReplicatedValue<GSet<String>> log(PartitionRange group) {
         return new ReplicatedValue<>(system, GSetKey.create("weir-limit-".concat(group.id())), GSet.create());
-    }
-
-    private ReplicatedValue<GCounter> counter(PartitionRange range) {
-        return new ReplicatedValue<>(
-                system, GCounterKey.create("weir-limit-incarnation-" + range.id()), GCounter.create());
     }
 
     private ReplicatedValue<LWWRegister<Object>> carry(PartitionRange range, int part) {

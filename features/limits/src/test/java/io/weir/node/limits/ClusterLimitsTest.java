@@ -8,7 +8,6 @@ import io.weir.config.model.RequestKey;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.limits.decide.BucketKey;
-import io.weir.node.limits.decide.GroupLog;
 import io.weir.node.limits.decide.LimitSpec;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Admission;
@@ -29,7 +28,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Leave;
-import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,32 +88,6 @@ class ClusterLimitsTest {
                     .forEach(key -> assertThat(take(nodes.get(0).of(POLICY), key.bytes()))
                             .isEqualTo(Admission.ADMITTED));
             assertThat(nodes).anyMatch(node -> node.partitionsOwned() >= BucketKey.GROUP_SIZE);
-        }
-    }
-
-    /** Repeated, because only warm code is quick enough for a denial to overtake the last token. */
-    @RepeatedTest(3)
-    void aGroupThatAnEarlierReleaseHasSplitHasOneBucketForEachKey(@TempDir Path directory) {
-        Policy.RateLimit slow = policy("slow", 0.001, 2, WhenOwnerLost.SHARE);
-        List<ClusterLimits> nodes = new ArrayList<>();
-        try (InProcessCluster cluster =
-                InProcessCluster.of(1, directory, system -> nodes.add(ClusterLimits.start(system)))) {
-            PartitionRange group =
-                    PartitionRange.groupOf(BucketKey.of(LimitSpec.of(slow), "k").partition());
-            OwnerRecords records = new OwnerRecords(cluster.system(0));
-            // Release 0.3.0 has begun that beside a node of 0.2.0. It lasts through all rolling updates.
-            records.append(group, List.of(GroupLog.CLOSED))
-                    .toCompletableFuture()
-                    .join();
-            assertThat(take(nodes.get(0).of(slow), bytes("k"))).isEqualTo(Admission.ADMITTED);
-            Await.until(
-                    () -> "the split",
-                    () -> records.read(group).toCompletableFuture().join().isSplit());
-            cluster.grow();
-
-            Limiter other = nodes.get(1).of(slow);
-            assertThat(List.of(take(other, bytes("k")), take(other, bytes("k")), take(other, bytes("new"))))
-                    .containsExactly(Admission.ADMITTED, Admission.DENIED, Admission.ADMITTED);
         }
     }
 

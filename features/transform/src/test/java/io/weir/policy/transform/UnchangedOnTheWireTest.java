@@ -121,11 +121,10 @@ final class UnchangedOnTheWireTest {
         assertThat(last().values("If-Match")).containsExactly(condition);
     }
 
-    /** The digests are those that 0.6.0 has for these routes, whose default was {@code types: inferred}. */
-    @ParameterizedTest
-    @CsvSource({"/steps, W/\"1~XcAT3lX9\"", "/requests, \"1~coHgPCoM\""})
-    void tagsOfEarlierReleasesStillWork(String path, String tag) {
-        client.get(path, "If-None-Match: " + tag + "\r\nIf-Match: " + tag + "\r\n");
+    @Test
+    void aDigestStaysTheSameThroughReleases() {
+        String tag = "W/\"1~XcAT3lX9\"";
+        client.get("/steps", "If-None-Match: " + tag + "\r\nIf-Match: " + tag + "\r\n");
 
         assertThat(last().values("If-None-Match")).containsExactly("\"1\"");
         assertThat(last().values("If-Match")).containsExactly("\"1\"");

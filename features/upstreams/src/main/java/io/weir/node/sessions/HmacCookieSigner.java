@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Cookies of the form {@code key.mac.endpoint}. The HMAC-SHA-256 of upstream and endpoint is also the initial counter with which
- * AES encrypts the endpoint (the SIV construction, RFC 5297). Release 0.1.0 has the readable form {@code key.issued.endpoint.mac},
- * which is still accepted. Stateless: any node that has the key reads any node's cookie. Thread-safe.
+ * AES encrypts the endpoint (the SIV construction, RFC 5297).
+ * Stateless: any node that has the key reads any node's cookie. Thread-safe.
  */
 final class HmacCookieSigner implements CookieSigner {
     private static final String ALGORITHM = "HmacSHA256";
@@ -62,19 +62,7 @@ final class HmacCookieSigner implements CookieSigner {
     public @Nullable String verify(String upstream, String value) {
         int first = value.indexOf('.');
         int last = value.lastIndexOf('.');
-        int second = value.indexOf('.', first + 1);
-        if (first > 0 && second == last) {
-            return decrypt(upstream, value, first, last);
-        }
-        if (first <= 0 || second <= first || last <= second || value.indexOf('.', second + 1) != last) {
-            return null;
-        }
-        Key key = keys.byId().get(value.substring(0, first));
-        if (key == null || !isSigned(key, upstream, value, last)) {
-            return null;
-        }
-        byte[] endpoint = decode(value.substring(second + 1, last));
-        return endpoint == null ? null : new String(endpoint, StandardCharsets.UTF_8);
+        return first > 0 && value.indexOf('.', first + 1) == last ? decrypt(upstream, value, first, last) : null;
     }
 
     /** An endpoint has one cookie for each key, so a few entries save nearly all of the work. */
@@ -123,11 +111,6 @@ final class HmacCookieSigner implements CookieSigner {
     }
 
     private record Verified(String upstream, String endpoint) {}
-
-    private static boolean isSigned(Key key, String upstream, String value, int macAt) {
-        byte[] claimed = decode(value.substring(macAt + 1));
-        return claimed != null && MessageDigest.isEqual(claimed, mac(key, upstream, value.substring(0, macAt)));
-    }
 
     private static byte @Nullable [] decode(String text) {
         try {

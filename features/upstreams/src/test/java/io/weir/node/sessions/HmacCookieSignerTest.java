@@ -81,10 +81,4 @@ class HmacCookieSignerTest {
         assertThat(signer.verify("orders", value)).isEqualTo("10.0.0.1:9001");
         assertThat(signer.verify("billing", value)).isNull();
     }
-
-    @Test
-    void readsCookiesOfTheFirstRelease() {
-        String value = "old.5.YTox.s6zeeXIHhiqixdM9wuOIndpu1anewB_l5GjB0lNL8y0";
-        assertThat(signer.verify("orders", value)).isEqualTo("a:1");
-    }
 }

@@ -22,7 +22,6 @@ import java.security.spec.AlgorithmParameterSpec;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
@@ -60,7 +59,7 @@ public final class VerificationKey {
                 ? source.name().getBytes(StandardCharsets.UTF_8)
                 : secrets.read(source);
         return key.algorithm().isShared()
-                ? ofShared(key, material)
+                ? ofSecret(key.algorithm(), SecretText.decode(source, material))
                 : ofPublic(key.algorithm(), readPublicKey(material, key.algorithm()));
     }
 
@@ -72,19 +71,6 @@ public final class VerificationKey {
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
-    }
-
-    /** Earlier releases kept the line end of text other than one line of ASCII, so clients may sign with either. */
-    private static VerificationKey ofShared(SignatureKey key, byte[] material) throws IOException {
-        byte[] secret = SecretText.decode(key.material(), material);
-        boolean asciiLine = IntStream.range(0, secret.length).allMatch(i -> secret[i] >= 0x20);
-        if (asciiLine || key.material().base64() || secret.length == material.length) {
-            return ofSecret(key.algorithm(), secret);
-        }
-        VerificationKey whole = ofSecret(key.algorithm(), material);
-        VerificationKey trimmed = secret.length < MIN_SECRET_LENGTH ? whole : ofSecret(key.algorithm(), secret);
-        return new VerificationKey(
-                key.algorithm(), (base, signature) -> trimmed.verify(base, signature) || whole.verify(base, signature));
     }
 
     private static VerificationKey ofSecret(SignatureAlgorithm algorithm, byte[] secret) throws IOException {

@@ -11,12 +11,6 @@ import java.util.stream.IntStream;
  * majority when it starts. It acts on an entry, its own or one that it has read, only after writing it to a majority.
  */
 public record GroupLog(Set<String> entries) {
-    /** The group gets no further owner. */
-    public static final String CLOSED = "closed";
-
-    /** Each used partition has the number and the state of the last owner, and can be placed on its own. */
-    public static final String SPLIT = "split";
-
     private static final String OWNER = "owner ";
     private static final String USED = "used ";
 
@@ -62,13 +56,5 @@ public record GroupLog(Set<String> entries) {
                 .distinct()
                 .sorted()
                 .toList();
-    }
-
-    public boolean isClosed() {
-        return entries.contains(CLOSED);
-    }
-
-    public boolean isSplit() {
-        return entries.contains(SPLIT);
     }
 }

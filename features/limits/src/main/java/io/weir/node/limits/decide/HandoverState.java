@@ -23,9 +23,6 @@ public record HandoverState(
     /** Three seconds for the largest state. */
     private static final long TRANSFER_NANOS_PER_BYTE = 20_000;
 
-    /** Long enough for any share to have filled. */
-    public static final long LONG = SilenceTimeline.LONG_AGO;
-
     public HandoverState {
         timeline = List.copyOf(timeline);
         slowTimeline = List.copyOf(slowTimeline);

@@ -37,7 +37,7 @@ const Tile = ({ node }) => html`<li class="node is-${toneOf(node)}">
     <p><span class="rate">${node.load.cpu == null ? '…' : format.rate(node.load.perSecond)}</span> <span class="muted">requests/s</span></p>
     <div class="row spread"><small>CPU</small>${node.load.cpu == null ? '…' : html`<${Meter} label="CPU of ${node.name}" value=${node.load.cpu} />`}</div>
     <small>${format.count(node.load.inFlight)} in flight, ${format.plural(node.load.sockets, 'socket')}</small>
-    ${node.load.pauses != null && html`<small title="The garbage collector stops all requests during a pause">${pauses(node.load)}</small>`}`}
+    <small title="The garbage collector stops all requests during a pause">${pauses(node.load)}</small>`}
 </li>`;
 
 function Picture({ nodes }) {

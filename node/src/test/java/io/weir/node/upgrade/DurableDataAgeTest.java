@@ -1,4 +1,4 @@
-package io.weir.node.cluster;
+package io.weir.node.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

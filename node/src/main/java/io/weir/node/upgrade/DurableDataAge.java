@@ -1,6 +1,6 @@
-package io.weir.node.cluster;
+package io.weir.node.upgrade;
 
-import java.nio.file.Path;
+import io.weir.node.cluster.UnmergedData;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -9,7 +9,7 @@ import org.apache.pekko.cluster.Member;
 
 /**
  * The member role that announces whether a node has stores of release 0.3.0 or older that are not in the log yet, and how
- * old they are. Nodes of 0.7.0 read it too. The package {@code upgrade} reads the stores, and judges their age.
+ * old they are. {@link UnmergedData} knows its form too.
  *
  * @param started when the node started
  * @param lastContact when its data was last in sync; empty if it has none
@@ -20,16 +20,6 @@ public record DurableDataAge(Instant started, Optional<Instant> lastContact) {
     /** Empty for an edge node. */
     public static Optional<DurableDataAge> of(Member member) {
         return member.getRoles().stream().flatMap(role -> ofRole(role).stream()).findFirst();
-    }
-
-    /** Whether the member has started with durable data that may not be in the log yet. */
-    public static boolean hasData(Member member) {
-        return of(member).flatMap(DurableDataAge::lastContact).isPresent();
-    }
-
-    /** The file that exists once the log has all durable data of this node. */
-    public static Path mergedMarker(Path dataDir) {
-        return dataDir.resolve("log").resolve("merged");
     }
 
     public String role() {
