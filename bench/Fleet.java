@@ -1,5 +1,5 @@
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -242,9 +242,9 @@ final class Fleet implements AutoCloseable {
         /** Whether this node has the other among its reachable members that are up. */
         boolean seesUp(Node other) throws IOException {
             for (JsonNode member : json("/v1/cluster").path("members")) {
-                if (member.path("name").asText().equals(other.name)) {
+                if (member.path("name").asString().equals(other.name)) {
                     return member.path("reachable").asBoolean()
-                            && member.path("status").asText().equals("up");
+                            && member.path("status").asString().equals("up");
                 }
             }
             return false;

@@ -1,5 +1,5 @@
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -133,8 +133,8 @@ final class RuleSetBench {
         ObjectMapper json = new ObjectMapper();
         for (String line : Files.readAllLines(work.resolve("weir.log"))) {
             JsonNode entry = json.readTree(line);
-            if (!entry.path("wafRules").asText().isEmpty()) {
-                rulesOf(weirRules, entry.path("client").asText()).addAll(List.of(entry.path("wafRules").asText().split(",")));
+            if (!entry.path("wafRules").asString().isEmpty()) {
+                rulesOf(weirRules, entry.path("client").asString()).addAll(List.of(entry.path("wafRules").asString().split(",")));
             }
         }
     }

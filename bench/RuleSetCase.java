@@ -1,5 +1,5 @@
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +39,7 @@ record RuleSetCase(String title, byte[] request, JsonNode expected) {
                     if (test.path("stages").size() != 1 || stage.path("output").isEmpty()) {
                         throw new IOException(file + ": expected tests with one stage each, as in the Core Rule Set 3.3");
                     }
-                    cases.add(new RuleSetCase(test.path("test_title").asText(), request(stage.path("input")), stage.path("output")));
+                    cases.add(new RuleSetCase(test.path("test_title").asString(), request(stage.path("input")), stage.path("output")));
                 }
             }
         }
@@ -48,13 +48,13 @@ record RuleSetCase(String title, byte[] request, JsonNode expected) {
 
     private static byte[] request(JsonNode input) {
         if (input.has("encoded_request")) {
-            return Base64.getMimeDecoder().decode(input.get("encoded_request").asText());
+            return Base64.getMimeDecoder().decode(input.get("encoded_request").asString());
         }
         if (input.has("raw_request")) {
-            return input.get("raw_request").asText().getBytes(StandardCharsets.UTF_8);
+            return input.get("raw_request").asString().getBytes(StandardCharsets.UTF_8);
         }
         Map<String, String> headers = new LinkedHashMap<>();
-        input.path("headers").forEachEntry((name, value) -> headers.put(name, value.asText("")));
+        input.path("headers").forEachEntry((name, value) -> headers.put(name, value.asString("")));
         String body = values(input.path("data")).collect(Collectors.joining("\r\n"));
         if (!body.isEmpty() && !input.path("stop_magic").asBoolean()) {
             headers.putIfAbsent("Content-Type", FORM);
@@ -64,7 +64,7 @@ record RuleSetCase(String title, byte[] request, JsonNode expected) {
             headers.putIfAbsent("Content-Length", String.valueOf(body.getBytes(StandardCharsets.UTF_8).length));
         }
         StringBuilder text = new StringBuilder(
-                "%s %s %s\r\n".formatted(input.path("method").asText("GET"), input.path("uri").asText("/"), input.path("version").asText("HTTP/1.1")));
+                "%s %s %s\r\n".formatted(input.path("method").asString("GET"), input.path("uri").asString("/"), input.path("version").asString("HTTP/1.1")));
         headers.forEach((name, value) -> text.append(name + ": " + value + "\r\n"));
         return (text + "\r\n" + body).getBytes(StandardCharsets.UTF_8);
     }
@@ -80,7 +80,7 @@ record RuleSetCase(String title, byte[] request, JsonNode expected) {
     }
 
     private static Stream<String> values(JsonNode oneOrMany) {
-        return (oneOrMany.isArray() ? oneOrMany.valueStream() : Stream.of(oneOrMany)).map(JsonNode::asText);
+        return (oneOrMany.isArray() ? oneOrMany.valueStream() : Stream.of(oneOrMany)).map(JsonNode::asString);
     }
 
     boolean passes(Outcome outcome) {
@@ -89,8 +89,8 @@ record RuleSetCase(String title, byte[] request, JsonNode expected) {
                 && expected.propertyStream().allMatch(check -> switch (check.getKey()) {
                     case "expect_error" -> true;
                     case "status" -> values(check.getValue()).anyMatch(String.valueOf(outcome.status())::equals);
-                    case "log_contains" -> Pattern.compile(check.getValue().asText()).matcher(log).find();
-                    case "no_log_contains" -> !Pattern.compile(check.getValue().asText()).matcher(log).find();
+                    case "log_contains" -> Pattern.compile(check.getValue().asString()).matcher(log).find();
+                    case "no_log_contains" -> !Pattern.compile(check.getValue().asString()).matcher(log).find();
                     default -> throw new IllegalArgumentException(title + ": " + check.getKey() + " is not supported");
                 });
     }

@@ -7,7 +7,7 @@
   <description>Converts nginx, HAProxy, Kong and OpenAPI files. Only weir import loads it</description>
   <dependencies>
     <dependency><groupId>io.weir</groupId><artifactId>weir-cluster-config</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
   </dependencies>
   <profiles>

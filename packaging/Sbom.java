@@ -1,7 +1,7 @@
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -141,10 +141,10 @@ public final class Sbom {
         Path home = Path.of(args[1]);
         Map<String, ObjectNode> byHash = new HashMap<>();
         for (JsonNode component : bom.path("components")) {
-            component.path("hashes").forEach(hash -> byHash.put(hash.path("content").asText(), (ObjectNode) component));
+            component.path("hashes").forEach(hash -> byHash.put(hash.path("content").asString(""), (ObjectNode) component));
         }
         ObjectNode node = (ObjectNode) bom.at("/metadata/component");
-        String nodeJar = node.path("name").asText() + "-" + node.path("version").asText() + ".jar";
+        String nodeJar = node.path("name").asString("") + "-" + node.path("version").asString("") + ".jar";
         List<String> problems = new ArrayList<>();
         for (Path file : jars(home)) {
             String hash = sha256(Files.readAllBytes(file));
@@ -155,7 +155,7 @@ public final class Sbom {
                     complete(node, jar);
                 } else if (jar.name().startsWith(TRIMMED + "-")) {
                     ObjectNode published = byHash.values().stream()
-                            .filter(component -> component.path("name").asText().equals(TRIMMED))
+                            .filter(component -> component.path("name").asString("").equals(TRIMMED))
                             .findFirst()
                             .orElseThrow(() -> new Incomplete("no component in " + args[0] + " has its name"));
                     setHash(published, hash);
@@ -171,7 +171,7 @@ public final class Sbom {
         }
         for (JsonNode component : bom.path("components")) {
             if (problems.isEmpty() && !component.has("evidence")) {
-                problems.add(component.path("bom-ref").asText() + ": is listed, but is not in lib/");
+                problems.add(component.path("bom-ref").asString("") + ": is listed, but is not in lib/");
             }
         }
         if (!problems.isEmpty()) {
@@ -195,7 +195,7 @@ public final class Sbom {
         if (!jar.name().startsWith("weir-")) {
             foreign.addAll(jar.names(".*\\.[cm]?js"));
         }
-        List<Part> parts = shaded(jar, component.path("name").asText());
+        List<Part> parts = shaded(jar, component.path("name").asString(""));
         if (!foreign.isEmpty()) {
             Rule rule = RULES.stream()
                     .filter(each -> jar.name().matches(each.jar() + "\\.jar"))
@@ -207,7 +207,7 @@ public final class Sbom {
             }
         }
         ArrayNode inside = JSON.createArrayNode();
-        String prefix = component.path("bom-ref").asText() + "|";
+        String prefix = component.path("bom-ref").asString("") + "|";
         for (Part part : parts) {
             ObjectNode library = inside.addObject().put("type", "library").put("bom-ref", prefix + part.purl());
             library.put("name", part.name()).put("purl", part.purl());

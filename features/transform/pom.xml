@@ -6,7 +6,7 @@
   <name>Weir transform</name>
   <dependencies>
     <dependency><groupId>com.dashjoin</groupId><artifactId>jsonata</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId></dependency>
+    <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId></dependency>
     <dependency><groupId>com.fasterxml.woodstox</groupId><artifactId>woodstox-core</artifactId></dependency>
     <dependency><groupId>org.msgpack</groupId><artifactId>msgpack-core</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -1,7 +1,7 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.util.List;
 import java.util.stream.Stream;
@@ -50,11 +50,11 @@ final class AccessCommand {
     }
 
     private static JsonNode row(JsonNode entry) {
-        ObjectNode row = entry.deepCopy();
-        if (entry.path("moreConsumers").asBoolean()) {
+        ObjectNode row = entry.deepCopy().asObject();
+        if (entry.path("moreConsumers").asBoolean(false)) {
             row.withArray("consumers").add("...");
         }
-        return row.put("access", entry.path("conditional").asBoolean() ? "conditional" : "yes");
+        return row.put("access", entry.path("conditional").asBoolean(false) ? "conditional" : "yes");
     }
 
     /** Prints who gains access and which counts are lost, and returns whether anyone gains. */
@@ -70,7 +70,7 @@ final class AccessCommand {
             call.terminal()
                     .note("new access in " + (gains.size() - MAX_LINES) + " more cases; weir diff -o json lists all");
         }
-        preview.path("lostCounts").forEach(line -> call.warnOnce(line.asText()));
+        preview.path("lostCounts").forEach(line -> call.warnOnce(line.asString("")));
         return !gains.isEmpty();
     }
 

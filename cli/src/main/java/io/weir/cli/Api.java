@@ -2,7 +2,7 @@ package io.weir.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -275,9 +275,9 @@ record Api(Connection connection, Map<String, String> files) {
             }
         }
         for (JsonNode mistake : problem.path("errors")) {
-            String part = mistake.path("part").asText("main");
+            String part = mistake.path("part").asString("main");
             details.add(
-                    mistake.path("file").asText(files.getOrDefault(part, part)) + ":" + Json.text(mistake, "line") + ":"
+                    mistake.path("file").asString(files.getOrDefault(part, part)) + ":" + Json.text(mistake, "line") + ":"
                             + Json.text(mistake, "column") + optional(": ", mistake, "path")
                             + optional(": ", mistake, "message") + optional("; expected ", mistake, "expected"));
         }

@@ -1,7 +1,7 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import io.weir.cli.Command.Option;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -183,7 +183,7 @@ final class BackupCommands {
             String sha256 = Json.text(piece, "sha256");
             if (missing.contains(sha256)) {
                 content.writeBytes(Base64.getDecoder().decode(Json.text(piece, "bytes")));
-                if (content.size() >= piece.path("size").asInt()) {
+                if (content.size() >= piece.path("size").asInt(0)) {
                     Uploads.send(call, "a bundled file of the backup", sha256, content.toByteArray());
                     content.reset();
                 }
@@ -236,7 +236,7 @@ final class BackupCommands {
             terminal.print(title);
         }
         for (int i = 0; i < Math.min(max, lines.size()); i++) {
-            terminal.print("  " + lines.get(i).asText());
+            terminal.print("  " + lines.get(i).asString(""));
         }
         if (lines.size() > max) {
             terminal.print("  and " + (lines.size() - max) + " more; --dry-run lists all");
@@ -327,11 +327,11 @@ final class BackupCommands {
                 JsonNode result = send(api, target, String.join("\n", batch));
                 result.properties()
                         .forEach(field ->
-                                sums.merge(field.getKey(), field.getValue().asLong(), Long::sum));
+                                sums.merge(field.getKey(), field.getValue().asLong(0), Long::sum));
                 Map.of("regaining", regaining, "withheld", withheld)
                         .forEach((field, names) -> Json.list(result.path(field)).stream()
                                 .limit(MAX_NAMES - names.size())
-                                .forEach(name -> names.add(name.asText())));
+                                .forEach(name -> names.add(name.asString(""))));
             }
             batch.clear();
             characters = 0;

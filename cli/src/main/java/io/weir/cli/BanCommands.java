@@ -1,7 +1,7 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.util.List;
 
@@ -60,9 +60,9 @@ final class BanCommands {
                 return;
             }
             bans.forEach(
-                    ban -> ((ObjectNode) ban).put("mode", ban.path("shadow").asBoolean() ? "shadow" : "enforced"));
+                    ban -> ((ObjectNode) ban).put("mode", ban.path("shadow").asBoolean(false) ? "shadow" : "enforced"));
             new Table("client policy mode until times reason | since by issuer").print(call, bans);
-            if (report.path("total").asInt() > bans.size()) {
+            if (report.path("total").asInt(0) > bans.size()) {
                 call.terminal().note(bans.size() + " of " + Json.text(report, "total") + " bans; --limit shows more.");
             }
         });
@@ -92,7 +92,7 @@ final class BanCommands {
                     + call.option("policy").map(name -> " of " + name).orElse(""));
         }
         JsonNode result = call.api().send("DELETE", call.withQuery(selection(call), "all"));
-        int total = result.path("total").asInt();
+        int total = result.path("total").asInt(0);
         return RuntimeCommands.applied(call, result, total == 1 ? "1 ban is lifted" : total + " bans are lifted");
     }
 }

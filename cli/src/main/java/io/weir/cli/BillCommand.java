@@ -1,7 +1,7 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +74,7 @@ final class BillCommand {
         new Table("consumer name email EXTERNAL-ID=externalId plan" + corrects
                         + " days units amount | requests included fixed usage id")
                 .print(call, lines);
-        long more = bill.path("lineCount").asLong() - lines.size();
+        long more = bill.path("lineCount").asLong(0) - lines.size();
         if (more > 0) {
             call.terminal().note(more + " more lines are in -o csv.");
         }
@@ -93,7 +93,7 @@ final class BillCommand {
         long count = 0;
         for (JsonNode page = first; ; ) {
             page.path("lines").forEach(reader);
-            count += page.path("lineCount").asLong();
+            count += page.path("lineCount").asLong(0);
             total = total.add(new BigDecimal(Json.text(page, "subtotal")));
             if (Json.text(page, "next").isEmpty()) {
                 return first.remove(List.of("lines", "subtotal", "next"))

@@ -1,7 +1,7 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +74,7 @@ final class BudgetCommands {
                     .put("currency", Json.text(report, "currency"))
                     .put(
                             "state",
-                            budget.path("usedUp").asBoolean()
+                            budget.path("usedUp").asBoolean(false)
                                     ? "used-up"
                                     : Json.text(budget, "amount").isEmpty() ? "unlimited" : "ok");
         }
@@ -89,7 +89,7 @@ final class BudgetCommands {
         return call.show(result, () -> {
             new Table("policy key amount spent reserved left RESETS=resetsAt | added")
                     .print(call, List.of(result.path("budget")));
-            if (result.path("repeated").asBoolean()) {
+            if (result.path("repeated").asBoolean(false)) {
                 call.terminal().note("A top-up with this id was made before, so nothing has changed.");
             }
         });

@@ -1,6 +1,6 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.cli.Command.Option;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,7 +136,7 @@ record Change(Invocation call, String method, String target, Map<String, String>
 
     /** Some warnings are only in a preview. */
     private void noteWarnings(JsonNode preview) {
-        preview.path("warnings").forEach(warning -> call.warnOnce(warning.asText()));
+        preview.path("warnings").forEach(warning -> call.warnOnce(warning.asString("")));
         AccessCommand.review(call, preview);
     }
 
@@ -150,7 +150,7 @@ record Change(Invocation call, String method, String target, Map<String, String>
     private void noteEffects(Supplier<JsonNode> whatIf) {
         try {
             JsonNode result = whatIf.get();
-            if (result.path("requests").asInt() > 0) {
+            if (result.path("requests").asInt(0) > 0) {
                 ExplainCommands.printEffects(result, MAX_NAMED, call.terminal()::note);
             }
         } catch (CliException e) {
@@ -194,7 +194,7 @@ record Change(Invocation call, String method, String target, Map<String, String>
 
     private static List<String> restoredAccess(JsonNode preview) {
         return Json.list(preview.path("restoredAccess")).stream()
-                .map(JsonNode::asText)
+                .map(each -> each.asString(""))
                 .toList();
     }
 
@@ -214,7 +214,7 @@ record Change(Invocation call, String method, String target, Map<String, String>
     int apply() {
         JsonNode result = send();
         Terminal terminal = call.terminal();
-        int status = call.show(result, () -> result.path("changes").forEach(line -> terminal.print(line.asText())));
+        int status = call.show(result, () -> result.path("changes").forEach(line -> terminal.print(line.asString(""))));
         terminal.note(
                 call.has("dry-run")
                         ? "Dry run: nothing was changed."
@@ -237,7 +237,7 @@ record Change(Invocation call, String method, String target, Map<String, String>
 
     static void printDiff(Invocation call, JsonNode result) {
         call.show(result, () -> {
-            result.path("changes").forEach(line -> call.terminal().print("# " + line.asText()));
+            result.path("changes").forEach(line -> call.terminal().print("# " + line.asString("")));
             call.terminal().printFile(Json.text(result, "diff"));
         });
     }

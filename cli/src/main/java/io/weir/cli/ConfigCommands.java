@@ -2,8 +2,8 @@ package io.weir.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import io.weir.protocol.bundle.Bundle;
 import java.io.IOException;
@@ -126,7 +126,7 @@ final class ConfigCommands {
     /** All parts as JSON, by name. */
     static JsonNode parts(Api api) {
         ObjectNode all = Json.object();
-        api.get(PARTS).path("parts").findValuesAsText("name").forEach(name -> all.set(name, api.get(partPath(name))));
+        api.get(PARTS).path("parts").findValuesAsString("name").forEach(name -> all.set(name, api.get(partPath(name))));
         return all;
     }
 
@@ -157,7 +157,7 @@ final class ConfigCommands {
         String name = stem(call.operand(0));
         return !call.has("part")
                         && !name.equals(MAIN)
-                        && liveParts.findValuesAsText("name").contains(name)
+                        && liveParts.findValuesAsString("name").contains(name)
                 ? name
                 : defaultPart(call);
     }
@@ -193,7 +193,7 @@ final class ConfigCommands {
                         + call.option("part").orElse(name));
             }
             texts.put(name, read(call, file));
-            if (texts.path(name).asText().contains(Bundle.SCHEME)) {
+            if (texts.path(name).asString("").contains(Bundle.SCHEME)) {
                 call.terminal()
                         .note("The files that " + file
                                 + " bundles stay as the cluster has them. To send them too, name the folder.");
@@ -207,14 +207,14 @@ final class ConfigCommands {
         }
         Map<String, String> etags = new HashMap<>();
         live.path("parts").forEach(part -> etags.put(Json.text(part, "name"), Json.text(part, "etag")));
-        String name = texts.fieldNames().next();
+        String name = texts.propertyNames().iterator().next();
         String part = partOfFile(call, live);
         if (etags.size() > 1 && !call.has("part") && part.equals(MAIN) && !name.equals(MAIN)) {
             call.terminal()
                     .note(call.operand(0) + " stands for the part " + part + ". For a new part, add --part " + name);
         }
         call.noteFile(part, call.operand(0));
-        return ofPart(call, part, texts.path(name).asText(), etags.getOrDefault(part, etag(live)));
+        return ofPart(call, part, texts.path(name).asString(""), etags.getOrDefault(part, etag(live)));
     }
 
     private static Change ofPart(Invocation call, String part, String text, String etag) {
@@ -353,7 +353,7 @@ final class ConfigCommands {
             throw new CliException("the pending change is by " + by + ", so it was not confirmed");
         }
         return CONFIRM + "?base="
-                + call.option("base").orElse(pending.path("base").asText("0"));
+                + call.option("base").orElse(pending.path("base").asString("0"));
     }
 
     private static int rollback(Invocation call) {
@@ -365,7 +365,7 @@ final class ConfigCommands {
             String part = call.option("part").orElse(Json.text(caller, "part"));
             JsonNode pending = api.get(CONFIRM).path("pending");
             if (Json.list(pending.path("parts")).stream()
-                    .anyMatch(name -> part.isEmpty() || part.equals(name.asText()))) {
+                    .anyMatch(name -> part.isEmpty() || part.equals(name.asString("")))) {
                 String by = Json.text(pending, "by");
                 if (!by.equals(Json.text(caller, "name")) && !call.has("dry-run")) {
                     call.approve("undo the pending change by " + by);
@@ -379,7 +379,7 @@ final class ConfigCommands {
             revision = id;
             List<String> undone = Kind.REVISIONS.list(call).stream()
                     .takeWhile(one -> !Json.text(one, "id").equals(id))
-                    .filter(one -> !one.path("byController").asBoolean())
+                    .filter(one -> !one.path("byController").asBoolean(false))
                     .map(one -> Json.text(one, "id"))
                     .toList();
             if (undone.size() > 1 && !call.has("part")) {
@@ -408,7 +408,7 @@ final class ConfigCommands {
             String by = Json.text(history.get(i), "by");
             String message = Json.text(history.get(i), "message");
             String before = Json.text(history.get(i + 1), "id");
-            if (history.get(i).path("byController").asBoolean()) {
+            if (history.get(i).path("byController").asBoolean(false)) {
                 requirePreviousManual(history.get(i), history.get(i + 1));
                 continue;
             }
@@ -446,7 +446,7 @@ final class ConfigCommands {
 
     /** A gap in the history must not hide a manual revision, which the rollback would undo too. */
     private static void requirePreviousManual(JsonNode ofController, JsonNode next) {
-        String reached = Json.text(next, next.path("byController").asBoolean() ? "previousManual" : "id");
+        String reached = Json.text(next, next.path("byController").asBoolean(false) ? "previousManual" : "id");
         if (!reached.equals(Json.text(ofController, "previousManual"))) {
             throw lacksRevisionBefore(Json.text(ofController, "id"));
         }

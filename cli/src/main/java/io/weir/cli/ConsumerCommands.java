@@ -1,8 +1,8 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.util.HashMap;
 import java.util.List;
@@ -167,8 +167,8 @@ final class ConsumerCommands {
             JsonNode own = consumer.path("metadata").path(field);
             contact.put(
                     field,
-                    own.isTextual() && !own.asText().isBlank()
-                            ? own.asText()
+                    own.isString() && !own.asString("").isBlank()
+                            ? own.asString("")
                             : Json.text(consumer, "metadata/portal/" + field));
         }
         return contact;
@@ -232,12 +232,12 @@ final class ConsumerCommands {
         int status = call.show(
                 result,
                 Json.text(result, "moved") + " moved, " + Json.text(result, "staying") + " stay in the configuration");
-        if (result.path("moved").asLong() > 0) {
+        if (result.path("moved").asLong(0) > 0) {
             call.terminal()
                     .note("Revision " + Json.text(result, "revision")
                             + " is live. Remove them from your own copy of the configuration too.");
         }
-        return result.path("staying").asLong() > 0 ? 1 : status;
+        return result.path("staying").asLong(0) > 0 ? 1 : status;
     }
 
     /** Empty unless a stored consumer has this name. */

@@ -1,13 +1,16 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.csv.CsvFactory;
-import com.fasterxml.jackson.dataformat.csv.CsvParser;
-import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.dataformat.csv.CsvReadFeature;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.csv.CsvFactory;
+import tools.jackson.dataformat.csv.CsvSchema;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Reader;
@@ -230,13 +233,15 @@ final class ConsumerCsv {
     private void readRows(Reader text, char separator, long linesBefore, boolean converts) throws IOException {
         long line = linesBefore + 1;
         // Otherwise the quotes of a cell that follows a space become a part of its value.
-        CsvFactory factory = new CsvFactory().enable(CsvParser.Feature.TRIM_SPACES);
-        try (CsvParser parser = factory.createParser(text)) {
-            parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
+        CsvFactory factory = CsvFactory.builder().enable(CsvReadFeature.TRIM_SPACES).build();
+ ObjectReadContext context = new ObjectReadContext.Base() {
+ @Override
+ public CsvSchema getSchema() { return CsvSchema.emptySchema().withColumnSeparator(separator); } };
+ try (JsonParser parser = factory.createParser(context, text)) {
             while (parser.nextToken() != null) {
                 List<String> cells = new ArrayList<>();
                 while (parser.nextToken() == JsonToken.VALUE_STRING) {
-                    cells.add(parser.getText());
+                    cells.add(parser.getString());
                 }
                 List<String> trimmed = cells.stream().map(ConsumerCsv::trim).toList();
                 if (!trimmed.isEmpty() && FENCE.matcher(trimmed.get(0)).matches()) {
@@ -253,7 +258,7 @@ final class ConsumerCsv {
                                 .mapToLong(cell -> (cell + ".").lines().count() - 1)
                                 .sum();
             }
-        } catch (JsonProcessingException e) {
+        } catch (JacksonIOException e) { throw e.getCause(); } catch (JacksonException e) {
             throw new CliException("line " + line + " is not valid CSV: a quote is missing or in the wrong place");
         }
     }
@@ -262,15 +267,15 @@ final class ConsumerCsv {
         return cells.stream().allMatch(separator == '|' ? RULE.asMatchPredicate() : String::isEmpty);
     }
 
-    private static boolean hasMoreText(CsvParser parser) throws IOException {
+    private static boolean hasMoreText(JsonParser parser) throws IOException {
         try {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token == JsonToken.VALUE_STRING && !parser.getText().isBlank()) {
+                if (token == JsonToken.VALUE_STRING && !parser.getString().isBlank()) {
                     return true;
                 }
             }
             return false;
-        } catch (JsonProcessingException noCsv) {
+        } catch (JacksonIOException e) { throw e.getCause(); } catch (JacksonException noCsv) {
             return true;
         }
     }
@@ -288,7 +293,7 @@ final class ConsumerCsv {
         // The later row would replace the earlier one, with its key.
         if (cause.isEmpty()
                 && consumer.has("name")
-                && !names.add(Normalizer.normalize(consumer.path("name").asText(), Normalizer.Form.NFC))) {
+                && !names.add(Normalizer.normalize(consumer.path("name").asString(""), Normalizer.Form.NFC))) {
             cause = "An earlier row has the same name. Put several keys into one cell.";
         }
         if (!cause.isEmpty()) {
@@ -496,7 +501,7 @@ final class ConsumerCsv {
     static String row(JsonNode object, List<String> fields) {
         return fields.stream()
                 .map(object::path)
-                .map(value -> cell(value.isContainerNode() ? Json.line(value) : value.asText()))
+                .map(value -> cell(value.isContainer() ? Json.line(value) : value.asString("")))
                 .collect(Collectors.joining(","));
     }
 

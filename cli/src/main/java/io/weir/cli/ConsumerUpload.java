@@ -1,7 +1,7 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -275,17 +275,17 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
             heldCharacters = 0;
         }
         JsonNode result = lines.stream().allMatch(line -> line.number == REPORTED) ? Json.object() : post(lines, last);
-        STORED.forEach(count -> counts.merge(count, result.path(count).asLong(), Long::sum));
-        result.path("missing").forEach(node -> missing.add(node.asText()));
-        result.path("warnings").forEach(text -> warn(text.asText()));
+        STORED.forEach(count -> counts.merge(count, result.path(count).asLong(0), Long::sum));
+        result.path("missing").forEach(node -> missing.add(node.asString("")));
+        result.path("warnings").forEach(text -> warn(text.asString("")));
         for (JsonNode error : result.path("errors")) {
-            Line line = lines.get(error.path("line").asInt() - 1);
+            Line line = lines.get(error.path("line").asInt(0) - 1);
             if (line.number != REPORTED) {
                 reject(line, Json.text(error, "cause"));
             }
         }
         for (JsonNode number : result.path("deferred")) {
-            Line line = lines.get(number.asInt() - 1);
+            Line line = lines.get(number.asInt(0) - 1);
             hold(line);
             if (!isCsv) {
                 heldNames.add(name(line.json));

@@ -1,6 +1,6 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.cli.Command.Option;
 import java.util.List;
 

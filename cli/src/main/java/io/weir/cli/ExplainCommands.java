@@ -1,7 +1,7 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,7 +137,7 @@ final class ExplainCommands {
                 print.accept("  " + Json.text(difference, "what") + ": " + orNone(difference, "before") + " -> "
                         + orNone(difference, "after"));
             }
-            change.path("examples").forEach(example -> print.accept("  example: " + example.asText()));
+            change.path("examples").forEach(example -> print.accept("  example: " + example.asString("")));
         });
     }
 

@@ -1,7 +1,7 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import io.weir.protocol.bundle.Bundle;
 import io.weir.protocol.bundle.BundleFolder;
@@ -152,13 +152,13 @@ final class FolderChange {
         for (JsonNode file : call.api().get("/v1/config/files").path("files")) {
             String path = Json.text(file, "path");
             BundleFolder.Content own = changed.get(path);
-            if (Json.list(file.path("parts")).stream().noneMatch(part -> parts.containsKey(part.asText()))) {
+            if (Json.list(file.path("parts")).stream().noneMatch(part -> parts.containsKey(part.asString("")))) {
                 continue;
             }
             if (own == null) {
                 files.putNull(path);
             } else if (own.sha256().equals(Json.text(file, "sha256"))
-                    && file.path("stored").asBoolean()) {
+                    && file.path("stored").asBoolean(false)) {
                 changed.remove(path);
             }
         }

@@ -2,7 +2,7 @@ package io.weir.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.protocol.bundle.Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,7 +59,7 @@ final class FolderExport {
         for (JsonNode file : call.api()
                 .get(Api.query("/v1/config/files", "revision", revision))
                 .path("files")) {
-            if (Json.list(file.path("parts")).stream().anyMatch(part -> parts.contains(part.asText()))) {
+            if (Json.list(file.path("parts")).stream().anyMatch(part -> parts.contains(part.asString("")))) {
                 fetch(file);
             }
         }
@@ -111,7 +111,7 @@ final class FolderExport {
 
     private void fetch(JsonNode file) {
         String path = Json.text(file, "path");
-        if (Bundle.pathProblem(path).isPresent() || !file.path("stored").asBoolean()) {
+        if (Bundle.pathProblem(path).isPresent() || !file.path("stored").asBoolean(false)) {
             throw new CliException(
                     "the cluster no longer has " + Bundle.SCHEME + path + " of this revision; nothing was written");
         }

@@ -2,9 +2,9 @@ package io.weir.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -107,10 +107,10 @@ final class HealthCommands {
             JsonNode spare = status.path("survivesFailures");
             if (spare.isNumber() && status.path("members").size() > 1) {
                 terminal.print(
-                        spare.asInt() == 0
+                        spare.asInt(0) == 0
                                 ? "The cluster survives no further failure of a core node."
-                                : "The cluster survives the failure of " + spare.asInt() + " more core node"
-                                        + (spare.asInt() == 1 ? "." : "s."));
+                                : "The cluster survives the failure of " + spare.asInt(0) + " more core node"
+                                        + (spare.asInt(0) == 1 ? "." : "s."));
             }
             terminal.print("");
             JsonNode regions = status.path("regions");
@@ -124,7 +124,7 @@ final class HealthCommands {
                         .print(call, status.path("rollouts"));
                 terminal.print("");
             }
-            status.path("notes").forEach(note -> terminal.print(note.asText()));
+            status.path("notes").forEach(note -> terminal.print(note.asString("")));
             if (problems.isEmpty()) {
                 terminal.print("No problems.");
             } else {
@@ -139,7 +139,7 @@ final class HealthCommands {
         String path = Api.path("verifications", Json.text(latest, "id"));
         // A node that is too busy to reply may still be reading.
         for (int polls = 0, silent = 0;
-                latest.path("running").asBoolean() || !latest.path("missing").isEmpty() && silent++ < MAX_SILENT_POLLS;
+                latest.path("running").asBoolean(false) || !latest.path("missing").isEmpty() && silent++ < MAX_SILENT_POLLS;
                 polls++) {
             if (polls == QUICK_POLLS) {
                 call.terminal().note("The nodes are reading their files. This can take minutes.");
@@ -223,10 +223,10 @@ final class HealthCommands {
                             each -> copy.set(each.getKey(), outline(each.getValue(), literal ? field : each.getKey())));
             return copy;
         }
-        String text = value.asText();
+        String text = value.asString("");
         boolean kept = value.isBoolean()
                 || text.matches("\\d{1,3}|\\d{1,6}(ms|[smhd%]|[KMG]iB|/[smhd])")
                 || STRUCTURE.contains(field) && !text.contains("/");
-        return kept ? value : JsonNodeFactory.instance.textNode("(hidden)");
+        return kept ? value : JsonNodeFactory.instance.stringNode("(hidden)");
     }
 }

@@ -1,7 +1,7 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,8 +73,8 @@ final class InviteCommands {
         JsonNode result = call.api().post("/v1/invitations", wanted.put("reusable", reusable));
         Optional<PackageLayout> layout = PackageLayout.find();
         layout.ifPresent(files -> requireCluster(call, files));
-        Json.list(result.path("notes")).forEach(note -> call.terminal().note(note.asText()));
-        int nodes = result.path("invitation").path("nodes").asInt();
+        Json.list(result.path("notes")).forEach(note -> call.terminal().note(note.asString("")));
+        int nodes = result.path("invitation").path("nodes").asInt(0);
         String until = " until " + Json.text(result, "invitation/expires")
                 + ". It gives all secrets of the cluster, and is not shown again";
         String token = Json.text(result, "token");
@@ -140,7 +140,7 @@ final class InviteCommands {
             }
             if (!state.path("waitsFor").isEmpty() && ++waits > MAX_WAITS) {
                 Json.list(state.path("waitsFor"))
-                        .forEach(reason -> call.terminal().note("  " + reason.asText()));
+                        .forEach(reason -> call.terminal().note("  " + reason.asString("")));
                 call.show(state, "The rotation waits for these nodes. To go on, repeat: weir cert rotate");
                 return 1;
             }

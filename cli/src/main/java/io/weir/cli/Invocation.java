@@ -1,7 +1,7 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -210,9 +210,9 @@ final class Invocation {
 
     int warn(JsonNode result) {
         for (JsonNode warning : result.path("warnings")) {
-            warnOnce(warning.asText());
+            warnOnce(warning.asString(""));
         }
-        result.path("unknown").forEach(sentence -> terminal.note("weir: " + sentence.asText()));
+        result.path("unknown").forEach(sentence -> terminal.note("weir: " + sentence.asString("")));
         if (result.path("missing").isEmpty() && result.path("everywhere").asBoolean(true)) {
             return result.path("unknown").isEmpty() ? 0 : 1;
         }

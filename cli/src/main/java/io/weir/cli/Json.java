@@ -1,19 +1,24 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.util.DefaultIndenter;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.Separators;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.core.PrettyPrinter;
+import tools.jackson.core.StreamReadFeature;
+import io.weir.protocol.json.JsonFactories;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.Separators;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -28,7 +33,8 @@ import org.yaml.snakeyaml.Yaml;
 
 /** JSON trees by the streaming API. Creating an {@code ObjectMapper} would take longer than most commands do. */
 final class Json {
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonFactory FACTORY = JsonFactories.PLAIN;
+private static final JsonFactory STRICT = JsonFactories.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     private Json() {}
@@ -48,29 +54,26 @@ final class Json {
     }
 
     static JsonNode parse(String text) {
-        try (JsonParser parser = FACTORY.createParser(text)) {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             return parser.nextToken() == null ? object() : read(parser);
-        } catch (IOException e) {
-            throw new CliException("the response is not JSON; is this the address of an admin API?");
+        } catch (JacksonException e) { throw new CliException("the response is not JSON; is this the address of an admin API?");
         }
     }
 
     /** For what people write: text after the value, or a repeated name, would be lost in silence. */
     static JsonNode parseStrictly(String text) throws IOException {
-        try (JsonParser parser = FACTORY.createParser(text).enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)) {
+        try (JsonParser parser = STRICT.createParser(ObjectReadContext.empty(), text)) {
             JsonNode value = parser.nextToken() == null ? null : read(parser);
             if (value == null || parser.nextToken() != null) {
                 throw new IOException("expected one JSON value");
             }
-            return value;
-        }
-    }
+            return value; } catch (JacksonException e) { throw new IOException(e.getOriginalMessage(), e); } }
 
-    private static JsonNode read(JsonParser parser) throws IOException {
+    private static JsonNode read(JsonParser parser) {
         return switch (parser.currentToken()) {
             case START_OBJECT -> {
                 ObjectNode object = object();
-                for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                for (String name = parser.nextName(); name != null; name = parser.nextName()) {
                     parser.nextToken();
                     object.set(name, read(parser));
                 }
@@ -83,7 +86,7 @@ final class Json {
                 }
                 yield array;
             }
-            case VALUE_STRING -> NODES.textNode(parser.getText());
+            case VALUE_STRING -> NODES.stringNode(parser.getString());
             case VALUE_NUMBER_INT -> NODES.numberNode(parser.getBigIntegerValue());
             case VALUE_NUMBER_FLOAT -> NODES.numberNode(parser.getDoubleValue());
             case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
@@ -95,7 +98,7 @@ final class Json {
         return write(
                 value,
                 new DefaultPrettyPrinter(Separators.createDefaultInstance()
-                                .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                                .withObjectNameValueSpacing(Separators.Spacing.AFTER)
                                 .withArrayEmptySeparator("")
                                 .withObjectEmptySeparator(""))
                         .withArrayIndenter(new DefaultIndenter("  ", "\n")));
@@ -103,13 +106,16 @@ final class Json {
 
     private static String write(JsonNode value, @Nullable DefaultPrettyPrinter layout) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator generator = FACTORY.createGenerator(text)) {
-            generator.setPrettyPrinter(layout);
-            JsonParser tokens = value.traverse();
+        ObjectWriteContext context = new ObjectWriteContext.Base() {
+            @Override
+            public @Nullable PrettyPrinter getPrettyPrinter() {
+                return layout;
+            }
+        };
+        try (JsonGenerator generator = FACTORY.createGenerator(context, text)) {
+            JsonParser tokens = value.traverse(ObjectReadContext.empty());
             tokens.nextToken();
             generator.copyCurrentStructure(tokens);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return text.toString();
     }
@@ -147,7 +153,7 @@ final class Json {
         if (value.isBoolean()) {
             return value.booleanValue();
         }
-        return value.isNumber() ? value.numberValue() : value.textValue();
+        return value.isNumber() ? value.numberValue() : value.stringValue(null);
     }
 
     /** The value at a path such as {@code figures/requests}, for people; empty if there is none. */
@@ -156,7 +162,7 @@ final class Json {
     }
 
     static String text(JsonNode value) {
-        if (value.isContainerNode()) {
+        if (value.isContainer()) {
             StringJoiner items = new StringJoiner(", ");
             if (value.isArray()) {
                 value.forEach(item -> items.add(text(item)));
@@ -176,6 +182,6 @@ final class Json {
                     .stripTrailingZeros()
                     .toPlainString();
         }
-        return value.asText("");
+        return value.asString("");
     }
 }

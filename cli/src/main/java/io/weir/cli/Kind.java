@@ -1,8 +1,8 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
@@ -217,26 +217,26 @@ enum Kind {
     boolean isBad(JsonNode item) {
         return switch (this) {
             case NODES ->
-                !item.path("reachable").asBoolean()
+                !item.path("reachable").asBoolean(false)
                         || !Json.text(item, "status").equals("up");
             case REGIONS -> !Json.text(item, "state").equals("up");
             case UPSTREAMS ->
-                item.path("usable").asInt() == 0
+                item.path("usable").asInt(0) == 0
                         || Json.list(item.path("endpoints")).stream().anyMatch(ENDPOINTS::isBad);
             case ENDPOINTS ->
-                !item.path("usable").asBoolean() && !item.has("outOfReach")
-                        || item.path("draining").asBoolean()
+                !item.path("usable").asBoolean(false) && !item.has("outOfReach")
+                        || item.path("draining").asBoolean(false)
                         || item.has("problem");
             case CERTIFICATES ->
                 !Json.text(item, "problem").isEmpty()
                         || Json.text(item, "order/state").equals("failed")
-                        || item.path("daysLeft").asDouble()
+                        || item.path("daysLeft").asDouble(0)
                                 < (item.hasNonNull("order") || item.has("shortLived") ? 0 : 14);
             case ERRORS, ALERTS -> Json.text(item, "state").matches("open|regressed|firing");
             case ROLLOUTS -> Json.text(item, "state").equals("rolled-back");
-            case MAINTENANCE -> item.path("enabled").asBoolean();
-            case BUDGETS -> item.path("usedUp").asBoolean();
-            case AUDIT -> item.path("outcome").asInt() >= 400;
+            case MAINTENANCE -> item.path("enabled").asBoolean(false);
+            case BUDGETS -> item.path("usedUp").asBoolean(false);
+            case AUDIT -> item.path("outcome").asInt(0) >= 400;
             default -> false;
         };
     }
@@ -301,7 +301,7 @@ enum Kind {
         JsonNode report = call.api().get(from);
         call.warn(report);
         JsonNode items = this == BUDGETS ? BudgetCommands.described(report) : report.path(field);
-        int total = report.path("total").asInt(report.path("count").asInt());
+        int total = report.path("total").asInt(report.path("count").asInt(0));
         if (total > items.size()) {
             call.terminal().note("warning: only " + items.size() + " of " + total + " " + plural() + " are listed");
         }
@@ -311,7 +311,7 @@ enum Kind {
         for (JsonNode name : report.path("cutOff")) {
             ((ArrayNode) items)
                     .addObject()
-                    .put("name", name.asText())
+                    .put("name", name.asString(""))
                     .put("status", "cut-off")
                     .put("reachable", false);
         }
@@ -376,7 +376,7 @@ enum Kind {
             case INVITATIONS ->
                 item.put(
                         "uses",
-                        item.path("reusable").asBoolean()
+                        item.path("reusable").asBoolean(false)
                                 ? "any number"
                                 : Json.text(item, "used") + " of " + Json.text(item, "nodes"));
             case UPSTREAMS ->
@@ -411,11 +411,11 @@ enum Kind {
                 Json.list(item.path("objects")).stream()
                         .limit(2)
                         .forEach(object -> changes.add(Change.nameOf(object) + " " + Json.text(object, "change")));
-                int more = item.path("changed").asInt() - changes.size();
+                int more = item.path("changed").asInt(0) - changes.size();
                 if (more > 0) {
                     changes.add(more + " more");
                 }
-                if (item.path("filesLost").asBoolean()) {
+                if (item.path("filesLost").asBoolean(false)) {
                     changes.add("its bundled files are no longer kept");
                 }
             }
@@ -424,7 +424,7 @@ enum Kind {
     }
 
     private static String percent(JsonNode fraction) {
-        return BigDecimal.valueOf(100 * fraction.asDouble())
+        return BigDecimal.valueOf(100 * fraction.asDouble(0))
                         .round(new MathContext(3))
                         .stripTrailingZeros()
                         .toPlainString()

@@ -1,7 +1,7 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.util.EnumSet;
 import java.util.List;
@@ -260,7 +260,7 @@ final class ResourceCommands {
                     : Json.text(revocation, "kind") + " " + Json.text(revocation, "value");
             call.approve("delete " + what + ", and make the " + subject + " valid again");
         } else if (kind == Kind.INVITATIONS
-                && one(call, kind, name).path("reusable").asBoolean()) {
+                && one(call, kind, name).path("reusable").asBoolean(false)) {
             call.approve("delete " + what + ", and stop all nodes that it has admitted");
         } else {
             call.approve("delete " + what);

@@ -1,7 +1,7 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.cli.Command.Option;
 import java.util.List;
 import java.util.Map;
@@ -127,8 +127,8 @@ final class RuntimeCommands {
                     && upstream.path("name").equals(result.path("upstream"))
                     && Json.list(upstream.path("endpoints")).stream()
                             .allMatch(one -> one.path("endpoint").equals(result.path("endpoint"))
-                                    || one.path("draining").asBoolean()
-                                    || !one.path("usable").asBoolean())) {
+                                    || one.path("draining").asBoolean(false)
+                                    || !one.path("usable").asBoolean(false))) {
                 call.terminal()
                         .note("warning: " + Json.text(upstream, "name")
                                 + " has no healthy endpoint left for new clients");
@@ -137,7 +137,7 @@ final class RuntimeCommands {
         return applied(
                 call,
                 result,
-                call.operand(0) + (result.path("draining").asBoolean() ? " is draining" : " is no longer draining"));
+                call.operand(0) + (result.path("draining").asBoolean(false) ? " is draining" : " is no longer draining"));
     }
 
     static int applied(Invocation call, JsonNode result, String what) {
@@ -186,7 +186,7 @@ final class RuntimeCommands {
                 ? call.api().send("DELETE", path)
                 : call.api().send("POST", path + "/" + call.operand(0));
         return applied(
-                call, result, policies.get(0) + (result.path("enabled").asBoolean() ? " is enabled" : " is disabled"));
+                call, result, policies.get(0) + (result.path("enabled").asBoolean(false) ? " is enabled" : " is disabled"));
     }
 
     private static int hold(Invocation call) {
@@ -224,7 +224,7 @@ final class RuntimeCommands {
     private static int limit(Invocation call, String method) {
         String target = Api.query(Api.query("/v1/limits", "policy", call.operand(0)), "key", call.operand(1));
         long used = method.equals("DELETE")
-                ? call.api().get(target).at("/quota/used").asLong()
+                ? call.api().get(target).at("/quota/used").asLong(0)
                 : 0;
 
         if (used > 0 && call.terminal().interactive()) {

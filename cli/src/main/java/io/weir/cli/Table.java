@@ -1,6 +1,6 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.Predicate;

@@ -1,7 +1,7 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.math.BigDecimal;
 import java.net.URLDecoder;
@@ -163,7 +163,7 @@ final class TrafficCommands {
                                 terminal.print(
                                         call.isForPrograms() ? line : logLine(row, call.has("output")),
                                         !call.isForPrograms()
-                                                && row.path("status").asInt() >= 500);
+                                                && row.path("status").asInt(0) >= 500);
                             }
                             return terminal.flush();
                         });
@@ -179,15 +179,15 @@ final class TrafficCommands {
     private static String logLine(JsonNode row, boolean wide) {
         StringJoiner line = new StringJoiner(" ");
         for (String field : List.of("time", "node", "client", "consumer", "route", "status")) {
-            line.add(row.path(field).asText("-"));
+            line.add(row.path(field).asString("-"));
         }
-        line.add(BigDecimal.valueOf(row.path("durationMicros").asLong() / 100, 1) + "ms")
-                .add(row.path("method").asText("-"))
-                .add(Json.text(row, "host") + row.path("path").asText("-"));
+        line.add(BigDecimal.valueOf(row.path("durationMicros").asLong(0) / 100, 1) + "ms")
+                .add(row.path("method").asString("-"))
+                .add(Json.text(row, "host") + row.path("path").asString("-"));
         if (wide) {
-            line.add(row.path("endpoint").asText("-"))
-                    .add(row.path("requestId").asText("-"))
-                    .add(row.path("apiKey").asText("-"));
+            line.add(row.path("endpoint").asString("-"))
+                    .add(row.path("requestId").asString("-"))
+                    .add(row.path("apiKey").asString("-"));
         }
         for (String field : List.of("model", "inputTokens", "outputTokens", "cost")) {
             if (row.has(field)) {
@@ -219,7 +219,7 @@ final class TrafficCommands {
             }
             status = call.show(sample, () -> {
                 for (JsonNode row : sample.path("rows")) {
-                    ((ObjectNode) row).put("rate", row.at("/figures/requests").asDouble() / Integer.parseInt(seconds));
+                    ((ObjectNode) row).put("rate", row.at("/figures/requests").asDouble(0) / Integer.parseInt(seconds));
                 }
                 new Table(keys(by) + "REQ/S=rate " + FIGURES).print(call, sample.path("rows"));
             });
@@ -261,10 +261,10 @@ final class TrafficCommands {
         }
         JsonNode report = call.api().get(target);
         noteCrashes(call, report);
-        if (report.path("merged").asLong() > 0 && (by.equals("consumer") || call.has("consumer"))) {
+        if (report.path("merged").asLong(0) > 0 && (by.equals("consumer") || call.has("consumer"))) {
             noteMerged(call);
         }
-        if (report.at("/total/unclassified").asLong() > 0) {
+        if (report.at("/total/unclassified").asLong(0) > 0) {
             call.terminal()
                     .note("warning: release 0.2.0 counted " + Json.text(report, "total/unclassified")
                             + " of the requests, which are missing from forwarded, denied and units");
@@ -278,7 +278,7 @@ final class TrafficCommands {
                     .note(Json.text(report, "total/requests") + " requests from " + Json.text(report, "from") + " to "
                             + Json.text(report, "to"));
         });
-        return Math.max(noteLost(call, report.path("lost").asText("0")), status);
+        return Math.max(noteLost(call, report.path("lost").asString("0")), status);
     }
 
     /** Returns the exit status. */
@@ -332,7 +332,7 @@ final class TrafficCommands {
     private static void printMatches(Invocation call, JsonNode groups) {
         List<JsonNode> rows = new ArrayList<>();
         groups.forEach(group -> group.path("matches")
-                .forEach(match -> rows.add(match.<ObjectNode>deepCopy().put("id", Json.text(group, "id")))));
+                .forEach(match -> rows.add(match.deepCopy().asObject().put("id", Json.text(group, "id")))));
         if (!rows.isEmpty()) {
             call.terminal().print("");
             call.terminal().print("Matches of the firewall. weir waf tune proposes exclusions for false alarms.");
@@ -360,7 +360,7 @@ final class TrafficCommands {
                 if (Json.text(group, "type").equals("waf-detected")) {
                     ((ObjectNode) group).put("status", "waf");
                 }
-                List<String> names = group.path("consumers").findValuesAsText("consumer");
+                List<String> names = group.path("consumers").findValuesAsString("consumer");
                 ((ObjectNode) group)
                         .put(
                                 "affected",
@@ -374,7 +374,7 @@ final class TrafficCommands {
                             + " status type route last endpoint CONSUMERS=affected cause | upstream first")
                     .print(call, report.path("groups"));
             printMatches(call, report.path("groups"));
-            if (report.path("total").asInt() > report.path("groups").size()) {
+            if (report.path("total").asInt(0) > report.path("groups").size()) {
                 call.terminal().note("There are " + Json.text(report, "total") + " groups; --limit shows more.");
             }
         });

@@ -1,7 +1,6 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -24,7 +23,7 @@ final class Uploads {
         ObjectNode asked = Json.object();
         digests.forEach(asked.putArray("sha256")::add);
         return Json.list(api.post("/v1/files/missing", asked).path("sha256")).stream()
-                .map(JsonNode::asText)
+                .map(each -> each.asString(""))
                 .collect(Collectors.toSet());
     }
 

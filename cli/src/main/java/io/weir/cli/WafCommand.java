@@ -1,6 +1,6 @@
 package io.weir.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -28,7 +28,7 @@ final class WafCommand {
                                 Json.text(report, "requests"),
                                 Json.text(report, "detected"),
                                 Json.text(report, "considered")));
-        if (report.path("considered").asLong() < report.path("detected").asLong()) {
+        if (report.path("considered").asLong(0) < report.path("detected").asLong(0)) {
             terminal.note(
                     "Such a client has at least five requests without a match, and twice as many of those as others."
                             + " If your own requests are missing, open more ordinary pages.");
@@ -67,9 +67,9 @@ final class WafCommand {
             terminal.print("  - { routes: [%s], rules: [%s], targets: [%s] }"
                     .formatted(
                             proposal.path("route"),
-                            String.join(", ", proposal.path("rules").findValuesAsText("id")),
+                            String.join(", ", proposal.path("rules").findValuesAsString("id")),
                             proposal.path("target")));
-            if (proposal.path("freeText").asBoolean()) {
+            if (proposal.path("freeText").asBoolean(false)) {
                 terminal.print(
                         "  # If this field holds any text, more rules will match. Then hide it from all instead:");
                 terminal.print("  # - { routes: [%s], targets: [%s] }"
@@ -81,13 +81,13 @@ final class WafCommand {
     private static void printRules(JsonNode proposal, String indent, Terminal terminal) {
         proposal.path("rules")
                 .forEach(rule -> terminal.print(
-                        indent + "#   " + (rule.path("id").asInt() == 0 ? "" : Json.text(rule, "id") + " ")
+                        indent + "#   " + (rule.path("id").asInt(0) == 0 ? "" : Json.text(rule, "id") + " ")
                                 + Json.text(rule, "message")));
     }
 
     private static String evidence(JsonNode proposal) {
-        return count(proposal.path("requests").asLong(), "request") + " from "
-                + count(proposal.path("clients").asLong(), "client");
+        return count(proposal.path("requests").asLong(0), "request") + " from "
+                + count(proposal.path("clients").asLong(0), "client");
     }
 
     private static String count(long number, String noun) {

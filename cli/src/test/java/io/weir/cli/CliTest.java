@@ -333,13 +333,13 @@ class CliTest {
         assertThat(CurlLine.request(
                                 CurlLine.split("/x --data-urlencode text@page.txt --data-urlencode to=a@b"), terminal)
                         .path("body")
-                        .asText())
+                        .asString())
                 .isEqualTo("text=a%20%C3%A9&to=a%40b");
         assertThat(CurlLine.request(
                                 CurlLine.split("/x -F 'f=@./a.png;type=image/png' -F 't=<page.txt' --form-string u=@a"),
                                 terminal)
                         .path("body")
-                        .asText())
+                        .asString())
                 .containsSubsequence(
                         "name=\"f\"; filename=\"a.png\"\r\nContent-Type: image/png\r\n\r\n.P.\r\n",
                         "name=\"t\"\r\n\r\na é\r\n",

@@ -1,9 +1,10 @@
 package io.weir.cli;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -147,7 +148,7 @@ class EnvironmentTextTest {
 
     @Test
     void noValueChangesJson() throws IOException {
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = DataFormat.JSON.mapper();
         for (String value : values().toList()) {
             String filled =
                     new EnvironmentText(Map.of("V", value)).fill("{\t\"a\": \"\\/${V}\", \"b\": [${V}]}", "a.json");

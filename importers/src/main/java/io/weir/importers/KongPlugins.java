@@ -2,7 +2,7 @@ package io.weir.importers;
 
 import static io.weir.importers.Draft.map;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.JsonNodeFactory;
 import io.weir.importers.KongScopes.Attached;
 import java.util.ArrayList;
 import java.util.HashMap;

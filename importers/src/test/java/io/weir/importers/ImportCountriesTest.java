@@ -1,9 +1,9 @@
 package io.weir.importers;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ class ImportCountriesTest {
                         Files.writeString(folder.resolve("nginx.conf"), source),
                         ImportOptions.NONE)
                 .yaml();
-        JsonNode config = new ObjectMapper().valueToTree(new Yaml().load(yaml));
+        JsonNode config = DataFormat.JSON.mapper().valueToTree(new Yaml().load(yaml));
         assertThat(config.path("routes")
                         .valueStream()
                         .map(route -> route.at("/respond/status")

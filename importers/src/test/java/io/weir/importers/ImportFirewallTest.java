@@ -1,9 +1,9 @@
 package io.weir.importers;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ class ImportFirewallTest {
                     """)
     void rulesAddUpAndInnerSettingsWin(String location, String expected) throws IOException {
         Conversion result = convert(location);
-        JsonNode config = new ObjectMapper().valueToTree(new Yaml().load(result.yaml()));
+        JsonNode config = DataFormat.JSON.mapper().valueToTree(new Yaml().load(result.yaml()));
         assertThat(config.findPath("waf").toString().replaceAll("[\"\\\\]", ""))
                 .isEqualTo(expected.replace("MAIN", "file:/etc/nginx/sec/main.conf"));
         assertThat(config.at("/routes/0/policies").toString().contains("waf")).isEqualTo(!expected.isEmpty());

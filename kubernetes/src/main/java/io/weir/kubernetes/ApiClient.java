@@ -1,12 +1,13 @@
 package io.weir.kubernetes;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.core.exc.JacksonIOException;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
@@ -38,7 +39,6 @@ import java.util.function.Consumer;
  * Thread-safe; all calls block.
  */
 final class ApiClient implements AutoCloseable {
-    static final ObjectMapper JSON = new ObjectMapper();
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int RETRIES = 3;
@@ -68,12 +68,12 @@ final class ApiClient implements AutoCloseable {
          * @param retryAfterHeader in seconds, as Kubernetes writes it; empty if there is none
          */
         StatusException(int code, JsonNode status, String retryAfterHeader) {
-            super(code + " " + status.path("message").asText());
+            super(code + " " + status.path("message").asString(""));
             this.code = code;
             retryAfter = Duration.ofSeconds(
                     retryAfterHeader.matches("[0-9]{1,9}")
                             ? Long.parseLong(retryAfterHeader)
-                            : status.path("details").path("retryAfterSeconds").asLong());
+                            : status.path("details").path("retryAfterSeconds").asLong(0));
         }
     }
 
@@ -143,24 +143,23 @@ final class ApiClient implements AutoCloseable {
     JsonNode list(String target, String accept, Consumer<ObjectNode> items) throws IOException, InterruptedException {
         JsonNode metadata = MissingNode.getInstance();
         try (InputStream body = open(request(target, accept).forStreaming(), TIMEOUT.multipliedBy(2));
-                JsonParser parser = JSON.createParser(body)) {
+                JsonParser parser = DataFormat.JSON.mapper().createParser(body)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException(INCOMPLETE);
             }
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 String field = parser.currentName();
                 if (parser.nextToken() == JsonToken.START_ARRAY && field.equals("items")) {
                     while (parser.nextToken() == JsonToken.START_OBJECT) {
-                        items.accept(JSON.readTree(parser));
+                        items.accept(parser.readValueAsTree());
                     }
                 } else if (field.equals("metadata")) {
-                    metadata = JSON.readTree(parser);
+                    metadata = parser.readValueAsTree();
                 } else {
                     parser.skipChildren();
                 }
             }
-        } catch (JsonProcessingException e) {
-            throw new IOException(INCOMPLETE); // its message may quote a Secret
+        } catch (JacksonIOException e) { throw e.getCause(); } catch (JacksonException e) { throw new IOException(INCOMPLETE); // its message may quote a Secret
         }
         return metadata;
     }
@@ -236,8 +235,8 @@ final class ApiClient implements AutoCloseable {
     private static StatusException failure(HttpResponse<?> response, String body) {
         JsonNode status;
         try {
-            status = JSON.readTree(body);
-        } catch (JsonProcessingException e) {
+            status = DataFormat.JSON.readTree(body);
+        } catch (IOException e) {
             status = MissingNode.getInstance();
         }
         String retryAfter = response.headers().entrySet().stream()
@@ -250,8 +249,8 @@ final class ApiClient implements AutoCloseable {
 
     private static JsonNode parse(String text) throws IOException {
         try {
-            return JSON.readTree(text);
-        } catch (JsonProcessingException e) {
+            return DataFormat.JSON.readTree(text);
+        } catch (IOException e) {
             // Its message may quote a Secret.
             throw new IOException(INCOMPLETE);
         }

@@ -1,7 +1,7 @@
 package io.weir.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.kubernetes.translate.Kind;
 import java.util.HashMap;
 import java.util.List;
@@ -39,14 +39,14 @@ final class Definitions implements Reflector.Sink<JsonNode> {
     @Override
     public synchronized void put(JsonNode object) {
         versions.put(
-                object.at("/metadata/name").asText(),
-                object.at("/metadata/resourceVersion").asText());
+                object.at("/metadata/name").asString(""),
+                object.at("/metadata/resourceVersion").asString(""));
         notifyAll();
     }
 
     @Override
     public synchronized void remove(JsonNode object) {
-        versions.remove(object.at("/metadata/name").asText());
+        versions.remove(object.at("/metadata/name").asString(""));
     }
 
     @Override

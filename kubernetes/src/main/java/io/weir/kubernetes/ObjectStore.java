@@ -1,6 +1,6 @@
 package io.weir.kubernetes;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.kubernetes.translate.Capacity;
 import io.weir.kubernetes.translate.Kind;
 import io.weir.kubernetes.translate.LiveRoutes;
@@ -102,7 +102,7 @@ final class ObjectStore {
         // Certificates are kept, so that a controller that starts does not have to fetch each one.
         if (isContent(kind)
                 && !needed.contains(key)
-                && !object.path("type").asText().equals("kubernetes.io/tls")) {
+                && !object.path("type").asString("").equals("kubernetes.io/tls")) {
             return new Trimmed(key, Optional.empty());
         }
         Resource read = Resource.of(kind, object);

@@ -1,6 +1,6 @@
 package io.weir.kubernetes;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.controller.ControllerHost;
 import io.weir.config.model.Endpoint;
 import io.weir.config.model.HostPort;

@@ -1,7 +1,7 @@
 package io.weir.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.controller.ControllerHost;
 import io.weir.config.controller.ControllerHost.Result;
 import io.weir.kubernetes.translate.Capacity;

@@ -1,7 +1,7 @@
 package io.weir.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.kubernetes.translate.Capacity;
 import java.io.IOException;
 import java.time.Duration;
@@ -157,10 +157,10 @@ final class Reflector<T> {
                     resource.target("limit=" + PAGE_SIZE + "&continue=" + ApiClient.encode(next)),
                     resource.accept("List"),
                     item -> objects.add(sink.trim(item)));
-            next = metadata.path("continue").asText();
+            next = metadata.path("continue").asString("");
         } while (!next.isEmpty());
         sink.replaceAll(objects);
-        version = metadata.path("resourceVersion").asText();
+        version = metadata.path("resourceVersion").asString("");
         recovered();
     }
 
@@ -181,12 +181,12 @@ final class Reflector<T> {
 
     private void onEvent(JsonNode event) throws IOException {
         ObjectNode object = (ObjectNode) event.path("object");
-        String seen = object.path("metadata").path("resourceVersion").asText();
-        switch (event.path("type").asText()) {
+        String seen = object.path("metadata").path("resourceVersion").asString("");
+        switch (event.path("type").asString("")) {
             case "ADDED", "MODIFIED" -> sink.put(sink.trim(object));
             case "DELETED" -> sink.remove(object);
             case "ERROR" ->
-                throw new ApiClient.StatusException(object.path("code").asInt(), object, "");
+                throw new ApiClient.StatusException(object.path("code").asInt(0), object, "");
             default -> {} // a bookmark
         }
         version = seen;

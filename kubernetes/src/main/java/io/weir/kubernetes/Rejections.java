@@ -1,8 +1,11 @@
 package io.weir.kubernetes;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonStreamContext;
-import com.fasterxml.jackson.core.JsonToken;
+import io.weir.protocol.json.JsonFactories;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.TokenStreamContext;
+import tools.jackson.core.JsonToken;
 import io.weir.config.controller.Controller;
 import io.weir.config.parse.ParseResult;
 import io.weir.kubernetes.translate.Item;
@@ -10,7 +13,6 @@ import io.weir.kubernetes.translate.Kind;
 import io.weir.kubernetes.translate.ObjectKey;
 import io.weir.kubernetes.translate.Resource;
 import io.weir.kubernetes.translate.Translation;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -190,17 +192,17 @@ final class Rejections {
 
     static List<Line> lines(String part) {
         List<Line> lines = new ArrayList<>();
-        try (JsonParser parser = ApiClient.JSON.createParser(part.toCharArray())) {
+        try (JsonParser parser = JsonFactories.PLAIN.createParser(ObjectReadContext.empty(), part.toCharArray())) {
             while (parser.nextToken() != null) {
-                JsonStreamContext list = parser.getParsingContext().getParent();
+                TokenStreamContext list = parser.streamReadContext().getParent();
                 if (parser.currentToken() == JsonToken.START_OBJECT && list.inArray()) {
-                    String section = list.getParent().getCurrentName();
+                    String section = list.getParent().currentName();
                     int number = parser.currentTokenLocation().getLineNr();
                     int start = (int) parser.currentTokenLocation().getCharOffset();
                     String name = "";
-                    while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                    while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                         parser.nextToken();
-                        name = parser.currentName().equals("name") ? parser.getText() : name;
+                        name = parser.currentName().equals("name") ? parser.getString() : name;
                         parser.skipChildren();
                     }
                     lines.add(new Line(
@@ -210,7 +212,7 @@ final class Rejections {
                                     start, (int) parser.currentTokenLocation().getCharOffset() + 1)));
                 }
             }
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             return List.of(); // an operator has replaced the part
         }
         return lines;

@@ -1,9 +1,10 @@
 package io.weir.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 import io.weir.kubernetes.translate.Event;
 import io.weir.kubernetes.translate.ObjectKey;
 import io.weir.kubernetes.translate.Resource;
@@ -145,7 +146,7 @@ final class StatusWriter {
             return;
         }
         // The version makes the write conditional, so the entries of other controllers are never overwritten.
-        ArrayNode patch = ApiClient.JSON.createArrayNode();
+        ArrayNode patch = JsonNodeFactory.instance.arrayNode();
         patch.addObject()
                 .put("op", "replace")
                 .put("path", "/metadata/resourceVersion")
@@ -164,11 +165,10 @@ final class StatusWriter {
         if (object.isEmpty()) {
             return;
         }
-        String uid = object.get().at("/metadata/uid").asText();
+        String uid = object.get().at("/metadata/uid").asString("");
         String namespace = key.namespace().isEmpty() ? "default" : key.namespace();
         String now = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
-        ObjectNode body = ApiClient.JSON
-                .createObjectNode()
+        ObjectNode body = JsonNodeFactory.instance.objectNode()
                 .put("type", "Warning")
                 .put("reason", event.reason())
                 .put(

@@ -1,9 +1,10 @@
 package io.weir.kubernetes;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.controller.Controller;
 import io.weir.config.controller.ControllerHost;
 import io.weir.config.controller.ControllerProblem;
@@ -84,7 +85,7 @@ class ReconcilerTest implements ControllerHost {
     }
 
     private void put(Kind kind, String namespace, String name, String spec) {
-        ObjectNode object = ApiClient.JSON.valueToTree(
+        ObjectNode object = DataFormat.JSON.mapper().valueToTree(
                 Map.of("metadata", Map.of("namespace", namespace, "name", name), "spec", new Yaml().load(spec)));
         reconciler.store().put(reconciler.store().trim(kind, object));
     }

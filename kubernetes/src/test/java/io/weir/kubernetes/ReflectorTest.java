@@ -3,8 +3,8 @@ package io.weir.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.weir.config.controller.ControllerProblem;
@@ -292,13 +292,13 @@ class ReflectorTest implements Reflector.Sink<JsonNode> {
 
     @Override
     public void replaceAll(List<JsonNode> objects) {
-        seen.add("all " + objects.stream().map(JsonNode::asText).toList());
+        seen.add("all " + objects.stream().map(JsonNode::asString).toList());
     }
 
     @Override
     public void put(JsonNode object) {
-        new Capacity(1000).checkObjects(object.asText().equals("huge") ? 1000 : 1);
-        seen.add("put " + object.asText());
+        new Capacity(1000).checkObjects(object.asString().equals("huge") ? 1000 : 1);
+        seen.add("put " + object.asString());
     }
 
     @Override
@@ -308,7 +308,7 @@ class ReflectorTest implements Reflector.Sink<JsonNode> {
 
     @Override
     public void remove(JsonNode object) {
-        seen.add("remove " + object.path("name").asText());
+        seen.add("remove " + object.path("name").asString());
     }
 
     @Override

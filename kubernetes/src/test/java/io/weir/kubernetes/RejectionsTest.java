@@ -1,8 +1,9 @@
 package io.weir.kubernetes;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.parse.ParseResult.Mistake;
 import io.weir.kubernetes.translate.Item;
 import io.weir.kubernetes.translate.Kind;
@@ -45,7 +46,7 @@ class RejectionsTest {
     private final Rejections rejections = new Rejections();
 
     private static Function<ObjectKey, Optional<Resource>> secret(String content) {
-        ObjectNode secret = ApiClient.JSON.createObjectNode();
+        ObjectNode secret = DataFormat.JSON.mapper().createObjectNode();
         secret.putObject("data").put("tls.crt", content);
         return key -> Optional.of(Resource.of(Kind.SECRET, secret)).filter(any -> key.equals(SECRET));
     }

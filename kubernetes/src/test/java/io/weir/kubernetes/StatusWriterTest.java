@@ -1,8 +1,9 @@
 package io.weir.kubernetes;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
 import io.weir.kubernetes.translate.Capacity;
 import io.weir.kubernetes.translate.Event;
@@ -60,10 +61,10 @@ class StatusWriterTest {
         BlockingQueue<String> written = new LinkedBlockingQueue<>();
         server.createContext("/apis", exchange -> {
             try (exchange) {
-                written.add(ApiClient.JSON
+                written.add(DataFormat.JSON.mapper()
                         .readTree(exchange.getRequestBody())
                         .at("/1/value/of")
-                        .asText());
+                        .asString());
                 exchange.sendResponseHeaders(200, 0);
                 exchange.getResponseBody().write(new byte[] {'{', '}'});
             }
@@ -73,7 +74,7 @@ class StatusWriterTest {
                 .forEach((kind, namespace) -> {
                     ObjectStore.Trimmed object = store.trim(
                             kind,
-                            ApiClient.JSON.valueToTree(
+                            DataFormat.JSON.mapper().valueToTree(
                                     Map.of("metadata", Map.of("namespace", namespace, "name", "a"))));
                     store.put(object);
                     statuses.put(object.key(), "{\"of\": \"" + kind.kind() + "\"}");
@@ -100,17 +101,17 @@ class StatusWriterTest {
 
         server.createContext("/api/v1/namespaces/shop/events", exchange -> {
             try (exchange) {
-                names.add(ApiClient.JSON
+                names.add(DataFormat.JSON.mapper()
                         .readTree(exchange.getRequestBody())
                         .at("/metadata/name")
-                        .asText());
+                        .asString());
                 exchange.sendResponseHeaders(201, 0);
                 exchange.getResponseBody().write(new byte[] {'{', '}'});
             }
         });
 
-        store.put(store.trim(Kind.INGRESS, (ObjectNode)
-                ApiClient.JSON.readTree("{\"metadata\": {\"namespace\": \"shop\", \"name\": \"a\"}}")));
+        store.put(store.trim(Kind.INGRESS, (ObjectNode) 
+                DataFormat.JSON.mapper().readTree("{\"metadata\": {\"namespace\": \"shop\", \"name\": \"a\"}}")));
         Event event = new Event(new ObjectKey(Kind.INGRESS, "shop", "a"), "PathClosed", "why");
 
         try (ApiClient api = start(folder)) {

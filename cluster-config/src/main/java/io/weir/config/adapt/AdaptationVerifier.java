@@ -1,9 +1,9 @@
 package io.weir.config.adapt;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.json.JsonPointer;
@@ -123,8 +123,8 @@ public final class AdaptationVerifier {
 
     private static Optional<String> memberDifference(String at, JsonNode expected, JsonNode got) {
         TreeSet<String> names = new TreeSet<>();
-        expected.fieldNames().forEachRemaining(names::add);
-        got.fieldNames().forEachRemaining(names::add);
+        expected.propertyNames().iterator().forEachRemaining(names::add);
+        got.propertyNames().iterator().forEachRemaining(names::add);
         for (String name : names) {
             String place = at + "/" + JsonPointer.escaped(name);
             Optional<String> inner = difference(place, expected.get(name), got.get(name));
@@ -189,7 +189,7 @@ public final class AdaptationVerifier {
         JsonNode to = JsonBody.constant(entry.getValue());
         String again = ScalarValues.isScalar(to) ? back.values().get(ScalarValues.text(to)) : null;
         JsonNode node = again == null ? null : JsonBody.constant(again);
-        return node != null && node.isTextual() && node.asText().equals(entry.getKey());
+        return node != null && node.isString() && node.asString("").equals(entry.getKey());
     }
 
     /** A body with a distinct value at the source of every move. */

@@ -1,8 +1,8 @@
 package io.weir.config.adapt;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.WildcardPointer.JsonSlot;
 import io.weir.protocol.http.value.PercentEncoding;
@@ -159,8 +159,8 @@ public final class AdaptedMessage {
         return isPartial()
                 && body instanceof ArrayNode list
                 && !list.isEmpty()
-                && list.get(0).path("op").isTextual()
-                && list.get(0).path("path").isTextual();
+                && list.get(0).path("op").isString()
+                && list.get(0).path("path").isString();
     }
 
     /** Records that the value was used to produce another. */
@@ -222,7 +222,7 @@ public final class AdaptedMessage {
 
     /** A deep copy, so that locations never share a node. */
     JsonNode copy(JsonNode value) throws AdaptationException {
-        if (!value.isContainerNode()) {
+        if (!value.isContainer()) {
             return value;
         }
         copied += count(value, MAX_COPIED);
@@ -235,7 +235,7 @@ public final class AdaptedMessage {
     private static int count(JsonNode value, int max) {
         int count = 1;
         for (JsonNode child : value) {
-            count += child.isContainerNode() ? count(child, max - count) : 1;
+            count += child.isContainer() ? count(child, max - count) : 1;
             if (count > max) {
                 return count;
             }

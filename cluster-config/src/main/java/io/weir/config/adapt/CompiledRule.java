@@ -1,9 +1,9 @@
 package io.weir.config.adapt;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.StringNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.WildcardPointer.JsonSlot;
 import io.weir.config.model.AdaptationRule.Form;
@@ -287,12 +287,12 @@ interface CompiledRule {
                 case QUERY -> node(message.queryText().values(place.name()));
                 case HEADER -> {
                     String value = message.field(place.name());
-                    yield value == null ? null : TextNode.valueOf(value);
+                    yield value == null ? null : StringNode.valueOf(value);
                 }
                 case PATH ->
                     message.pathText()
                             .value(place.name())
-                            .map(TextNode::valueOf)
+                            .map(StringNode::valueOf)
                             .orElse(null);
                 case BODY -> throw new IllegalStateException("not a body location: " + place);
             };
@@ -300,7 +300,7 @@ interface CompiledRule {
 
         private static @Nullable JsonNode node(List<String> values) {
             if (values.size() < 2) {
-                return values.isEmpty() ? null : TextNode.valueOf(values.get(0));
+                return values.isEmpty() ? null : StringNode.valueOf(values.get(0));
             }
             ArrayNode array = JsonNodeFactory.instance.arrayNode(values.size());
             values.forEach(array::add);

@@ -1,7 +1,7 @@
 package io.weir.config.adapt;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.CompiledRule.ParameterPlace;
 import io.weir.config.adapt.WildcardPointer.JsonSlot;
@@ -133,7 +133,7 @@ final class ComputeRule implements CompiledRule {
         if (!whole && message.isPartial()) {
             checkNone(message, base);
         }
-        return whole ? Optional.of(TextNode.valueOf(text.toString())) : Optional.empty();
+        return whole ? Optional.of(StringNode.valueOf(text.toString())) : Optional.empty();
     }
 
     /** Rejects a partial update that would change one input and leave the computed string stale. */

@@ -1,9 +1,9 @@
 package io.weir.config.adapt;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.model.AdaptationRule.Form;
 import java.math.BigDecimal;
@@ -20,13 +20,13 @@ final class ScalarValues {
     private ScalarValues() {}
 
     static boolean isScalar(JsonNode value) {
-        return value.isTextual() || value.isNumber() || value.isBoolean();
+        return value.isString() || value.isNumber() || value.isBoolean();
     }
 
     /** The text of a string, number or boolean. */
     static String text(JsonNode value) {
         if (!value.isNumber() || value.isIntegralNumber()) {
-            return value.asText();
+            return value.asString("");
         }
         BigDecimal number = value.decimalValue();
         return Math.abs(number.scale()) <= MAX_ZEROS ? number.toPlainString() : number.toString();
@@ -43,13 +43,13 @@ final class ScalarValues {
         String text = text(value);
         switch (form) {
             case TEXT -> {
-                return TextNode.valueOf(text);
+                return StringNode.valueOf(text);
             }
             case NUMBER -> {
                 if (value.isNumber()) {
                     return value;
                 }
-                if (value.isTextual() && NUMBER.matcher(text).matches()) {
+                if (value.isString() && NUMBER.matcher(text).matches()) {
                     return DecimalNode.valueOf(new BigDecimal(text));
                 }
             }

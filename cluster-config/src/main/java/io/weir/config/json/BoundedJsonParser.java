@@ -1,25 +1,26 @@
 package io.weir.config.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
-import com.fasterxml.jackson.databind.node.DoubleNode;
-import com.fasterxml.jackson.databind.node.IntNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import io.weir.protocol.json.JsonFactories;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.DoubleNode;
+import tools.jackson.databind.node.IntNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.Problem.Fault;
 import io.weir.protocol.http.value.Utf8;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.HashSet;
 import java.util.List;
@@ -40,11 +41,10 @@ public final class BoundedJsonParser {
     public static final Problem LIMITS = Problem.of(400, "json-limits", "The JSON body exceeds the limits");
 
     /** Jackson's name table is shared, and clients could flood it. */
-    public static final JsonFactory FACTORY = JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+    public static final JsonFactory FACTORY = JsonFactories.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
             .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNestingDepth(1_000)
+                    .maxNestingDepth(JsonFactories.MAX_DEPTH)
                     .maxStringLength(Integer.MAX_VALUE)
                     .maxNameLength(Integer.MAX_VALUE)
                     .maxNumberLength(1_000)
@@ -93,13 +93,11 @@ public final class BoundedJsonParser {
         if (!isPlainUtf8(text)) {
             return new Result(null, NOT_JSON.withDetail("The body is not UTF-8"));
         }
-        try (JsonParser parser = FACTORY.createParser(text)) {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             reading.read(parser);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             reading.refused = malformed(e.getLocation());
-        } catch (IOException e) {
-            reading.refused = NOT_JSON;
-        }
+        } 
         return new Result(reading.refused == null ? reading.root : null, reading.refused);
     }
 
@@ -114,11 +112,11 @@ public final class BoundedJsonParser {
     }
 
     /** Omits the parser's message, which quotes the input. */
-    private static Problem malformed(@Nullable JsonLocation at) {
+    private static Problem malformed(@Nullable TokenStreamLocation at) {
         return at == null ? NOT_JSON : NOT_JSON.withDetail("Line " + at.getLineNr() + ", column " + at.getColumnNr());
     }
 
-    private void read(JsonParser parser) throws IOException {
+    private void read(JsonParser parser) {
         boolean begun = false;
         for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
             if (begun && level == null) {
@@ -136,19 +134,19 @@ public final class BoundedJsonParser {
         }
     }
 
-    private void take(JsonParser parser, JsonToken token) throws IOException {
+    private void take(JsonParser parser, JsonToken token) {
         switch (token) {
             case START_OBJECT, START_ARRAY -> open(token == JsonToken.START_OBJECT);
             case END_OBJECT, END_ARRAY -> close();
-            case FIELD_NAME -> name(parser.currentName());
+            case PROPERTY_NAME -> name(parser.currentName());
             case VALUE_STRING -> {
-                if (parser.getTextLength() > limits.string()) {
+                if (parser.getStringLength() > limits.string()) {
                     refuse("is longer than " + limits.string() + " characters");
                 } else {
-                    put(wanted ? TextNode.valueOf(parser.getText()) : NullNode.instance);
+                    put(wanted ? StringNode.valueOf(parser.getString()) : NullNode.instance);
                 }
             }
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(parser.getText());
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(parser.getString());
             case VALUE_TRUE, VALUE_FALSE -> put(BooleanNode.valueOf(token == JsonToken.VALUE_TRUE));
             default -> put(NullNode.instance);
         }
@@ -335,7 +333,7 @@ public final class BoundedJsonParser {
         public static @Nullable JsonNode asWritten(String text) {
             JsonNode number = of(text);
             boolean isKept = number == null
-                    || (number.isInt() ? !text.equals("-0") : number.asText().equals(text));
+                    || (number.isInt() ? !text.equals("-0") : number.asString("").equals(text));
             return isKept ? number : DecimalNode.valueOf(new Spelled(text));
         }
 

@@ -1,8 +1,8 @@
 package io.weir.config.json;
 
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.IntNode;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.IntNode;
 import io.weir.config.json.BoundedJsonParser.JsonNumber;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.value.Utf8;

@@ -1,6 +1,6 @@
 package io.weir.config.parse;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import tools.jackson.core.io.JsonStringEncoder;
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.Route;
 import io.weir.config.parse.ConfigLocation.ConfigPath;

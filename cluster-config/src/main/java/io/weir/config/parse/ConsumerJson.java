@@ -1,16 +1,15 @@
 package io.weir.config.parse;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ParseResult.InvalidTextException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -23,7 +22,6 @@ import java.util.function.Function;
 
 /** One consumer as JSON, with the fields of the configuration. Its row in the log is what {@link #write} returns, {@link #withId}. */
 public final class ConsumerJson {
-    private static final JsonMapper MAPPER = new JsonMapper();
     private static final TypeReference<Map<String, Object>> METADATA = new TypeReference<>() {};
 
     /** The id is the first field of a row, so that it is added and removed without parsing. */
@@ -91,16 +89,12 @@ public final class ConsumerJson {
     }
 
     static Map<String, Object> metadata(String json) {
-        try {
-            return MAPPER.readValue(json, METADATA);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return DataFormat.JSON.mapper().readValue(json, METADATA);
     }
 
     /** Without its id and the fields that have their default. Equal consumers have equal bytes. */
     public static byte[] write(Consumer consumer) {
-        ObjectNode json = MAPPER.createObjectNode().put("name", consumer.name());
+        ObjectNode json = JsonNodeFactory.instance.objectNode().put("name", consumer.name());
         consumer.externalId().ifPresent(id -> json.put("external-id", id));
         if (consumer.disabled()) {
             json.put("disabled", true);
@@ -134,11 +128,7 @@ public final class ConsumerJson {
         if (!consumer.metadata().isEmpty()) {
             json.putPOJO("metadata", consumer.metadata());
         }
-        try {
-            return MAPPER.writeValueAsString(json).getBytes(StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return DataFormat.JSON.text(json).getBytes(StandardCharsets.UTF_8);
     }
 
     private static void writeTerms(
@@ -151,56 +141,52 @@ public final class ConsumerJson {
     /** Reads a row, or what {@link #write} returns. It checks nothing, because requests wait for it. */
     public static Consumer read(byte[] written) {
         JsonNode json;
-        try {
-            json = MAPPER.readTree(written);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        json = DataFormat.JSON.decodeTree(written);
         JsonNode metadata = json.get("metadata");
         return new Consumer(
-                json.path("name").asText(),
-                list(json, "groups", JsonNode::asText),
+                json.path("name").asString(""),
+                list(json, "groups", each -> each.asString("")),
                 text(json, "plan"),
                 list(json, "api-keys", ConsumerJson::apiKey),
                 Optional.ofNullable(json.get("basic"))
                         .map(basic -> new Consumer.Basic(
-                                basic.path("username").asText(),
-                                basic.path("password").asText())),
+                                basic.path("username").asString(""),
+                                basic.path("password").asString(""))),
                 list(
                         json,
                         "jwt",
                         token -> new Consumer.TokenSubject(
-                                token.path("issuer").asText(),
-                                token.path("subject").asText())),
-                list(json, "certificates", JsonNode::asText),
+                                token.path("issuer").asString(""),
+                                token.path("subject").asString(""))),
+                list(json, "certificates", each -> each.asString("")),
                 list(json, "signature-keys", ConsumerJson::signatureKey),
                 text(json, "external-id"),
-                json.path("disabled").asBoolean(),
-                metadata == null ? Map.of() : MAPPER.convertValue(metadata, METADATA),
-                json.path("id").asText());
+                json.path("disabled").asBoolean(false),
+                metadata == null ? Map.of() : DataFormat.JSON.mapper().convertValue(metadata, METADATA),
+                json.path("id").asString(""));
     }
 
     private static Consumer.ApiKey apiKey(JsonNode key) {
         return new Consumer.ApiKey(
-                key.path("sha256").asText(),
+                key.path("sha256").asString(""),
                 text(key, "name"),
                 text(key, "not-before").map(Instant::parse),
                 text(key, "expires").map(Instant::parse),
-                list(key, "scopes", JsonNode::asText));
+                list(key, "scopes", each -> each.asString("")));
     }
 
     private static Consumer.SignatureKey signatureKey(JsonNode key) {
         return new Consumer.SignatureKey(
-                key.path("id").asText(),
-                SignatureAlgorithm.of(key.path("algorithm").asText()).orElseThrow(),
-                new SecretRef(SecretRef.Kind.TEXT, key.path("public-key").asText()),
+                key.path("id").asString(""),
+                SignatureAlgorithm.of(key.path("algorithm").asString("")).orElseThrow(),
+                new SecretRef(SecretRef.Kind.TEXT, key.path("public-key").asString("")),
                 text(key, "not-before").map(Instant::parse),
                 text(key, "expires").map(Instant::parse),
-                list(key, "scopes", JsonNode::asText));
+                list(key, "scopes", each -> each.asString("")));
     }
 
     private static Optional<String> text(JsonNode object, String field) {
-        return Optional.ofNullable(object.path(field).textValue());
+        return Optional.ofNullable(object.path(field).stringValue(null));
     }
 
     private static <T> List<T> list(JsonNode object, String field, Function<JsonNode, T> read) {

@@ -1,17 +1,17 @@
 package io.weir.config.parse;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.weir.protocol.json.JsonFactories;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ConfigLocation.Position;
 import io.weir.config.parse.SyntaxNode.ListItemSink;
 import io.weir.config.parse.SyntaxNode.SyntaxException;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.Map;
 /** Parses JSON into a {@link SyntaxNode}, using the streaming parser for token positions. */
 final class JsonTree {
     private static final int MAX_DEPTH = 50;
-    private static final JsonFactory FACTORY = JsonFactory.builder()
+    private static final JsonFactory FACTORY = JsonFactories.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(MAX_DEPTH)
                     .maxStringLength(ConfigReader.MAX_CHARACTERS)
@@ -44,7 +44,7 @@ final class JsonTree {
 
     /** @param lists receives the items of top-level lists */
     static SyntaxNode read(String text, Mistakes mistakes, ListItemSink lists) throws SyntaxException {
-        try (JsonParser parser = FACTORY.createParser(text)) {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             JsonTree reader = new JsonTree(parser, mistakes, lists);
             if (parser.nextToken() == null) {
                 return new SyntaxNode.Scalar(Position.START, "", SyntaxNode.Scalar.Form.NOTHING);
@@ -54,16 +54,11 @@ final class JsonTree {
                 throw new SyntaxException(reader.here(), "there is more text after the top-level value");
             }
             return tree;
-        } catch (JsonParseException e) {
+        } catch (JacksonException e) {
             throw new SyntaxException(at(e.getLocation()), firstLine(e.getOriginalMessage()));
-        } catch (JsonProcessingException e) {
-            throw new SyntaxException(at(e.getLocation()), firstLine(e.getOriginalMessage()));
-        } catch (IOException e) {
-            throw new SyntaxException(Position.START, firstLine(String.valueOf(e.getMessage())));
-        }
-    }
+        } }
 
-    private SyntaxNode value(ConfigPath path) throws IOException {
+    private SyntaxNode value(ConfigPath path) {
         Position at = here();
         JsonToken token = parser.currentToken();
         if (token == JsonToken.START_OBJECT) {
@@ -76,7 +71,7 @@ final class JsonTree {
             }
             return new SyntaxNode.Sequence(at, items);
         }
-        return new SyntaxNode.Scalar(at, parser.getText(), form(token));
+        return new SyntaxNode.Scalar(at, parser.getString(), form(token));
     }
 
     private static SyntaxNode.Scalar.Form form(JsonToken token) {
@@ -89,7 +84,7 @@ final class JsonTree {
         return token.isNumeric() ? SyntaxNode.Scalar.Form.NUMBER : SyntaxNode.Scalar.Form.TEXT;
     }
 
-    private SyntaxNode mapping(Position at, ConfigPath path) throws IOException {
+    private SyntaxNode mapping(Position at, ConfigPath path) {
         Map<String, SyntaxNode.Entry> entries = new LinkedHashMap<>();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String key = parser.currentName();
@@ -112,7 +107,7 @@ final class JsonTree {
     }
 
     /** Streams the items of a list. */
-    private SyntaxNode items(String key, ConfigPath path) throws IOException {
+    private SyntaxNode items(String key, ConfigPath path) {
         Position at = here();
         for (int i = 0; parser.nextToken() != JsonToken.END_ARRAY; i++) {
             ConfigPath item = path.item(i);
@@ -127,7 +122,7 @@ final class JsonTree {
         return new Position(at.line(), at.column(), mistakes.part());
     }
 
-    private static Position at(JsonLocation location) {
+    private static Position at(TokenStreamLocation location) {
         return location == null
                 ? Position.START
                 : new Position(Math.max(1, location.getLineNr()), Math.max(1, location.getColumnNr()));

@@ -1,14 +1,11 @@
 package io.weir.config.parse;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamWriteFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -25,11 +22,6 @@ public final class JsonValues {
     private static final Pattern NUMBER =
             Pattern.compile("-?(?:0|[1-9][0-9]{0,99})(?:\\.[0-9]{1,100})?(?:[eE][+-]?[0-9]{1,3})?");
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-    private static final JsonMapper MAPPER = JsonMapper.builder()
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-            .enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN)
-            .build();
 
     private final Mistakes mistakes;
 
@@ -48,27 +40,19 @@ public final class JsonValues {
 
     /** As JSON on one line, members in their order. */
     public static String text(SyntaxNode tree, ConfigPath path, Mistakes mistakes) {
-        try {
-            return MAPPER.writeValueAsString(new JsonValues(mistakes, false).value(tree, path));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a JSON tree cannot be serialized", e);
-        }
+        return DataFormat.EXACT_JSON.mapper().writer().with(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN).writeValueAsString(new JsonValues(mistakes, false).value(tree, path));
     }
 
     /** The string values in the output of {@link #text}, excluding member names. */
     public static List<String> texts(String json) {
         List<String> texts = new ArrayList<>();
-        try {
-            texts(MAPPER.readTree(json), texts);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("generated JSON cannot be parsed", e);
-        }
+        texts(DataFormat.EXACT_JSON.decodeTree(json), texts);
         return texts;
     }
 
     private static void texts(JsonNode node, List<String> texts) {
-        if (node.isTextual()) {
-            texts.add(node.textValue());
+        if (node.isString()) {
+            texts.add(node.stringValue());
         }
         node.forEach(child -> texts(child, texts));
     }
@@ -91,7 +75,7 @@ public final class JsonValues {
 
     private JsonNode value(SyntaxNode.Scalar scalar, ConfigPath path) {
         return switch (scalar.form()) {
-            case TEXT -> NODES.textNode(scalar.text());
+            case TEXT -> NODES.stringNode(scalar.text());
             case NOTHING -> NODES.nullNode();
             case TRUTH -> foreign ? coreScalar(scalar.text()) : truth(scalar, path);
             case NUMBER -> foreign ? coreScalar(scalar.text()) : number(scalar, path);
@@ -112,7 +96,7 @@ public final class JsonValues {
         // Generators write the largest double with all its digits, which is more than a JSON number may have here.
         return text.matches("[-+]?(\\.[0-9]{1,400}|[0-9]{1,400}(\\.[0-9]{0,400})?)([eE][-+]?[0-9]{1,3})?")
                 ? NODES.numberNode(new BigDecimal(text, new MathContext(90)))
-                : NODES.textNode(text);
+                : NODES.stringNode(text);
     }
 
     private JsonNode truth(SyntaxNode.Scalar scalar, ConfigPath path) {

@@ -1,8 +1,7 @@
 package io.weir.config.parse;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import io.weir.protocol.json.DataFormat;
 import io.weir.config.controller.Controller;
 import io.weir.config.parse.ParseResult.InvalidTextException;
 import io.weir.protocol.bundle.Bundle;
@@ -56,8 +55,6 @@ public record Parts(
     private static final String FALLBACK_FILES = "\0fallback-files ";
     private static final String SOURCE = "\0source ";
     private static final String CONTENT_FILES = "\0files\n";
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     /**
      * A change that is rolled back unless it is confirmed. The field names are stored.
@@ -165,8 +162,8 @@ public record Parts(
             int end = stored.indexOf('\n', at);
             if (stored.startsWith(kind, at)) {
                 try {
-                    return Optional.of(JSON.readValue(stored.substring(at + kind.length(), end), type));
-                } catch (JsonProcessingException e) {
+                    return Optional.of(DataFormat.JSON.read(stored.substring(at + kind.length(), end), type));
+                } catch (IOException e) {
                     throw new IllegalArgumentException(
                             "the segment \"" + kind.trim() + "\" of a revision cannot be read", e);
                 }
@@ -211,9 +208,9 @@ public record Parts(
         }
         List<String> pieces = new ArrayList<>(List.of(VERSION));
         pending.ifPresent(
-                change -> pieces.add(PENDING + JSON.valueToTree(change).toString() + "\n"));
+                change -> pieces.add(PENDING + DataFormat.JSON.tree(change).toString() + "\n"));
         if (!rollouts.isEmpty()) {
-            pieces.add(ROLLOUTS + JSON.valueToTree(rollouts).toString() + "\n");
+            pieces.add(ROLLOUTS + DataFormat.JSON.tree(rollouts).toString() + "\n");
         }
         texts.forEach((name, text) -> pieces.addAll(List.of(PART, name, "\n", text)));
         fallback.forEach((name, text) -> pieces.addAll(List.of(FALLBACK, name, "\n", text)));

@@ -1,9 +1,9 @@
 package io.weir.config.parse;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,7 +129,7 @@ final class ScalarSchema {
         if (onlyWords && !syntax.equals(ValueTypes.BOOLEAN.syntax())) {
             ArrayNode values = schema.putArray("enum");
             words.stream()
-                    .flatMap(word -> Stream.of(typed(word), NODES.textNode(word)))
+                    .flatMap(word -> Stream.of(typed(word), NODES.stringNode(word)))
                     .distinct()
                     .forEach(values::add);
             return;
@@ -155,6 +155,6 @@ final class ScalarSchema {
         if (text.matches("-?\\d{1,18}")) {
             return NODES.numberNode(Long.parseLong(text));
         }
-        return text.matches("\\d+\\.\\d+") ? NODES.numberNode(new BigDecimal(text)) : NODES.textNode(text);
+        return text.matches("\\d+\\.\\d+") ? NODES.numberNode(new BigDecimal(text)) : NODES.stringNode(text);
     }
 }

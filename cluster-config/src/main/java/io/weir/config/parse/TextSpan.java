@@ -1,11 +1,10 @@
 package io.weir.config.parse;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
+import io.weir.protocol.json.JsonFactories;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import java.io.StringReader;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -26,7 +25,7 @@ import org.yaml.snakeyaml.events.ScalarEvent;
  * @param end after the last character, without comments and blank lines that follow
  */
 record TextSpan(Style style, String key, int keyStart, int keyEnd, int start, int end, List<TextSpan> children) {
-    private static final JsonFactory JSON = new JsonFactory();
+    
 
     enum Style {
         /** A scalar or an alias. */
@@ -68,18 +67,16 @@ record TextSpan(Style style, String key, int keyStart, int keyEnd, int start, in
 
     private static TextSpan json(String text, List<Integer> path) {
         // Jackson's offsets are only exact within one buffer.
-        try (JsonParser parser = JSON.createParser(text.toCharArray())) {
+        try (JsonParser parser = JsonFactories.PLAIN.createParser(ObjectReadContext.empty(), text.toCharArray())) {
             parser.nextToken();
             return json(parser, path);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        } 
     }
 
-    private static TextSpan json(JsonParser parser, @Nullable List<Integer> path) throws IOException {
+    private static TextSpan json(JsonParser parser, @Nullable List<Integer> path) {
         int start = offset(parser);
         if (parser.currentToken().isScalarValue()) {
-            int length = parser.getText().length();
+            int length = parser.getString().length();
             return of(
                     Style.LEAF,
                     start,
@@ -92,7 +89,7 @@ record TextSpan(Style style, String key, int keyStart, int keyEnd, int start, in
         while (!parser.nextToken().isStructEnd()) {
             int keyStart = offset(parser);
             String key = "";
-            if (parser.currentToken() == JsonToken.FIELD_NAME) {
+            if (parser.currentToken() == JsonToken.PROPERTY_NAME) {
                 key = parser.currentName();
                 parser.nextToken();
             }

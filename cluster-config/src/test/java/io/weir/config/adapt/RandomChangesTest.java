@@ -2,11 +2,11 @@ package io.weir.config.adapt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.config.Rounds;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
@@ -58,7 +58,7 @@ final class RandomChangesTest {
                     (own, other) -> put(other, "s", mapped(own.get("s"), Map.of("open", "OPEN", "done", "CLOSED")))),
             new Feature("{ convert: { at: /i, to: text } }", List.of("i"), (own, other) -> {
                 if (own.hasNonNull("i")) {
-                    other.put("i", own.get("i").asText());
+                    other.put("i", own.get("i").asString());
                 }
             }),
             new Feature(
@@ -68,8 +68,8 @@ final class RandomChangesTest {
                         if (own.hasNonNull("f") || own.hasNonNull("l")) {
                             other.put(
                                     "n",
-                                    own.path("f").asText("?") + " "
-                                            + own.path("l").asText("?"));
+                                    own.path("f").asString("?") + " "
+                                            + own.path("l").asString("?"));
                         }
                     }),
             new Feature("{ copy: { from: /k, to: \"/m/*/k\" } }, { drop: /k }", List.of("k", "m"), (own, other) -> {
@@ -85,8 +85,8 @@ final class RandomChangesTest {
             new Feature("{ set: { at: /v, value: 1 } }", List.of(), (own, other) -> other.put("v", 1)));
 
     private static @Nullable JsonNode mapped(@Nullable JsonNode value, Map<String, String> table) {
-        String text = value == null ? null : table.get(value.asText());
-        return text == null ? value : TextNode.valueOf(text);
+        String text = value == null ? null : table.get(value.asString());
+        return text == null ? value : StringNode.valueOf(text);
     }
 
     private static void put(ObjectNode object, String name, @Nullable JsonNode value) {
@@ -173,7 +173,7 @@ final class RandomChangesTest {
     }
 
     private static JsonNode text(Random random, String... texts) {
-        return TextNode.valueOf(texts[random.nextInt(texts.length)]);
+        return StringNode.valueOf(texts[random.nextInt(texts.length)]);
     }
 
     private static JsonNode any(Random random) {

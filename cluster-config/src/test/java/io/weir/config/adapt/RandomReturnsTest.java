@@ -2,10 +2,10 @@ package io.weir.config.adapt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.model.AdaptationRule;
@@ -176,8 +176,8 @@ final class RandomReturnsTest {
             case 1 -> nodes.numberNode(new BigDecimal("1.50"));
             case 2 -> nodes.booleanNode(random.nextBoolean());
             case 3 -> nodes.nullNode();
-            case 4 -> nodes.textNode(random.nextBoolean() ? "x" : "y");
-            case 5 -> nodes.textNode("\u00e4" + random.nextInt(10));
+            case 4 -> nodes.stringNode(random.nextBoolean() ? "x" : "y");
+            case 5 -> nodes.stringNode("\u00e4" + random.nextInt(10));
             case 6 -> object(random, depth + 1);
             default -> nodes.arrayNode().add(value(random, depth + 1));
         };

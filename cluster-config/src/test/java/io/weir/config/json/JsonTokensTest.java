@@ -2,11 +2,11 @@ package io.weir.config.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.json.JsonTokens.MalformedException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -78,7 +78,7 @@ final class JsonTokensTest {
             return array;
         } else if (token == JsonToken.VALUE_STRING) {
             assertThat(tokens.length()).isEqualTo(tokens.text().length());
-            return NODES.textNode(tokens.text());
+            return NODES.stringNode(tokens.text());
         } else if (token.isNumeric()) {
             assertThat(token == JsonToken.VALUE_NUMBER_INT)
                     .isEqualTo(tokens.text().matches("-?\\d+"));
@@ -112,7 +112,7 @@ final class JsonTokensTest {
         JsonNode tree = read("[{\"sku\":1},{\"sku\":2}]".getBytes(StandardCharsets.UTF_8))
                 .orElseThrow();
 
-        assertThat(tree.path(1).fieldNames().next())
-                .isSameAs(tree.path(0).fieldNames().next());
+        assertThat(tree.path(1).propertyNames().iterator().next())
+                .isSameAs(tree.path(0).propertyNames().iterator().next());
     }
 }

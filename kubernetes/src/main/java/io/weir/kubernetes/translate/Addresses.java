@@ -3,8 +3,8 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.items;
 import static io.weir.kubernetes.translate.Json.texts;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,10 +52,10 @@ final class Addresses {
     Socket socket(String host, int port) {
         for (JsonNode exposed : service.path("spec").path("ports")) {
             if (settings.addressPool().isEmpty()
-                    && exposed.path("port").asInt() == port
-                    && exposed.path("protocol").asText("TCP").equals("TCP")
+                    && exposed.path("port").asInt(0) == port
+                    && exposed.path("protocol").asString("TCP").equals("TCP")
                     && exposed.path("targetPort").isNumber()) {
-                return new Socket(host, exposed.path("targetPort").asInt());
+                return new Socket(host, exposed.path("targetPort").asInt(0));
             }
         }
         return new Socket(host, port);
@@ -78,7 +78,7 @@ final class Addresses {
         // A Gateway keeps the address in its status, also against one that requests this address.
         for (Resource gateway : gateways) {
             String present = inputs.read(() -> inputs.find(gateway.key())
-                    .map(whole -> whole.status().at("/addresses/0/value").asText(""))
+                    .map(whole -> whole.status().at("/addresses/0/value").asString(""))
                     .orElse(""));
             List<String> requested = requested(gateway);
             if ((requested.isEmpty() || requested.equals(List.of(present))) && pool.take(present)) {

@@ -124,11 +124,11 @@ final class Annotations {
         verifiesAuthServer = !ingress.metadata()
                 .path("annotations")
                 .path("weir.io/auth-url-verify")
-                .asText()
+                .asString("")
                 .equals("false");
         ingress.metadata().path("annotations").forEachEntry((name, value) -> {
-            if (name.startsWith(PREFIX) && !value.asText("").isBlank()) {
-                values.put(name.substring(PREFIX.length()), value.asText().strip());
+            if (name.startsWith(PREFIX) && !value.asString("").isBlank()) {
+                values.put(name.substring(PREFIX.length()), value.asString("").strip());
             }
         });
     }

@@ -3,9 +3,9 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.items;
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +65,7 @@ record BackendTls(ObjectNode fields, Fragment fragment, Optional<Problem> refuse
                 Secrets.authorities(inputs, policy, validation.path("caCertificateRefs"), Backends.INVALID_KIND);
         Fragment fragment = new Fragment();
         ObjectNode fields = mapping(
-                "server-name", validation.path("hostname").asText(),
+                "server-name", validation.path("hostname").asString(""),
                 "trust", authorities.trust().map(trust -> trust.addTo(fragment)),
                 "verify-names",
                         Json.unlessEmpty(mapping(
@@ -78,7 +78,7 @@ record BackendTls(ObjectNode fields, Fragment fragment, Optional<Problem> refuse
             refused = Optional.of(new Problem(
                     Secrets.NO_AUTHORITY, authorities.problem().get().message()));
         } else if (authorities.trust().isEmpty()
-                && !validation.path("wellKnownCACertificates").asText().equals("System")) {
+                && !validation.path("wellKnownCACertificates").asString("").equals("System")) {
             refused = Optional.of(
                     new Problem("Invalid", "expected caCertificateRefs, or wellKnownCACertificates: System"));
         } else {
@@ -99,8 +99,8 @@ record BackendTls(ObjectNode fields, Fragment fragment, Optional<Problem> refuse
 
     private static List<String> names(JsonNode validation, String type, String field) {
         return items(validation.path("subjectAltNames")).stream()
-                .filter(name -> name.path("type").asText().equals(type))
-                .map(name -> name.path(field).asText())
+                .filter(name -> name.path("type").asString("").equals(type))
+                .map(name -> name.path(field).asString(""))
                 .toList();
     }
 

@@ -3,8 +3,8 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.items;
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,11 +18,11 @@ final class Backends {
     /** @param spec the entry in the Service's {@code ports} */
     record Port(Resource service, JsonNode spec) {
         String name() {
-            return spec.path("name").asText("");
+            return spec.path("name").asString("");
         }
 
         int number() {
-            return spec.path("port").asInt();
+            return spec.path("port").asInt(0);
         }
     }
 
@@ -33,13 +33,13 @@ final class Backends {
         if (!Kind.of(reference, Kind.SERVICE).equals(Optional.of(Kind.SERVICE))) {
             throw Problem.failure(
                     INVALID_KIND,
-                    "the backend " + reference.path("name").asText() + " must be a Service of the core group");
+                    "the backend " + reference.path("name").asString("") + " must be a Service of the core group");
         }
         ObjectKey key = route.resolve(Kind.SERVICE, reference);
         Permissions.require(inputs, route, key);
         Resource service = service(inputs, key);
         if (externalName(service).isEmpty()) {
-            return port(service, "port", reference.path("port").asText());
+            return port(service, "port", reference.path("port").asString(""));
         }
         if (!inputs.settings().externalNames()) {
             // It could name a Service of another namespace without a ReferenceGrant (CVE-2021-25740).
@@ -66,16 +66,16 @@ final class Backends {
     }
 
     static Optional<String> externalName(Resource service) {
-        return service.spec().path("type").asText().equals("ExternalName")
-                ? Optional.of(service.spec().path("externalName").asText("").replaceFirst("\\.$", ""))
+        return service.spec().path("type").asString("").equals("ExternalName")
+                ? Optional.of(service.spec().path("externalName").asString("").replaceFirst("\\.$", ""))
                 : Optional.empty();
     }
 
     /** @param field {@code port} or {@code name} */
     static Port port(Resource service, String field, String value) {
         return items(service.spec().path("ports")).stream()
-                .filter(port -> port.path(field).asText().equals(value)
-                        && port.path("protocol").asText("TCP").equals("TCP"))
+                .filter(port -> port.path(field).asString("").equals(value)
+                        && port.path("protocol").asString("TCP").equals("TCP"))
                 .findFirst()
                 .map(port -> new Port(service, port))
                 .orElseThrow(() -> Problem.failure(NOT_FOUND, service.key() + " has no TCP port " + value));

@@ -1,6 +1,6 @@
 package io.weir.kubernetes.translate;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -28,12 +28,12 @@ public final class EndpointSlices {
         Map<String, Endpoint> byAddress = new TreeMap<>();
         for (JsonNode slice : slices) {
             for (JsonNode port : slice.path("ports")) {
-                if (port.path("name").asText("").equals(portName)
-                        && port.path("protocol").asText("TCP").equals("TCP")
+                if (port.path("name").asString("").equals(portName)
+                        && port.path("protocol").asString("TCP").equals("TCP")
                         && port.path("port").isNumber()
-                        && !slice.path("addressType").asText().equals("FQDN")) {
+                        && !slice.path("addressType").asString("").equals("FQDN")) {
                     slice.path("endpoints")
-                            .forEach(one -> add(one, port.path("port").asInt(), byAddress));
+                            .forEach(one -> add(one, port.path("port").asInt(0), byAddress));
                 }
             }
         }
@@ -49,7 +49,7 @@ public final class EndpointSlices {
         boolean draining = conditions.path("serving").asBoolean(true)
                 && conditions.path("terminating").asBoolean(false);
         // Further addresses of an endpoint have no defined meaning.
-        String host = endpoint.path("addresses").path(0).asText("");
+        String host = endpoint.path("addresses").path(0).asString("");
         if (!host.isEmpty() && (ready || draining)) {
             // An endpoint is in two slices while it moves between them.
             byAddress.merge(

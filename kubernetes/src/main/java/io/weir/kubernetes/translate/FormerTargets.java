@@ -2,7 +2,7 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.items;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,7 +22,7 @@ final class FormerTargets {
             return List.of();
         }
         List<JsonNode> reported = items(policy.status().path("ancestors")).stream()
-                .filter(entry -> entry.path("controllerName").asText().equals(Statuses.CONTROLLER))
+                .filter(entry -> entry.path("controllerName").asString("").equals(Statuses.CONTROLLER))
                 .toList();
         boolean justChanged = missing.stream()
                 .map(reference -> WeirPolicy.ancestor(policy.key(), reference))
@@ -54,12 +54,12 @@ final class FormerTargets {
     private static boolean isOfFilter(JsonNode entry) {
         return entry.path("conditions")
                 .valueStream()
-                .anyMatch(one -> one.path("message").asText().startsWith(OF_FILTER));
+                .anyMatch(one -> one.path("message").asString("").startsWith(OF_FILTER));
     }
 
     private static boolean isFormer(JsonNode entry) {
         return entry.path("conditions")
                 .valueStream()
-                .anyMatch(one -> one.path("type").asText().equals(Statuses.FORMER_TARGET));
+                .anyMatch(one -> one.path("type").asString("").equals(Statuses.FORMER_TARGET));
     }
 }

@@ -2,7 +2,7 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.controller.Controller;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ParseResult;

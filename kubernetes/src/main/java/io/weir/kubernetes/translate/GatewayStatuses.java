@@ -2,9 +2,9 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.kubernetes.translate.Gateways.Parent;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -124,7 +124,7 @@ final class GatewayStatuses {
         Map<String, JsonNode> before = new HashMap<>();
         object.status()
                 .path("listeners")
-                .forEach(one -> before.put(one.path("name").asText(), one));
+                .forEach(one -> before.put(one.path("name").asString(""), one));
         List<ObjectNode> listeners = parent.listeners().stream()
                 .map(one -> mapping(
                         "name", one.name(),

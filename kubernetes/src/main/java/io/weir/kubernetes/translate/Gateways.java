@@ -2,7 +2,7 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.items;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -54,7 +54,7 @@ final class Gateways {
     private Gateways(Inputs inputs) {
         this.inputs = inputs;
         classes = inputs.all(Kind.GATEWAY_CLASS).stream()
-                .filter(one -> one.spec().path("controllerName").asText().equals(Statuses.CONTROLLER))
+                .filter(one -> one.spec().path("controllerName").asString("").equals(Statuses.CONTROLLER))
                 .toList();
         List<Resource> gateways = inputs.allWithoutStatus(Kind.GATEWAY).stream()
                 .filter(one -> classOf(one).isPresent())
@@ -107,7 +107,7 @@ final class Gateways {
     }
 
     private Optional<Resource> classOf(Resource gateway) {
-        String name = gateway.spec().path("gatewayClassName").asText();
+        String name = gateway.spec().path("gatewayClassName").asString("");
         return classes.stream().filter(one -> one.key().name().equals(name)).findFirst();
     }
 
@@ -125,7 +125,7 @@ final class Gateways {
                 .flatMap(one -> parameters(one.spec(), "the GatewayClass"))
                 .or(() -> parameters(gateway.spec().path("infrastructure"), "infrastructure"))
                 .or(() -> items(gateway.spec().path("addresses")).stream()
-                        .map(address -> address.path("type").asText("IPAddress"))
+                        .map(address -> address.path("type").asString("IPAddress"))
                         .filter(type -> !types.contains(type))
                         .findFirst()
                         .map(type -> new Problem(

@@ -3,8 +3,8 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.mapping;
 import static io.weir.kubernetes.translate.Json.texts;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
@@ -60,11 +60,11 @@ final class HttpAction {
         Optional<ObjectNode> sticky = sticky(rule.path("sessionPersistence"), index);
         ObjectNode fields = mapping();
         List<WeirPolicy> policies = new ArrayList<>(
-                WeirPolicy.attachedTo(inputs, key, rule.path("name").asText("")));
+                WeirPolicy.attachedTo(inputs, key, rule.path("name").asString("")));
         Map<String, ObjectNode> mirrors = new LinkedHashMap<>();
         for (JsonNode filter : rule.path("filters")) {
             JsonNode path = filter.path("urlRewrite").path("path");
-            switch (filter.path("type").asText()) {
+            switch (filter.path("type").asString("")) {
                 case "RequestMirror" -> mirror(filter.path("requestMirror"), mirrors);
                 case "CORS" -> policies.add(own(index, "cors", HttpFilters.cors(filter.path("cors"))));
                 case "ExtensionRef" -> {
@@ -75,7 +75,7 @@ final class HttpAction {
                     policies.add(policy.get());
                 }
                 default -> {
-                    if (path.path("type").asText().equals(HttpFilters.FULL_PATH)) {
+                    if (path.path("type").asString("").equals(HttpFilters.FULL_PATH)) {
                         policies.add(own(
                                 index,
                                 "rewrite",
@@ -132,8 +132,8 @@ final class HttpAction {
         }
         // After Gateway API 1.6, cookie replaces sessionName and cookieConfig.
         JsonNode cookie = persistence.path(persistence.has("cookie") ? "cookie" : "cookieConfig");
-        boolean permanent = cookie.path("lifetimeType").asText().equals("Permanent");
-        if (!persistence.path("type").asText("Cookie").equals("Cookie")
+        boolean permanent = cookie.path("lifetimeType").asString("").equals("Permanent");
+        if (!persistence.path("type").asString("Cookie").equals("Cookie")
                 || persistence.hasNonNull("idleTimeout")
                 || persistence.hasNonNull("absoluteTimeout") && !permanent) {
             throw Problem.unsupported(
@@ -166,7 +166,7 @@ final class HttpAction {
                     new Problem(Backends.INVALID_KIND, "extensionRef must be a WeirPolicy of the group weir.io"));
             return Optional.empty();
         }
-        ObjectKey policy = key.sibling(Kind.WEIR_POLICY, reference.path("name").asText());
+        ObjectKey policy = key.sibling(Kind.WEIR_POLICY, reference.path("name").asString(""));
         draft.references.add(policy);
         return Optional.of(WeirPolicy.of(inputs, policy));
     }
@@ -209,7 +209,7 @@ final class HttpAction {
     private void mirror(JsonNode mirror, Map<String, ObjectNode> mirrors) {
         JsonNode fraction = mirror.path("fraction");
         BigDecimal percent = fraction.isObject()
-                ? BigDecimal.valueOf(fraction.path("numerator").asLong() * 100)
+                ? BigDecimal.valueOf(fraction.path("numerator").asLong(0) * 100)
                         .divide(
                                 BigDecimal.valueOf(
                                         Math.max(1, fraction.path("denominator").asLong(100))),
@@ -237,11 +237,11 @@ final class HttpAction {
             ObjectNode settings = Backends.http().setAll(ofRule);
             if (key.kind() == Kind.GRPC_ROUTE
                     || Set.of("kubernetes.io/h2c", "grpc")
-                            .contains(port.spec().path("appProtocol").asText())) {
+                            .contains(port.spec().path("appProtocol").asString(""))) {
                 settings.put("protocol", "h2");
             }
             Json.with(settings, "tls", BackendTls.settings(inputs, port, attachment.parent(), fragment));
-            if (!settings.has("tls") && port.spec().path("appProtocol").asText().equals("kubernetes.io/wss")) {
+            if (!settings.has("tls") && port.spec().path("appProtocol").asString("").equals("kubernetes.io/wss")) {
                 throw Problem.failure(
                         "UnsupportedProtocol", port.service().key() + " requires TLS, but has no BackendTLSPolicy");
             }

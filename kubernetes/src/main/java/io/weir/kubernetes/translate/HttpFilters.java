@@ -3,8 +3,8 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.mapping;
 import static io.weir.kubernetes.translate.Json.texts;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +20,7 @@ final class HttpFilters {
 
     /** Adds one of the filters that both rules and backends can have to the fields of a route or of a target. */
     static void apply(JsonNode filter, HttpMatch match, Listener listener, ObjectNode fields) {
-        String type = filter.path("type").asText();
+        String type = filter.path("type").asString("");
         switch (type) {
             case "RequestHeaderModifier" -> {
                 JsonNode modifier = filter.path("requestHeaderModifier");
@@ -59,7 +59,7 @@ final class HttpFilters {
     private static Map<String, String> byName(JsonNode headers) {
         Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         headers.forEach(header -> values.putIfAbsent(
-                header.path("name").asText(), header.path("value").asText()));
+                header.path("name").asString(""), header.path("value").asString("")));
         return values;
     }
 
@@ -73,7 +73,7 @@ final class HttpFilters {
             fields.put("port", redirect.path("port").asInt(listener.port()));
         }
         JsonNode path = redirect.path("path");
-        if (path.path("type").asText().equals(FULL_PATH)) {
+        if (path.path("type").asString("").equals(FULL_PATH)) {
             fields.put("path", fullPath(path));
         } else if (path.isObject()) {
             fields.setAll(newPrefix(path, match));
@@ -82,13 +82,13 @@ final class HttpFilters {
     }
 
     static String fullPath(JsonNode modifier) {
-        return absolute(Literals.path(modifier.path("replaceFullPath").asText()));
+        return absolute(Literals.path(modifier.path("replaceFullPath").asString("")));
     }
 
     private static ObjectNode newPrefix(JsonNode modifier, HttpMatch match) {
-        if (!modifier.path("type").asText().equals("ReplacePrefixMatch")) {
+        if (!modifier.path("type").asString("").equals("ReplacePrefixMatch")) {
             throw Problem.unsupported(
-                    "the path modifier " + modifier.path("type").asText() + " is not supported at this place");
+                    "the path modifier " + modifier.path("type").asString("") + " is not supported at this place");
         }
         String prefix = match.prefix()
                 .orElseThrow(() -> Problem.unsupported("ReplacePrefixMatch needs a match of the type PathPrefix"));
@@ -96,7 +96,7 @@ final class HttpFilters {
                 "prefix",
                 absolute(prefix),
                 "replacement",
-                absolute(Literals.prefix(modifier.path("replacePrefixMatch").asText())));
+                absolute(Literals.prefix(modifier.path("replacePrefixMatch").asString(""))));
     }
 
     private static String absolute(String path) {

@@ -2,8 +2,8 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,8 +26,8 @@ record HttpMatch(ObjectNode conditions, Optional<String> prefix, int rank) {
         if (kind == Kind.GRPC_ROUTE) {
             path = grpcPath(match.path("method"));
         } else {
-            String value = match.path("path").path("value").asText("/");
-            String type = match.path("path").path("type").asText("PathPrefix");
+            String value = match.path("path").path("value").asString("/");
+            String type = match.path("path").path("type").asString("PathPrefix");
             prefix = type.equals("PathPrefix") ? Optional.of(Literals.prefix(value)) : prefix;
             path = prefix.isPresent()
                     ? Literals.below(prefix.get())
@@ -64,15 +64,15 @@ record HttpMatch(ObjectNode conditions, Optional<String> prefix, int rank) {
                 : service.map(name -> Literals.path("/" + name)).orElse("/{service}")
                         + Literals.path("/" + method.get());
         String regex = "/(?:" + service.orElse("[^/]+") + ")/(?:" + method.orElse("[^/]+") + ")";
-        return value(match.path("type").asText("Exact"), regex, Json.node(exact));
+        return value(match.path("type").asString("Exact"), regex, Json.node(exact));
     }
 
     /** Of two conditions for one name, the first counts. */
     private static Map<String, JsonNode> fields(JsonNode conditions, Map<String, JsonNode> byName) {
         for (JsonNode one : conditions) {
-            String text = one.path("value").asText();
+            String text = one.path("value").asString("");
             byName.putIfAbsent(
-                    one.path("name").asText(), value(one.path("type").asText("Exact"), text, Json.node(text)));
+                    one.path("name").asString(""), value(one.path("type").asString("Exact"), text, Json.node(text)));
         }
         return byName;
     }

@@ -3,8 +3,8 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.items;
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Scope;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,7 +44,7 @@ final class HttpRules {
                 attachment,
                 rule -> items(rule.path("filters")).stream().anyMatch(filter -> filter.has("extensionRef"))
                         || !WeirPolicy.attachedTo(
-                                        draft.inputs, key, rule.path("name").asText(""))
+                                        draft.inputs, key, rule.path("name").asString(""))
                                 .isEmpty(),
                 true);
     }
@@ -73,14 +73,14 @@ final class HttpRules {
         HttpMatch match = HttpMatch.read(key.kind(), rule.path("matches").path(matchIndex));
         Scope scope = Scopes.of(draft.inputs, key.namespace());
         JsonNode path = match.conditions().path("path");
-        String regex = path.path("regex").asText().replaceFirst("^\\^", "");
-        if (!(path.isTextual() ? scope.hasPath(path.asText()) : Scopes.hasRegex(scope, regex))) {
-            throw Problem.failure(Scopes.REASON, Scopes.pathMessage(scope, path.isTextual() ? path.asText() : regex));
+        String regex = path.path("regex").asString("").replaceFirst("^\\^", "");
+        if (!(path.isString() ? scope.hasPath(path.asString("")) : Scopes.hasRegex(scope, regex))) {
+            throw Problem.failure(Scopes.REASON, Scopes.pathMessage(scope, path.isString() ? path.asString("") : regex));
         }
         List<String> hosts = attachment.hosts().contains(Hosts.ANY) ? List.of() : attachment.hosts();
         ObjectNode head = mapping("match", mapping("hosts", hosts).setAll(match.conditions()), "rank", match.rank());
         List<String> possible =
-                draft.inputs.routeNames.ofMatch(key, rule.path("name").asText(""), matchIndex, match);
+                draft.inputs.routeNames.ofMatch(key, rule.path("name").asString(""), matchIndex, match);
         HttpAction action = new HttpAction(draft, attachment, match, findings.unresolved);
         try {
             ObjectNode fields = closed ? action.closed() : action.read(rule, index);

@@ -1,6 +1,6 @@
 package io.weir.kubernetes.translate;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.parse.ModSecurityConversion;
 import java.util.Optional;
 import java.util.Set;

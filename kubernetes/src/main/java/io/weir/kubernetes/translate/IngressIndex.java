@@ -2,8 +2,8 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Scope;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -195,11 +195,11 @@ record IngressIndex(
         return name.map(settings.ingressClass()::equals)
                 .orElseGet(() -> classes.stream()
                         .anyMatch(one -> one.key().name().equals(settings.ingressClass())
-                                && one.spec().path("controller").asText().equals(CONTROLLER)
+                                && one.spec().path("controller").asString("").equals(CONTROLLER)
                                 && one.metadata()
                                         .path("annotations")
                                         .path("ingressclass.kubernetes.io/is-default-class")
-                                        .asText()
+                                        .asString("")
                                         .equals("true")));
     }
 }

@@ -1,7 +1,7 @@
 package io.weir.kubernetes.translate;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,10 +34,10 @@ record IngressPath(ObjectKey ingress, int index, String host, Type type, String 
         List<IngressPath> paths = new ArrayList<>();
         Set<String> hosts = new LinkedHashSet<>();
         for (JsonNode rule : ingress.spec().path("rules")) {
-            String host = rule.path("host").asText(Hosts.ANY);
+            String host = rule.path("host").asString(Hosts.ANY);
             hosts.add(host);
             for (JsonNode one : rule.path("http").path("paths")) {
-                Type type = switch (one.path("pathType").asText()) {
+                Type type = switch (one.path("pathType").asString("")) {
                     case "Exact" -> Type.EXACT;
                     case "Prefix" -> Type.PREFIX;
                     default -> Type.START;

@@ -2,8 +2,8 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -83,18 +83,18 @@ final class IngressUpstream {
         }
         Resource service = Backends.service(
                 inputs,
-                path.ingress().sibling(Kind.SERVICE, backend.path("name").asText()));
+                path.ingress().sibling(Kind.SERVICE, backend.path("name").asString("")));
         Optional<String> portName = Json.text(backend.path("port").path("name"));
         JsonNode number = backend.path("port").path("number");
         Optional<String> external = Backends.externalName(service);
         Backends.Port port = portName.map(name -> Backends.port(service, "name", name))
                 .orElseGet(() -> external.isPresent()
                         ? Backends.externalPort(service, number)
-                        : Backends.port(service, "port", number.asText()));
+                        : Backends.port(service, "port", number.asString("")));
         // ingress-nginx connects to the targetPort of an external name.
         JsonNode targetPort = port.spec().path("targetPort");
-        if (external.isPresent() && targetPort.asInt() > 0 && targetPort.asInt() != port.number()) {
-            Json.with(settings, "endpoints", List.of(new Addresses.Socket(external.get(), targetPort.asInt())));
+        if (external.isPresent() && targetPort.asInt(0) > 0 && targetPort.asInt(0) != port.number()) {
+            Json.with(settings, "endpoints", List.of(new Addresses.Socket(external.get(), targetPort.asInt(0))));
         }
         Json.text(service.spec().path("clusterIP"))
                 .filter(ip -> !ip.equals("None") && annotations.flag("service-upstream", false))

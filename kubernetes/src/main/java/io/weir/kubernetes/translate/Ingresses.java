@@ -3,8 +3,8 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.IngressPorts.HTTPS_PORT;
 import static io.weir.kubernetes.translate.IngressPorts.HTTP_PORT;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

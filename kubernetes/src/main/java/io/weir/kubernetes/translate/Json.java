@@ -1,13 +1,11 @@
 package io.weir.kubernetes.translate;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.protocol.hash.Sha256;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -15,25 +13,16 @@ import java.util.Optional;
 
 /** Reads and builds JSON trees. */
 final class Json {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private Json() {}
 
     static byte[] bytes(JsonNode tree) {
-        try {
-            return MAPPER.writeValueAsBytes(tree);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return DataFormat.JSON.bytes(tree);
     }
 
     /** The reverse of {@link #bytes}. */
     static JsonNode parse(byte[] json) {
-        try {
-            return MAPPER.readTree(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return DataFormat.JSON.decodeTree(json);
     }
 
     /** From names and values in turn. Empty optionals, lists and maps are left out. */
@@ -71,7 +60,7 @@ final class Json {
         } else if (value instanceof Long number) {
             return nodes.numberNode(number);
         }
-        return value instanceof Boolean flag ? nodes.booleanNode(flag) : nodes.textNode(value.toString());
+        return value instanceof Boolean flag ? nodes.booleanNode(flag) : nodes.stringNode(value.toString());
     }
 
     /** The items of a list; none if it is missing. */
@@ -80,12 +69,12 @@ final class Json {
     }
 
     static List<String> texts(JsonNode list) {
-        return items(list).stream().map(JsonNode::asText).toList();
+        return items(list).stream().map(each -> each.asString("")).toList();
     }
 
     /** Empty if the value is missing or the empty text. */
     static Optional<String> text(JsonNode value) {
-        return Optional.of(value.asText("")).filter(text -> !text.isEmpty());
+        return Optional.of(value.asString("")).filter(text -> !text.isEmpty());
     }
 
     static Optional<JsonNode> unlessEmpty(JsonNode value) {

@@ -1,6 +1,6 @@
 package io.weir.kubernetes.translate;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -41,8 +41,8 @@ public enum Kind {
 
     /** The kind that a reference names by {@code group} and {@code kind}; {@code normal} supplies what it omits. */
     static Optional<Kind> of(JsonNode reference, Kind normal) {
-        String group = reference.path("group").asText(normal.group);
-        String kind = reference.path("kind").asText(normal.kind);
+        String group = reference.path("group").asString(normal.group);
+        String kind = reference.path("kind").asString(normal.kind);
         return Arrays.stream(values())
                 .filter(one -> one.group.equals(group) && one.kind.equals(kind))
                 .findFirst();

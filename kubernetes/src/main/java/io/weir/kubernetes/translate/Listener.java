@@ -2,8 +2,8 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.items;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Scope;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -51,10 +51,10 @@ record Listener(
         UNSUPPORTED;
 
         static Protocol of(JsonNode listener) {
-            return switch (listener.path("protocol").asText()) {
+            return switch (listener.path("protocol").asString("")) {
                 case "HTTP" -> HTTP;
                 case "HTTPS" -> HTTPS;
-                case "TLS" -> listener.path("tls").path("mode").asText().equals("Passthrough") ? TLS : TERMINATED_TLS;
+                case "TLS" -> listener.path("tls").path("mode").asString("").equals("Passthrough") ? TLS : TERMINATED_TLS;
                 case "TCP" -> TCP;
                 default -> UNSUPPORTED;
             };
@@ -114,11 +114,11 @@ record Listener(
 
     /** @param host to bind */
     static Listener read(Inputs inputs, Resource gateway, ObjectKey owner, JsonNode spec, Optional<String> host) {
-        String word = spec.path("protocol").asText();
+        String word = spec.path("protocol").asString("");
         Protocol protocol = Protocol.of(spec);
-        int port = spec.path("port").asInt();
+        int port = spec.path("port").asInt(0);
         String hostname =
-                protocol == Protocol.TCP ? Hosts.ANY : spec.path("hostname").asText(Hosts.ANY);
+                protocol == Protocol.TCP ? Hosts.ANY : spec.path("hostname").asString(Hosts.ANY);
         List<Problem> refused = new ArrayList<>();
         List<Problem> unresolved = new ArrayList<>();
 
@@ -141,7 +141,7 @@ record Listener(
         return new Listener(
                 gateway.key(),
                 owner,
-                spec.path("name").asText(),
+                spec.path("name").asString(""),
                 protocol,
                 port,
                 hostname,
@@ -162,7 +162,7 @@ record Listener(
                             kinds::add,
                             () -> unresolved.add(new Problem(
                                     "InvalidRouteKinds",
-                                    "the kind " + one.path("kind").asText() + " is not supported with this protocol")));
+                                    "the kind " + one.path("kind").asString("") + " is not supported with this protocol")));
         }
         return allowed.isEmpty() ? supported : List.copyOf(kinds);
     }
@@ -188,7 +188,7 @@ record Listener(
         }
         JsonNode frontend = gateway.spec().path("tls").path("frontend");
         JsonNode validation = items(frontend.path("perPort")).stream()
-                .filter(one -> one.path("port").asInt() == spec.path("port").asInt())
+                .filter(one -> one.path("port").asInt(0) == spec.path("port").asInt(0))
                 .map(one -> one.path("tls"))
                 .findFirst()
                 .orElse(frontend.path("default"))
@@ -205,7 +205,7 @@ record Listener(
         return new Tls(
                 certificates,
                 authorities.trust(),
-                validation.path("mode").asText().equals("AllowInsecureFallback"));
+                validation.path("mode").asString("").equals("AllowInsecureFallback"));
     }
 
     Listener refuse(String reason, String message) {

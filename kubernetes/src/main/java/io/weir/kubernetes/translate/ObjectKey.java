@@ -1,6 +1,6 @@
 package io.weir.kubernetes.translate;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.util.Comparator;
 import java.util.Locale;
 
@@ -19,16 +19,16 @@ public record ObjectKey(Kind kind, String namespace, String name) implements Com
         JsonNode metadata = object.path("metadata");
         return new ObjectKey(
                 kind,
-                metadata.path("namespace").asText(""),
-                metadata.path("name").asText(""));
+                metadata.path("namespace").asString(""),
+                metadata.path("name").asString(""));
     }
 
     /** The target of a reference in this object, by default in the same namespace. */
     ObjectKey resolve(Kind target, JsonNode reference) {
         return new ObjectKey(
                 target,
-                reference.path("namespace").asText(namespace),
-                reference.path("name").asText(""));
+                reference.path("namespace").asString(namespace),
+                reference.path("name").asString(""));
     }
 
     ObjectKey sibling(Kind other, String otherName) {

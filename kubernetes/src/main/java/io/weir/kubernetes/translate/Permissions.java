@@ -2,7 +2,7 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.items;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -39,15 +39,15 @@ final class Permissions {
     private static boolean allows(JsonNode grant, ObjectKey from, ObjectKey to) {
         return items(grant.path("from")).stream()
                         .anyMatch(one -> isKind(one, from.kind())
-                                && one.path("namespace").asText().equals(from.namespace()))
+                                && one.path("namespace").asString("").equals(from.namespace()))
                 && items(grant.path("to")).stream()
                         .anyMatch(one -> isKind(one, to.kind())
-                                && one.path("name").asText(to.name()).equals(to.name()));
+                                && one.path("name").asString(to.name()).equals(to.name()));
     }
 
     private static boolean isKind(JsonNode entry, Kind kind) {
-        return entry.path("group").asText("").equals(kind.group())
-                && entry.path("kind").asText().equals(kind.kind());
+        return entry.path("group").asString("").equals(kind.group())
+                && entry.path("kind").asString("").equals(kind.kind());
     }
 
     /**
@@ -55,7 +55,7 @@ final class Permissions {
      * @param normal the default of {@code from}
      */
     static boolean admits(Inputs inputs, JsonNode namespaces, String normal, ObjectKey owner, String namespace) {
-        return switch (namespaces.path("from").asText(normal)) {
+        return switch (namespaces.path("from").asString(normal)) {
             case "All" -> true;
             case "Same" -> owner.namespace().equals(namespace);
             case "Selector" ->
@@ -77,8 +77,8 @@ final class Permissions {
     }
 
     private static boolean holds(JsonNode expression, JsonNode labels) {
-        JsonNode label = labels.path(expression.path("key").asText());
-        return switch (expression.path("operator").asText()) {
+        JsonNode label = labels.path(expression.path("key").asString(""));
+        return switch (expression.path("operator").asString("")) {
             case "In" -> items(expression.path("values")).contains(label);
             case "NotIn" -> !items(expression.path("values")).contains(label);
             case "Exists" -> !label.isMissingNode();

@@ -2,7 +2,7 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.items;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -35,13 +35,13 @@ record PolicyTarget(ObjectKey object, String section) {
     static Optional<PolicyTarget> of(ObjectKey policy, JsonNode reference) {
         // A policy with a forgotten group must not leave its target unprotected.
         return Arrays.stream(Kind.values())
-                .filter(kind -> kind.kind().equals(reference.path("kind").asText())
+                .filter(kind -> kind.kind().equals(reference.path("kind").asString(""))
                         && Set.of(kind.group(), "-")
                                 .contains(Json.text(reference.path("group")).orElse("-")))
                 .findFirst()
                 .map(kind -> new PolicyTarget(
-                        policy.sibling(kind, reference.path("name").asText()),
-                        reference.path("sectionName").asText("")));
+                        policy.sibling(kind, reference.path("name").asString("")),
+                        reference.path("sectionName").asString("")));
     }
 
     boolean isService() {
@@ -112,7 +112,7 @@ record PolicyTarget(ObjectKey object, String section) {
         boolean found = section.isEmpty()
                 || Stream.of("listeners", "rules", "ports")
                         .flatMap(list -> items(spec.get().path(list)).stream())
-                        .anyMatch(one -> one.path("name").asText().equals(section));
+                        .anyMatch(one -> one.path("name").asString("").equals(section));
         return found
                 ? Optional.empty()
                 : Optional.of(new Problem("TargetNotFound", object + " has no section " + section));

@@ -1,7 +1,7 @@
 package io.weir.kubernetes.translate;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -47,10 +47,10 @@ public final class Resource {
         content.remove("status");
         return new Resource(
                 key,
-                metadata.path("creationTimestamp").asText("") + " " + key.namespace() + "/" + key.name(),
+                metadata.path("creationTimestamp").asString("") + " " + key.namespace() + "/" + key.name(),
                 Json.bytes(content),
                 object.hasNonNull("status") ? Json.bytes(object.get("status")) : NO_STATUS,
-                object.path("metadata").path(VERSION).asText(""));
+                object.path("metadata").path(VERSION).asString(""));
     }
 
     public ObjectKey key() {

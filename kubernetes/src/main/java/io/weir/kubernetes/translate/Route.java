@@ -4,8 +4,8 @@ import static io.weir.kubernetes.translate.Json.items;
 import static io.weir.kubernetes.translate.Json.mapping;
 import static io.weir.kubernetes.translate.Json.texts;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Scope;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -139,7 +139,7 @@ record Route(
     private static List<Attachment> attachments(Draft draft, Gateways.Parent parent, JsonNode reference) {
         ObjectKey key = draft.route.key();
         List<Listener> named = parent.listeners().stream()
-                .filter(one -> reference.path("sectionName").asText(one.name()).equals(one.name())
+                .filter(one -> reference.path("sectionName").asString(one.name()).equals(one.name())
                         && reference.path("port").asInt(one.port()) == one.port())
                 .toList();
         if (named.isEmpty()) {
@@ -253,7 +253,7 @@ record Route(
             if (!WeirPolicy.attachedTo(
                                     draft.inputs,
                                     key,
-                                    draft.rules().get(0).path("name").asText(""))
+                                    draft.rules().get(0).path("name").asString(""))
                             .isEmpty()
                     || !new PolicyTarget(listener.owner(), listener.name())
                             .policies(draft.inputs, Kind.WEIR_POLICY)

@@ -1,7 +1,7 @@
 package io.weir.kubernetes.translate;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ final class RouteNames {
                                     name.group(isHttp ? "http" : "ingress")
                                             + digest(
                                                     route.path("match"),
-                                                    route.path("rank").asInt()),
+                                                    route.path("rank").asInt(0)),
                                     any -> new ArrayList<>(1))
                             .add(name.group(isHttp ? "rule" : "path"));
                 } catch (UncheckedIOException e) {

@@ -1,7 +1,7 @@
 package io.weir.kubernetes.translate;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Scope;
 import io.weir.config.parse.ValueParsers;
 import java.util.List;
@@ -32,7 +32,7 @@ final class Scopes {
         if (annotation.isMissingNode()) {
             return List.of();
         }
-        List<String> items = Stream.of(annotation.asText().split(","))
+        List<String> items = Stream.of(annotation.asString("").split(","))
                 .flatMap(item -> parse.apply(item.strip()).stream())
                 .distinct()
                 .toList();

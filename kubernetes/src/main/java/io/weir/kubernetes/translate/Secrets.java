@@ -2,8 +2,8 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -49,13 +49,13 @@ final class Secrets {
     /** The value of a key in ISO 8859-1. */
     static String value(Inputs inputs, ObjectKey object, String key) {
         JsonNode value = find(inputs, object).node().path("data").path(key);
-        if (!value.isTextual()) {
+        if (!value.isString()) {
             throw Problem.failure(INVALID, object + " has no key " + key);
         }
         try {
             byte[] bytes = object.kind() == Kind.SECRET
-                    ? Base64.getDecoder().decode(value.asText())
-                    : value.asText().getBytes(StandardCharsets.UTF_8);
+                    ? Base64.getDecoder().decode(value.asString(""))
+                    : value.asString("").getBytes(StandardCharsets.UTF_8);
             return new String(bytes, StandardCharsets.ISO_8859_1);
         } catch (IllegalArgumentException e) {
             throw Problem.failure(INVALID, key + " of " + object + " is not base64");
@@ -69,7 +69,7 @@ final class Secrets {
     /** By version, because a digest would let readers of the configuration guess short secrets. */
     static String id(Inputs inputs, ObjectKey secret, String key) {
         return secret.namespace() + "/" + secret.name() + "/" + key + "@"
-                + find(inputs, secret).metadata().path("resourceVersion").asText("0");
+                + find(inputs, secret).metadata().path("resourceVersion").asString("0");
     }
 
     static String reference(Inputs inputs, ObjectKey secret, String key, Fragment target) {
@@ -85,7 +85,7 @@ final class Secrets {
         if (!Kind.of(reference, Kind.SECRET).equals(Optional.of(Kind.SECRET))) {
             throw Problem.failure(
                     invalid,
-                    "the reference to " + reference.path("name").asText() + " must be to a Secret of the core group");
+                    "the reference to " + reference.path("name").asString("") + " must be to a Secret of the core group");
         }
         ObjectKey secret = from.resolve(Kind.SECRET, reference);
         Permissions.require(inputs, from, secret);
@@ -124,8 +124,8 @@ final class Secrets {
                         .filter(one -> one == Kind.CONFIG_MAP || one == Kind.SECRET)
                         .orElseThrow(() -> Problem.failure(
                                 invalidKind,
-                                "the kind " + reference.path("kind").asText() + " of "
-                                        + reference.path("name").asText()
+                                "the kind " + reference.path("kind").asString("") + " of "
+                                        + reference.path("name").asString("")
                                         + " is not supported; expected ConfigMap or Secret"));
                 ObjectKey source = from.resolve(kind, reference);
                 Permissions.require(inputs, from, source);

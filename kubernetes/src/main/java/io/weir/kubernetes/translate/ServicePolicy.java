@@ -2,8 +2,8 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.ConfigReader;
 import java.time.Duration;
@@ -110,7 +110,7 @@ record ServicePolicy(ObjectNode fields, Fragment secrets, Optional<Problem> prob
                 .toString();
         JsonNode hash = fields.at("/balance/hash");
         require(
-                hash.isMissingNode() || HASH.matcher(hash.asText()).matches(),
+                hash.isMissingNode() || HASH.matcher(hash.asString("")).matches(),
                 "balance.hash is not available on every route; expected address, header:NAME, cookie:NAME or query:NAME");
         checkBounds(ConfigReader.read(text, "part.json").orThrow().upstreams().get(0));
         return new ServicePolicy(fields, secrets, Optional.empty());
@@ -192,7 +192,7 @@ record ServicePolicy(ObjectNode fields, Fragment secrets, Optional<Problem> prob
             if (own.path("limits") instanceof ObjectNode limits) {
                 limits.retain("connections", "pending");
             }
-            if (!own.at("/balance/hash").asText("address").equals("address")) {
+            if (!own.at("/balance/hash").asString("address").equals("address")) {
                 own.remove("balance");
             }
         }
@@ -209,7 +209,7 @@ record ServicePolicy(ObjectNode fields, Fragment secrets, Optional<Problem> prob
     /** With {@code service-upstream}, the endpoint is the address of the Service, which lacks the other ports of its pods. */
     private static boolean canProbe(JsonNode probe, ObjectNode upstream) {
         return probe.has("port")
-                ? upstream.at("/endpoints/0").asText().startsWith("service:")
-                : !probe.has("grpc") || upstream.path("protocol").asText().equals("h2");
+                ? upstream.at("/endpoints/0").asString("").startsWith("service:")
+                : !probe.has("grpc") || upstream.path("protocol").asString("").equals("h2");
     }
 }

@@ -2,9 +2,9 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ final class Statuses {
     /** @param holder has the present {@code conditions} */
     List<JsonNode> conditions(JsonNode holder, List<Condition> wanted) {
         Map<String, JsonNode> byType = new LinkedHashMap<>();
-        holder.path("conditions").forEach(old -> byType.put(old.path("type").asText(), old));
+        holder.path("conditions").forEach(old -> byType.put(old.path("type").asString(""), old));
         byType.keySet().removeIf(type -> OWN.contains(type) && wanted.stream().noneMatch(one -> one.type.equals(type)));
         for (Condition condition : wanted) {
             JsonNode old = byType.getOrDefault(condition.type, MissingNode.getInstance());
@@ -76,10 +76,10 @@ final class Statuses {
                             "message",
                             condition.message.substring(0, Math.min(MAX_MESSAGE, condition.message.length())),
                             "observedGeneration",
-                            object.metadata().path("generation").asLong(),
+                            object.metadata().path("generation").asLong(0),
                             "lastTransitionTime",
-                            old.path("status").asText().equals(status)
-                                    ? old.path("lastTransitionTime").asText(time)
+                            old.path("status").asString("").equals(status)
+                                    ? old.path("lastTransitionTime").asString(time)
                                     : time));
         }
         return List.copyOf(byType.values());
@@ -112,7 +112,7 @@ final class Statuses {
         Map<JsonNode, List<Condition>> missing = new LinkedHashMap<>(wanted);
         List<JsonNode> entries = new ArrayList<>();
         for (JsonNode old : object.status().path(list)) {
-            if (!old.path("controllerName").asText().equals(CONTROLLER)) {
+            if (!old.path("controllerName").asString("").equals(CONTROLLER)) {
                 entries.add(old);
             } else if (missing.containsKey(old.path(field))) {
                 entries.add(
@@ -145,7 +145,7 @@ final class Statuses {
     /** The API server omits some empty values, and a parser chooses the type of a number by its size. */
     private static boolean same(JsonNode wanted, JsonNode present) {
         if (wanted.isValueNode() || present.isValueNode()) {
-            return wanted.asText().equals(present.asText(""));
+            return wanted.asString("").equals(present.asString(""));
         }
         if (wanted.isArray() || present.isArray()) {
             return wanted.size() == present.size()

@@ -3,8 +3,8 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.items;
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.parse.PolicyKind;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -114,7 +114,7 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
             throw Problem.unsupported("spec is nested too deeply; expected at most " + MAX_DEPTH + " levels");
         }
         if (path.startsWith("authenticate.") && path.endsWith(API_KEYS)) {
-            Matcher whole = WHOLE_SECRET.matcher(value.asText());
+            Matcher whole = WHOLE_SECRET.matcher(value.asString(""));
             if (!whole.matches()) {
                 // The value may be a key, so no message quotes it.
                 throw Problem.unsupported(
@@ -134,26 +134,26 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
             return copy;
         }
         if (path.endsWith(".oidc.session.cookie")
-                && !SESSION_COOKIE.matcher(value.asText()).matches()) {
+                && !SESSION_COOKIE.matcher(value.asString("")).matches()) {
             throw Problem.unsupported(
                     path
                             + " may be the cookie of another namespace; expected a name that starts with weir-, __Host-weir- or __Secure-weir-");
         }
         String field = path.substring(path.lastIndexOf('.') + 1);
-        Matcher secret = SECRET.matcher(value.asText());
+        Matcher secret = SECRET.matcher(value.asString(""));
         if (secret.matches() && takesSecret(path, field)) {
             return Json.node(secrets.apply(path, secret));
         }
-        if (REFERENCE.matcher(value.asText()).matches()
-                || (path.startsWith("address.") && value.asText().contains("://"))) {
+        if (REFERENCE.matcher(value.asString("")).matches()
+                || (path.startsWith("address.") && value.asString("").contains("://"))) {
             throw Problem.unsupported(
                     path
                             + " refers to something outside of the namespace; expected a value, or secret:NAME/KEY in a field for secrets");
         }
         if (path.startsWith("authenticate.")
                 && URL_FIELDS.contains(field)
-                && value.asText().contains("://")) {
-            Hosts.remoteUrl(value.asText().replace('*', 'x'));
+                && value.asString("").contains("://")) {
+            Hosts.remoteUrl(value.asString("").replace('*', 'x'));
         }
         return value;
     }
@@ -242,8 +242,8 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
             Problem why = new Problem(
                     "TargetNotFound",
                     "the policy still applies to this former target, until its target "
-                            + wanted.path("kind").asText() + " " + policy.key().namespace() + "/"
-                            + wanted.path("name").asText()
+                            + wanted.path("kind").asString("") + " " + policy.key().namespace() + "/"
+                            + wanted.path("name").asString("")
                             + Json.text(wanted.path("sectionName"))
                                     .map(section -> " with the section " + section)
                                     .orElse("")
@@ -292,10 +292,10 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
                 "group",
                         PolicyTarget.of(policy, reference)
                                 .map(one -> one.object().kind().group())
-                                .orElse(reference.path("group").asText("")),
-                "kind", reference.path("kind").asText(),
+                                .orElse(reference.path("group").asString("")),
+                "kind", reference.path("kind").asString(""),
                 "namespace", policy.namespace(),
-                "name", reference.path("name").asText(),
+                "name", reference.path("name").asString(""),
                 "sectionName", Json.text(reference.path("sectionName")));
     }
 }

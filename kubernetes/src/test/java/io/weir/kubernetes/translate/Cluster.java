@@ -1,10 +1,11 @@
 package io.weir.kubernetes.translate;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
@@ -57,7 +58,7 @@ final class Cluster {
 
     static final Capacity UNLIMITED = new Capacity(Long.MAX_VALUE);
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = DataFormat.JSON.mapper();
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
     final Map<ObjectKey, JsonNode> objects = new HashMap<>();
@@ -107,19 +108,19 @@ final class Cluster {
                 .put(
                         "creationTimestamp",
                         old.at("/metadata/creationTimestamp")
-                                .asText(START.plusSeconds(clock).toString()));
+                                .asString(START.plusSeconds(clock).toString()));
         metadata.set("labels", spec.get("labels"));
         ObjectNode annotations = metadata.putObject("annotations");
         spec.path("annotations").forEachEntry(annotations::set);
         spec.path("nginx")
                 .forEachEntry(
-                        (field, value) -> annotations.put("nginx.ingress.kubernetes.io/" + field, value.asText()));
+                        (field, value) -> annotations.put("nginx.ingress.kubernetes.io/" + field, value.asString()));
         Map<String, String> data = new HashMap<>();
         spec.path("data")
                 .forEachEntry(
-                        (field, value) -> data.put(field, value.asText().equals("CA") ? CA.pem() : value.asText()));
+                        (field, value) -> data.put(field, value.asString().equals("CA") ? CA.pem() : value.asString()));
         if (key.kind() == Kind.SECRET && spec.has("hosts")) {
-            String hosts = spec.get("hosts").asText();
+            String hosts = spec.get("hosts").asString();
             TestLeaf leaf = CA.leaf(key.name()).hosts(hosts.split(" "));
             TestCertificate certificate = (hosts.startsWith("client.") ? leaf.client() : leaf).issue();
             data.putAll(Map.of("tls.crt", certificate.chainPem(), "tls.key", certificate.keyPem()));
@@ -151,7 +152,7 @@ final class Cluster {
                         key,
                         (same, object) -> unwritten.contains(key)
                                 ? object
-                                : object.<ObjectNode>deepCopy()
+                                : object.deepCopy().asObject()
                                         .set("status", Json.parse(status.getBytes(StandardCharsets.UTF_8)))));
         return translation;
     }

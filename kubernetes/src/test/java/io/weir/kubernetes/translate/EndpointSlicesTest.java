@@ -3,7 +3,7 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

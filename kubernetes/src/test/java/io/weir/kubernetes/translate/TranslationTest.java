@@ -2,8 +2,8 @@ package io.weir.kubernetes.translate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.config.parse.ConfigReader;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
@@ -161,7 +161,7 @@ final class TranslationTest {
             collectValues(damaged.at("/metadata/annotations"), values);
             if (!values.isEmpty()) {
                 values.get(random.nextInt(values.size()))
-                        .setValue(TextNode.valueOf(ODD_VALUES.get(random.nextInt(ODD_VALUES.size()))));
+                        .setValue(StringNode.valueOf(ODD_VALUES.get(random.nextInt(ODD_VALUES.size()))));
                 cluster.objects.put(key, damaged);
                 assertThat(ConfigReader.read(cluster.translate().part(), "part.json")
                                 .mistakes())
@@ -319,23 +319,23 @@ final class TranslationTest {
                     ? entries.path(entry.isEmpty() ? 0 : Integer.parseInt(entry))
                     : status.path("listeners")
                             .valueStream()
-                            .filter(one -> one.path("name").asText().equals(entry))
+                            .filter(one -> one.path("name").asString().equals(entry))
                             .findFirst()
                             .orElse(entry.isEmpty() ? status : status.path("none"));
             List<String> facts = new ArrayList<>();
             holder.forEachEntry((field, value) ->
                     facts.add(field + "=" + value.toString().replaceAll("\"(group\":\"[^\"]*\",)?", "")));
             holder.path("supportedFeatures")
-                    .forEach(feature -> facts.add(feature.path("name").asText()));
+                    .forEach(feature -> facts.add(feature.path("name").asString()));
             for (JsonNode condition : holder.path("conditions")) {
-                String fact = condition.path("type").asText() + "="
-                        + condition.path("status").asText();
+                String fact = condition.path("type").asString() + "="
+                        + condition.path("status").asString();
                 facts.addAll(List.of(
                         fact,
-                        fact + "/" + condition.path("reason").asText(),
-                        fact + "@" + condition.path("lastTransitionTime").asText()));
-                facts.addAll(List.of(condition.path("message").asText().split("[ :;]+")));
-                if (!condition.path("reason").asText().equals("Foreign")) {
+                        fact + "/" + condition.path("reason").asString(),
+                        fact + "@" + condition.path("lastTransitionTime").asString()));
+                facts.addAll(List.of(condition.path("message").asString().split("[ :;]+")));
+                if (!condition.path("reason").asString().equals("Foreign")) {
                     softly.assertThat(condition.path("observedGeneration").asInt())
                             .as(fact)
                             .isEqualTo(object.at("/metadata/generation").asInt());

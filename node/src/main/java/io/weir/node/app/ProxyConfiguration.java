@@ -1,6 +1,6 @@
 package io.weir.node.app;
 
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.node.StringNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -85,6 +85,6 @@ record ProxyConfiguration(
 
     /** A string of JSON is one of YAML. */
     private static String quoted(String text) {
-        return TextNode.valueOf(text).toString();
+        return StringNode.valueOf(text).toString();
     }
 }

@@ -1,14 +1,12 @@
 package io.weir.node.backup;
 
+import tools.jackson.core.JacksonException;
+import io.weir.protocol.json.DataFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.MappingIterator;
 import io.weir.node.admin.AdminException;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.UsageReport.Crash;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -36,8 +34,6 @@ record BackupLine(
 
     static final BackupLine END = new BackupLine(null, null, null, null, true, null);
 
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     /**
      * @param missing nodes whose latest usage may be missing
@@ -96,21 +92,16 @@ record BackupLine(
     }
 
     String text() {
-        try {
-            return JSON.writeValueAsString(this);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return DataFormat.JSON.text(this);
     }
 
     static void read(ByteString body, Consumer<BackupLine> reader) {
         try (MappingIterator<BackupLine> lines =
-                JSON.readerFor(BackupLine.class).readValues(body.iterator().asInputStream())) {
+                DataFormat.JSON.mapper().readerFor(BackupLine.class).readValues(body.iterator().asInputStream())) {
             while (lines.hasNextValue()) {
                 reader.accept(Optional.ofNullable(lines.nextValue()).orElseThrow(BackupLine::malformed));
             }
-        } catch (IOException e) {
-            throw malformed();
+        } catch (JacksonException e) { throw malformed();
         }
     }
 

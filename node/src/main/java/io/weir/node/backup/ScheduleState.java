@@ -1,11 +1,8 @@
 package io.weir.node.backup;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.protocol.json.DataFormat;
 import io.weir.config.model.BackupSchedule;
 import io.weir.protocol.admin.BackupsReport;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -21,27 +18,17 @@ record ScheduleState(
         String place, long since, long written, String file, String node, long bytes, long failed, String problem) {
     private static final long RETRY_SECONDS = Duration.ofMinutes(5).toSeconds();
     private static final long GRACE_SECONDS = Duration.ofHours(1).toSeconds();
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     /** @param stored empty if the log has no entry */
     static ScheduleState of(BackupSchedule schedule, String stored, long now) {
         String place = schedule.target().place("");
         ScheduleState fresh = new ScheduleState(place, now, 0, "", "", 0, 0, "");
-        try {
-            ScheduleState known = stored.isEmpty() ? fresh : JSON.readValue(stored, ScheduleState.class);
-            return known.place.equals(place) ? known : fresh;
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
+        ScheduleState known = stored.isEmpty() ? fresh : DataFormat.JSON.decode(stored, ScheduleState.class);
+        return known.place.equals(place) ? known : fresh;
     }
 
     String encode() {
-        try {
-            return JSON.writeValueAsString(this);
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
+        return DataFormat.JSON.text(this);
     }
 
     /** The first backup is due at once. So is the next one, if the last one has a time that lies ahead by more than an interval. */

@@ -1,9 +1,6 @@
 package io.weir.node.invitations;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.weir.protocol.json.DataFormat;
 import io.weir.node.invitations.decide.Admission.Rejection;
 import io.weir.node.invitations.decide.Applicant;
 import java.io.IOException;
@@ -13,10 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The request and the reply of a join, and the JSON of this package. Names are part of the protocol; unknown fields are ignored. */
 final class JoinMessages {
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .disable(JsonParser.Feature.INCLUDE_SOURCE_IN_LOCATION)
-            .build();
 
     static final String PROOF_ALGORITHM = "SHA256withECDSA";
 
@@ -66,20 +59,16 @@ final class JoinMessages {
     }
 
     static String write(Object value) {
-        try {
-            return JSON.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
+        return DataFormat.JSON.text(value);
     }
 
     static <T> T read(String text, Class<T> type) throws IOException {
         try {
-            T value = JSON.readValue(text, type);
+            T value = DataFormat.JSON.read(text, type);
             if (value != null) {
                 return value;
             }
-        } catch (JsonProcessingException e) {
+        } catch (IOException e) {
             // Its message may quote a secret.
         }
         throw new IOException("this release cannot read the " + type.getSimpleName());

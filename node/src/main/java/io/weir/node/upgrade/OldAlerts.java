@@ -1,6 +1,6 @@
 package io.weir.node.upgrade;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.DamagedException;
 import io.weir.node.support.FileCheck;

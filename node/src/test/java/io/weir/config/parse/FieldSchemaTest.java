@@ -2,10 +2,10 @@ package io.weir.config.parse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
@@ -45,9 +45,9 @@ class FieldSchemaTest {
             }
             Schema schema = REGISTRY.getSchema(ConfigurationSchema.of(field));
             for (String sample : SAMPLES) {
-                if (field.isValid(TextNode.valueOf(sample).toString())) {
+                if (field.isValid(StringNode.valueOf(sample).toString())) {
                     accepted++;
-                    Stream.of(TextNode.valueOf(sample), ScalarSchema.typed(sample))
+                    Stream.of(StringNode.valueOf(sample), ScalarSchema.typed(sample))
                             .filter(value -> !schema.validate(value).isEmpty())
                             .forEach(value -> rejected.add(field.path() + ": " + value));
                 }
@@ -71,10 +71,10 @@ class FieldSchemaTest {
             for (String unit : List.of("", "ms", "s", "m", "B", "kB", "KiB", "MiB", "years")) {
                 for (int amount :
                         new int[] {0, 1, 2, 5, 6, 16, 17, 30, 31, 99, 100, 300, 301, 1023, 1024, 16_384, 30_001}) {
-                    JsonNode value = TextNode.valueOf(amount + unit);
+                    JsonNode value = StringNode.valueOf(amount + unit);
                     assertThat(schema.validate(value).isEmpty())
                             .as("%s as %s", value, type.expected())
-                            .isEqualTo(type.apply(value.asText()).isPresent());
+                            .isEqualTo(type.apply(value.asString()).isPresent());
                 }
             }
         }

@@ -1,9 +1,10 @@
 package io.weir.config.parse;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.kubernetes.translate.PolicyFields;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -122,12 +123,12 @@ final class PolicyDefinition {
             spec: { policyName: fields.weirpolicies.weir.io, validationActions: [Deny] }
             """;
 
-    private final ObjectMapper json = new ObjectMapper();
+    private final ObjectMapper json = DataFormat.JSON.mapper();
     private final JsonNode root;
     private final ObjectNode spec = json.createObjectNode();
 
     /** @param schema the result of {@link ConfigurationSchema#generate} */
-    PolicyDefinition(String schema) throws JsonProcessingException {
+    PolicyDefinition(String schema) throws JacksonException {
         root = json.readTree(schema);
         PolicyFields.KINDS.forEach(
                 kind -> spec.set(kind, root.requiredAt("/properties/policies/items/properties/" + kind)));
@@ -144,7 +145,7 @@ final class PolicyDefinition {
     /** @param open the definitions around this place. A structural schema has no references, so it ends where they repeat */
     private String structural(String name, JsonNode field, Set<String> open) {
         List<String> types =
-                field.path("type").valueStream().map(JsonNode::asText).sorted().toList();
+                field.path("type").valueStream().map(JsonNode::asString).sorted().toList();
         ObjectNode keywords = json.createObjectNode();
         if (field.has("description")) {
             keywords.set("description", field.get("description"));
@@ -187,7 +188,7 @@ final class PolicyDefinition {
     }
 
     private static String reference(JsonNode field) {
-        return field.at("/allOf/0/$ref").asText();
+        return field.at("/allOf/0/$ref").asString();
     }
 
     private JsonNode resolved(JsonNode field) {

@@ -1,10 +1,11 @@
 package io.weir.node.admin;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.ConfigReader;
@@ -45,7 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AdminServerTest {
     private static final String TOKEN = "a-token-of-many-characters";
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = DataFormat.JSON.mapper();
 
     private static ActorSystem<Void> system;
 
@@ -129,8 +130,8 @@ class AdminServerTest {
         HttpResponse<String> response = send(request);
         assertThat(response.statusCode()).isEqualTo(401);
         assertThat(response.headers().firstValue("WWW-Authenticate").orElse("")).startsWith("Bearer realm=\"weir\"");
-        assertThat(json(response).path("type").asText()).isEqualTo("urn:weir:problem:unauthorized");
-        assertThat(json(response).path("field").asText()).isEqualTo("Authorization");
+        assertThat(json(response).path("type").asString()).isEqualTo("urn:weir:problem:unauthorized");
+        assertThat(json(response).path("field").asString()).isEqualTo("Authorization");
     }
 
     @Test
@@ -147,7 +148,7 @@ class AdminServerTest {
     @Test
     void theClusterShowsWhetherItsMembersAgree() throws Exception {
         JsonNode agreed = json(send(request("/v1/cluster")));
-        assertThat(agreed.path("leader").asText()).isEqualTo("node-1");
+        assertThat(agreed.path("leader").asString()).isEqualTo("node-1");
         assertThat(agreed.path("revisionAgreed").asBoolean()).isTrue();
         assertThat(agreed.path("healthAgreed").asBoolean()).isTrue();
         assertThat(agreed.path("members")).hasSize(2);
@@ -167,11 +168,11 @@ class AdminServerTest {
     @Test
     void theNodeTellsWhereItListens() throws Exception {
         JsonNode self = json(send(request("/v1/nodes/self")));
-        assertThat(self.path("adminAddress").asText())
+        assertThat(self.path("adminAddress").asString())
                 .isEqualTo(server.address().toString());
-        assertThat(self.path("clusterAddress").asText()).isEqualTo("127.0.0.1:7401");
-        assertThat(self.path("transport").asText()).isEqualTo("epoll");
-        assertThat(self.path("tls").asText()).isEqualTo("BoringSSL");
+        assertThat(self.path("clusterAddress").asString()).isEqualTo("127.0.0.1:7401");
+        assertThat(self.path("transport").asString()).isEqualTo("epoll");
+        assertThat(self.path("tls").asString()).isEqualTo("BoringSSL");
         assertThat(self.path("ready").asBoolean()).isTrue();
     }
 
@@ -238,7 +239,7 @@ class AdminServerTest {
                 send(put(FakeNode.DOCUMENT.replace("[GET]", "[PUT]")).header("If-Match", "\"r12\""));
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.headers().firstValue("ETag")).hasValue("\"r13\"");
-        assertThat(json(response).path("changes").get(0).asText()).isEqualTo("route all: changed");
+        assertThat(json(response).path("changes").get(0).asString()).isEqualTo("route all: changed");
         assertThat(node.lastIfMatch).isEqualTo(OptionalLong.of(12));
     }
 
@@ -284,7 +285,7 @@ class AdminServerTest {
                 .isEqualTo(ConfigReader.read(wrong, "x").mistakes().size())
                 .isGreaterThan(3);
         assertThat(errors.get(0).path("line").asInt()).isEqualTo(3);
-        assertThat(errors.get(0).path("message").asText()).isNotEmpty();
+        assertThat(errors.get(0).path("message").asString()).isNotEmpty();
     }
 
     @Test
@@ -300,8 +301,8 @@ class AdminServerTest {
         accept(new Outcome.Refused("node-2", "port 8080 is in use"));
         JsonNode refused = json(send(put(FakeNode.DOCUMENT)));
         assertThat(refused.path("status").asInt()).isEqualTo(409);
-        assertThat(refused.path("node").asText()).isEqualTo("node-2");
-        assertThat(refused.path("detail").asText()).isEqualTo("port 8080 is in use");
+        assertThat(refused.path("node").asString()).isEqualTo("node-2");
+        assertThat(refused.path("detail").asString()).isEqualTo("port 8080 is in use");
 
         accept(new Outcome.Cancelled());
         assertThat(json(send(put(FakeNode.DOCUMENT))).path("status").asInt())
@@ -325,7 +326,7 @@ class AdminServerTest {
     void anEntityTagThatIsNoneIsRefused() throws Exception {
         JsonNode problem = json(send(put(FakeNode.DOCUMENT).header("If-Match", "\"12\"")));
         assertThat(problem.path("status").asInt()).isEqualTo(400);
-        assertThat(problem.path("field").asText()).isEqualTo("If-Match");
+        assertThat(problem.path("field").asString()).isEqualTo("If-Match");
     }
 
     @Test
@@ -417,7 +418,7 @@ class AdminServerTest {
     void suggestsANameForAMistypedOne(String method, String target, String name) throws Exception {
         HttpResponse<String> response = send(request(target).method(method, HttpRequest.BodyPublishers.noBody()));
         assertThat(response.statusCode()).isEqualTo(404);
-        assertThat(json(response).path("detail").asText()).endsWith("; did you mean " + name + "?");
+        assertThat(json(response).path("detail").asString()).endsWith("; did you mean " + name + "?");
     }
 
     @Test
@@ -466,7 +467,7 @@ class AdminServerTest {
         String misspelled = "/v1/upstreams/odrers/endpoints/127.0.0.1:9001/drain";
         assertThat(json(send(request(misspelled).POST(HttpRequest.BodyPublishers.noBody())))
                         .path("field")
-                        .asText())
+                        .asString())
                 .isEqualTo("upstream");
 
         String unknown = "/v1/upstreams/orders/endpoints/10.0.0.1:1/drain";
@@ -478,11 +479,11 @@ class AdminServerTest {
     @Test
     void aLimitIsAskedForByTheBytesThatItsKeyHasInRequests() throws Exception {
         String inRegion = "/v1/limits?policy=per-client&key=10.0.0.1&region=";
-        assertThat(json(send(request(inRegion + "eu"))).path("region").asText()).isEqualTo("eu");
+        assertThat(json(send(request(inRegion + "eu"))).path("region").asString()).isEqualTo("eu");
         assertThat(send(request(inRegion + "us")).statusCode()).isEqualTo(400);
         JsonNode limit = json(send(request("/v1/limits?policy=per-client&key=10.0.0.1")));
         assertThat(limit.path("tokens").asDouble()).isEqualTo(150.5);
-        assertThat(limit.path("key").asText()).isEqualTo("10.0.0.1");
+        assertThat(limit.path("key").asString()).isEqualTo("10.0.0.1");
         assertThat(node.get(FakeLimits.class).lastKey).containsExactly(10, 0, 0, 1);
     }
 
@@ -490,10 +491,10 @@ class AdminServerTest {
     void routesShowTheirVersionsAndWhereTheyLead() throws Exception {
         JsonNode routes = json(send(request("/v1/routes"))).path("routes");
         assertThat(routes).hasSize(3);
-        assertThat(routes.get(0).path("to").get(0).asText()).isEqualTo("orders");
-        assertThat(routes.get(1).path("name").asText()).isEqualTo("shop/v1");
-        assertThat(routes.get(1).path("sunset").asText()).isEqualTo("2027-01-01");
-        assertThat(routes.get(1).path("versionBy").asText()).isEqualToIgnoringCase("header:X-Version");
+        assertThat(routes.get(0).path("to").get(0).asString()).isEqualTo("orders");
+        assertThat(routes.get(1).path("name").asString()).isEqualTo("shop/v1");
+        assertThat(routes.get(1).path("sunset").asString()).isEqualTo("2027-01-01");
+        assertThat(routes.get(1).path("versionBy").asString()).isEqualToIgnoringCase("header:X-Version");
     }
 
     @Test

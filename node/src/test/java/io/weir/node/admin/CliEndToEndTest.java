@@ -1,10 +1,10 @@
 package io.weir.node.admin;
 
+import io.weir.protocol.json.DataFormat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.weir.cli.Cli;
 import io.weir.cli.Terminal;
 import io.weir.node.certificates.local.CertFolder;
@@ -318,10 +318,10 @@ class CliEndToEndTest {
     @Test
     void revokesAKey() throws IOException {
         JsonNode issued = json("key new leaky --part consumers");
-        assertThat(change("revoke api-key " + issued.path("sha256").asText())).contains("revoked API key", "of leaky");
-        awaitStatus("/private", issued.path("key").asText(), 401);
+        assertThat(change("revoke api-key " + issued.path("sha256").asString())).contains("revoked API key", "of leaky");
+        awaitStatus("/private", issued.path("key").asString(), 401);
         change("delete revocation --yes " + weir("get revocations -o name").strip());
-        awaitStatus("/private", issued.path("key").asText(), 200);
+        awaitStatus("/private", issued.path("key").asString(), 200);
     }
 
     @Test
@@ -410,10 +410,10 @@ class CliEndToEndTest {
         write("search.yaml", part.replace("/search/", "/serach/"));
 
         assertThat(run(0, "apply search.yaml").err()).contains("3 of ", "status: 200 -> 404 no-route");
-        String bad = new ObjectMapper()
+        String bad = DataFormat.JSON.mapper()
                 .readTree(run(Set.of(0, 1), "status -o json").out())
                 .path("revision")
-                .asText();
+                .asString();
         assertThat(statuses("/search/b", "")).containsOnly(404);
         assertThat(statuses("/never", "")).containsOnly(404);
         Await.until(
@@ -531,7 +531,7 @@ class CliEndToEndTest {
     }
 
     private static JsonNode json(String line) throws IOException {
-        return new ObjectMapper().readTree(weir(line + " -o json"));
+        return DataFormat.JSON.mapper().readTree(weir(line + " -o json"));
     }
 
     private static void awaitOutput(String line, String pattern) {
@@ -635,7 +635,7 @@ class CliEndToEndTest {
         assertThat(run(2, "rollback").err).contains("came between");
         weir("key new other --part others");
         assertThat(run(2, "rollback").err).contains("--yes to delete API keys");
-        String withKey = json("get revisions").at("/0/id").asText();
+        String withKey = json("get revisions").at("/0/id").asString();
         run(0, "rollback --yes");
         assertThat(run(2, "rollback " + withKey).err).contains("of other valid again");
         assertThat(run(1, "logs -f --route helo").err).contains("did you mean hello");

@@ -1,10 +1,10 @@
 package io.weir.node.admin;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.app.EmbeddedCommand;
 import io.weir.node.testkit.Chromium;
 import io.weir.node.testkit.EmbeddedCluster;
@@ -165,7 +165,7 @@ final class DashboardEndToEndTest {
         signIn(cluster.token());
         browser.awaitText("Nothing is wrong", "No requests in this period");
         assertThat(browser.run("return location.href + document.cookie + JSON.stringify(localStorage)")
-                        .asText())
+                        .asString())
                 .doesNotContain(cluster.token());
     }
 
@@ -218,7 +218,7 @@ final class DashboardEndToEndTest {
         press("Mute…");
         press("Mute");
         browser.awaitText("Muted until");
-        group = browser.run("return location.hash").asText();
+        group = browser.run("return location.hash").asString();
     }
 
     private void seesRejectionsApart() {
@@ -256,7 +256,7 @@ final class DashboardEndToEndTest {
         awaitCell("Monthly usage", "This month", "Forwarded", consumer.path("forwarded"));
         awaitCell("Monthly usage", "This month", "Units", consumer.path("cost"));
         JsonNode key = api("/v1/consumers/customer-10/keys").at("/keys/0");
-        awaitCell("API keys", key.path("name").asText(), "Requests, 24 h", key.path("requests"));
+        awaitCell("API keys", key.path("name").asString(), "Requests, 24 h", key.path("requests"));
         press("Recent requests");
         Await.until(
                 browser::text,
@@ -267,7 +267,7 @@ final class DashboardEndToEndTest {
     }
 
     private JsonNode api(String path) throws IOException {
-        return new ObjectMapper().readTree(cluster.get(0, path));
+        return DataFormat.JSON.mapper().readTree(cluster.get(0, path));
     }
 
     private void awaitTile(String label, JsonNode expected) {
@@ -289,7 +289,7 @@ final class DashboardEndToEndTest {
         assertThat(expected.asLong()).as(xpath).isPositive();
         Await.until(
                 () -> expected + " at " + xpath + " in\n" + browser.text(),
-                () -> browser.run(read).asText().equals(expected.asText()));
+                () -> browser.run(read).asString().equals(expected.asString()));
     }
 
     private void rotatesAKeyAndChangesThePlan() throws IOException {
@@ -308,7 +308,7 @@ final class DashboardEndToEndTest {
         browser.click(old + "//button[.='Delete…']");
         press("Delete key");
         browser.awaitText("Removed");
-        assertThat(api("/v1/config/consumers/customer-1").path("api-keys").findValuesAsText("sha256"))
+        assertThat(api("/v1/config/consumers/customer-1").path("api-keys").findValuesAsString("sha256"))
                 .containsExactly(Sha256.hex(second));
         press("Change plan…");
         fill("plan", "tinny" + Chromium.ENTER);
@@ -324,7 +324,7 @@ final class DashboardEndToEndTest {
     private String shownKey() {
         browser.awaitText("not shown again");
         String key = browser.run("return document.querySelector('dialog pre').innerText")
-                .asText();
+                .asString();
         press("Close");
         return key;
     }
@@ -335,7 +335,7 @@ final class DashboardEndToEndTest {
         press("Apply on all nodes");
         browser.awaitText("Revision 12 is live");
         assertThat(cluster.get(0, "/v1/upstreams")).doesNotContain("\"weight\":77");
-        assertThat(api("/v1/config/consumers/customer-1").path("plan").asText()).isEqualTo("tiny");
+        assertThat(api("/v1/config/consumers/customer-1").path("plan").asString()).isEqualTo("tiny");
     }
 
     private void breaksUsageDown() throws IOException {
@@ -453,7 +453,7 @@ final class DashboardEndToEndTest {
         press("Change plan…");
         fill("plan", "tiny" + Chromium.ENTER);
         browser.awaitText("Plan tiny · Stored", "Valid");
-        assertThat(api("/v1/consumers/late").path("plan").asText()).isEqualTo("tiny");
+        assertThat(api("/v1/consumers/late").path("plan").asString()).isEqualTo("tiny");
         inspect("stored-consumer");
     }
 
@@ -540,10 +540,10 @@ final class DashboardEndToEndTest {
         awaitDeliveries(3);
         press("Close");
         weir("webhook resend crm "
-                + new ObjectMapper()
+                + DataFormat.JSON.mapper()
                         .readTree(weir("webhook events -o json"))
                         .at("/events/0/cursor")
-                        .asText());
+                        .asString());
         awaitDeliveries(4);
     }
 
@@ -640,7 +640,7 @@ final class DashboardEndToEndTest {
         Await.until(
                 () -> "a signing key",
                 () -> get("/oauth/.well-known/jwks.json", "").status() == 200);
-        String id = api("/v1/signing-keys").at("/keys/0/id").asText("none");
+        String id = api("/v1/signing-keys").at("/keys/0/id").asString("none");
         assertThat(weir("get signing-keys")).contains(id, "signing");
         press("Signing keys");
         browser.awaitText(id);
@@ -669,7 +669,7 @@ final class DashboardEndToEndTest {
         fill("repeated", passphrase + Chromium.ENTER);
         browser.awaitText("has the state of");
         Path saved = downloaded(browser.run("return document.querySelector('dialog b').innerText")
-                .asText());
+                .asString());
         press("Close");
         assertThat(Files.size(saved)).isGreaterThan(64 * 1024);
         assertThat(weir("backup --verify " + saved + option)).contains("is intact");
@@ -707,8 +707,8 @@ final class DashboardEndToEndTest {
     private void logsInAtTheIssuer() {
         browser.click("//button[starts-with(., 'Sign in with')]");
         browser.awaitText("oidc:ann", "Role: operator");
-        assertThat(browser.run("return location.href").asText()).endsWith("/ui/#/upstreams");
-        String token = browser.run("return sessionStorage['weir.token']").asText();
+        assertThat(browser.run("return location.href").asString()).endsWith("/ui/#/upstreams");
+        String token = browser.run("return sessionStorage['weir.token']").asString();
         assertThat(cluster.status(0, "/v1/whoami", token)).isEqualTo(200);
 
         press("Sign out");
@@ -808,12 +808,12 @@ final class DashboardEndToEndTest {
     }
 
     private void viewerOnlyReadsUntilRevoked() throws IOException {
-        JsonNode issued = new ObjectMapper()
+        JsonNode issued = DataFormat.JSON.mapper()
                 .readTree(cluster.post(0, "/v1/tokens", "{\"name\":\"ann\",\"role\":\"viewer\"}", cluster.token())
                         .body());
         press("Sign out");
         browser.open(cluster.admin(0, "/ui/" + group));
-        signIn(issued.findPath("secret").asText());
+        signIn(issued.findPath("secret").asString());
         browser.awaitText("The role operator is needed");
         assertThat(browser.text()).doesNotContain("Reopen", "Add comment");
         press("Configuration");
@@ -822,7 +822,7 @@ final class DashboardEndToEndTest {
         browser.awaitText("Healthy");
         assertThat(browser.text()).doesNotContain("Actions");
         assertThat(browser.consoleErrors()).isEmpty();
-        cluster.delete(0, "/v1/tokens/" + issued.findPath("id").asText());
+        cluster.delete(0, "/v1/tokens/" + issued.findPath("id").asString());
         browser.awaitText("Your token has expired or was revoked");
         assertThat(browser.run("return sessionStorage.length").asInt()).isZero();
     }

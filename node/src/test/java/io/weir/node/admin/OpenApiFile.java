@@ -1,12 +1,13 @@
 package io.weir.node.admin;
 
-import com.fasterxml.jackson.core.util.DefaultIndenter;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.Separators;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.Separators;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.node.testkit.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ import org.yaml.snakeyaml.Yaml;
  * listed under that name.
  */
 final class OpenApiFile {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = DataFormat.JSON.mapper();
     private static final Pattern SEGMENT = Pattern.compile("\\{(\\w+)}");
     private static final Set<String> FIELDS = Set.of("id", "path", "query", "header", "body", "responses", "problems");
     private static final List<String> OF_AUTHENTICATION = List.of("401", "403", "421", "429");
@@ -72,7 +73,7 @@ final class OpenApiFile {
             ObjectNode operation = api.withObjectProperty("paths")
                     .withObjectProperty(route.path())
                     .putObject(route.method().toLowerCase(Locale.ROOT))
-                    .put("operationId", source.path("id").asText())
+                    .put("operationId", source.path("id").asString())
                     .put("summary", route.summary())
                     .put("x-weir-role", route.role().map(AdminRole::word).orElse("anybody"));
             describe(operation, route.path(), source, route.role().isPresent());
@@ -84,8 +85,8 @@ final class OpenApiFile {
         records.definitions().properties().forEach(schema -> schemas.put(schema.getKey(), schema.getValue()));
         api.withObjectProperty("components").putObject("schemas").setAll(schemas);
         Separators separators =
-                Separators.createDefaultInstance().withObjectFieldValueSpacing(Separators.Spacing.AFTER);
-        return JSON.writer(new DefaultPrettyPrinter(separators).withObjectIndenter(new DefaultIndenter("  ", "\n")))
+                Separators.createDefaultInstance().withObjectNameValueSpacing(Separators.Spacing.AFTER);
+        return JSON.writer().with(new DefaultPrettyPrinter(separators).withObjectIndenter(new DefaultIndenter("  ", "\n")))
                         .writeValueAsString(api)
                 + "\n";
     }
@@ -123,7 +124,7 @@ final class OpenApiFile {
         Map<String, JsonNode> responses = new TreeMap<>();
         JsonNode problem = JSON.createObjectNode().put("$ref", "#/components/responses/Problem");
         responses.put("default", problem);
-        source.path("problems").forEach(status -> responses.put(status.asText(), problem));
+        source.path("problems").forEach(status -> responses.put(status.asString(), problem));
         if (needsRole) {
             OF_AUTHENTICATION.forEach(status -> responses.put(status, problem));
         }
@@ -136,7 +137,7 @@ final class OpenApiFile {
         parameter.put("name", name).put("in", in).put("required", in.equals("path"));
         if (source instanceof ObjectNode fields) {
             parameter.setAll(fields);
-        } else if (source.isTextual()) {
+        } else if (source.isString()) {
             parameter.set("description", source);
         }
         parameter.putIfAbsent("schema", JSON.createObjectNode().put("type", "string"));
@@ -157,19 +158,19 @@ final class OpenApiFile {
 
     private JsonNode schema(JsonNode source) {
         if (source.has("title")) {
-            String name = source.path("title").asText();
+            String name = source.path("title").asString();
             schemas.put(name, source);
             return JSON.createObjectNode().put("$ref", "#/components/schemas/" + name);
         }
-        if (!source.isTextual()) {
+        if (!source.isString()) {
             return source;
         }
-        if (source.asText().equals("binary")) {
+        if (source.asString().equals("binary")) {
             return JSON.createObjectNode().put("type", "string").put("format", "binary");
         }
-        return Character.isLowerCase(source.asText().charAt(0))
+        return Character.isLowerCase(source.asString().charAt(0))
                 ? JSON.createObjectNode().set("type", source)
-                : records.reference(source.asText());
+                : records.reference(source.asString());
     }
 
     private static List<String> names(JsonNode mapping) {

@@ -3,8 +3,8 @@ package io.weir.node.admin;
 import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.weir.node.testkit.NeedsFeature;
@@ -33,8 +33,8 @@ class OpenApiTest {
         List<String> parameters(String in) {
             List<String> names = new ArrayList<>();
             says.path("parameters").forEach(parameter -> {
-                if (parameter.path("in").asText().equals(in)) {
-                    names.add(parameter.path("name").asText());
+                if (parameter.path("in").asString().equals(in)) {
+                    names.add(parameter.path("name").asString());
                 }
             });
             return names;
@@ -68,8 +68,8 @@ class OpenApiTest {
             JsonNode problem = response.body().startsWith("{")
                     ? AdminClient.json(response)
                     : AdminClient.json(admin.get("/v1/nothing"));
-            List<String> taken = problem.path("field").asText().equals("unheard-of")
-                    ? Arrays.stream(problem.path("expected").asText().split(", "))
+            List<String> taken = problem.path("field").asString().equals("unheard-of")
+                    ? Arrays.stream(problem.path("expected").asString().split(", "))
                             .filter(name -> !name.equals("no query"))
                             .toList()
                     : List.of();
@@ -83,7 +83,7 @@ class OpenApiTest {
     @Test
     void noTwoOperationsHaveOneId() {
         assertThat(operations().stream()
-                        .map(operation -> operation.says.path("operationId").asText()))
+                        .map(operation -> operation.says.path("operationId").asString()))
                 .doesNotContain("")
                 .doesNotHaveDuplicates();
     }
@@ -94,7 +94,7 @@ class OpenApiTest {
         assertThat(api.findValues("content"))
                 .filteredOn(content -> content.has("application/json"))
                 .isNotEmpty()
-                .allMatch(content -> content.fieldNames().next().equals("application/json"));
+                .allMatch(content -> content.propertyNames().iterator().next().equals("application/json"));
     }
 
     @Test
@@ -102,14 +102,14 @@ class OpenApiTest {
         List<JsonNode> references = api.findValues("$ref");
         assertThat(references).isNotEmpty();
         for (JsonNode reference : references) {
-            assertThat(api.at(reference.asText().substring(1)).isMissingNode())
-                    .as(reference.asText())
+            assertThat(api.at(reference.asString().substring(1)).isMissingNode())
+                    .as(reference.asString())
                     .isFalse();
         }
         for (Operation operation : operations()) {
             JsonNode responses = operation.says.path("responses");
             assertThat(responses.has("default")).as(operation.path).isTrue();
-            boolean open = operation.says.path("x-weir-role").asText().equals("anybody");
+            boolean open = operation.says.path("x-weir-role").asString().equals("anybody");
             assertThat(responses.has("401"))
                     .as(operation.path)
                     .isEqualTo(!open || operation.path.equals("/v1/login/session"));
@@ -136,14 +136,14 @@ class OpenApiTest {
             String type =
                     response.headers().firstValue("Content-Type").orElse("").split(";")[0];
             JsonNode resolved = described.has("$ref")
-                    ? api.at(described.path("$ref").asText().substring(1))
+                    ? api.at(described.path("$ref").asString().substring(1))
                     : described;
             assertThat(resolved.path("content").has(type))
                     .as(operation.method + " " + path + " answers " + type)
                     .isTrue();
             if (type.endsWith("json") && !type.endsWith("ndjson")) {
                 ObjectNode schema =
-                        resolved.path("content").path(type).path("schema").deepCopy();
+                        resolved.path("content").path(type).path("schema").deepCopy().asObject();
                 schema.set("components", api.path("components"));
                 assertThat(SCHEMAS.getSchema(schema).validate(AdminClient.json(response)))
                         .as(operation.method + " " + path)

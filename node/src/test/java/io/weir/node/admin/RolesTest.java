@@ -222,9 +222,9 @@ class RolesTest {
                     assertThat(response.statusCode()).as(role + " " + row).isNotIn(401, 403);
                 } else {
                     assertThat(response.statusCode()).as(role + " " + row).isEqualTo(403);
-                    assertThat(AdminClient.json(response).path("type").asText())
+                    assertThat(AdminClient.json(response).path("type").asString())
                             .isEqualTo("urn:weir:problem:role-needed");
-                    assertThat(AdminClient.json(response).path("expected").asText())
+                    assertThat(AdminClient.json(response).path("expected").asString())
                             .contains(needed.word());
                 }
             }
@@ -354,7 +354,7 @@ class RolesTest {
                         .path("sessions")
                         .get(0)
                         .path("key")
-                        .asText())
+                        .asString())
                 .isEqualTo(expected);
     }
 

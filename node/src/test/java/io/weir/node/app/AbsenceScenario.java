@@ -3,7 +3,7 @@ package io.weir.node.app;
 import static io.weir.node.testkit.JsonText.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.support.Daemons;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.Hashes;
@@ -81,7 +81,7 @@ final class AbsenceScenario {
             cluster.signal(FROZEN, "STOP");
             Await.until(() -> "the others have removed it", () -> members(cluster) == 2);
             assertThat(json(cluster.get(0, "/v1/usage")).path("missing"))
-                    .extracting(JsonNode::asText)
+                    .extracting(JsonNode::asString)
                     .containsExactly("node-2");
             assertThat(reserved(cluster)).isPositive();
             edition.set(3);

@@ -1,9 +1,10 @@
 package io.weir.node.app;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
@@ -43,10 +44,10 @@ final class AlertsScenario {
                 }
             }
             awaitAlerts(cluster, 0, "status 503");
-            ObjectMapper json = new ObjectMapper();
+            ObjectMapper json = DataFormat.JSON.mapper();
             String name = json.readTree(cluster.get(0, "/v1/alerts"))
                     .path("decidedBy")
-                    .asText();
+                    .asString();
             int decider = IntStream.range(0, 3)
                     .filter(node -> cluster.get(node, "/v1/nodes/self").contains('"' + name + '"'))
                     .findFirst()
@@ -54,7 +55,7 @@ final class AlertsScenario {
             int other = (decider + 1) % 3;
             JsonNode group = json.readTree(cluster.get(decider, "/v1/errors?route=orders"))
                     .at("/groups/0");
-            cluster.post(decider, "/v1/errors/" + group.path("id").asText() + "/resolve", "", cluster.token());
+            cluster.post(decider, "/v1/errors/" + group.path("id").asString() + "/resolve", "", cluster.token());
 
             cluster.node(decider).kill();
             accepting.set(true);

@@ -3,10 +3,10 @@ package io.weir.node.app;
 import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
@@ -117,7 +117,7 @@ class ConfigurationSchemaTest {
         }
         return node.getTag().equals(Tag.NULL)
                 ? JsonNodeFactory.instance.nullNode()
-                : JsonNodeFactory.instance.textNode(text);
+                : JsonNodeFactory.instance.stringNode(text);
     }
 
     private static List<String> configurations(Path file) throws IOException {

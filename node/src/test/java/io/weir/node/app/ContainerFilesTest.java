@@ -1,9 +1,9 @@
 package io.weir.node.app;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,14 +17,14 @@ class ContainerFilesTest {
     @ParameterizedTest
     @CsvSource({"docker, node-1", "docker, node-2", "docker, node-3", "examples/compose-site, gateway"})
     void aNodeKeepsItsNameAndDataWhenItsContainerIsRecreated(String folder, String node) throws IOException {
-        JsonNode compose = new ObjectMapper()
+        JsonNode compose = DataFormat.JSON.mapper()
                 .valueToTree(
                         new Yaml().load(Files.readString(Repository.path(folder).resolve("compose.yaml"))));
         JsonNode service = compose.path("services").path(node);
 
-        assertThat(service.path("volumes")).extracting(JsonNode::asText).contains(node + ":/var/lib/weir");
+        assertThat(service.path("volumes")).extracting(JsonNode::asString).contains(node + ":/var/lib/weir");
         assertThat(compose.path("volumes").has(node)).isTrue();
-        assertThat(service.at("/environment/WEIR_NODE_NAME").asText()).isEqualTo(node);
+        assertThat(service.at("/environment/WEIR_NODE_NAME").asString()).isEqualTo(node);
     }
 
     /** Such a mount keeps the old text when an editor replaces the file. */
@@ -37,7 +37,7 @@ class ContainerFilesTest {
 
     @Test
     void onlyTheServiceThatMakesTheCertificatesHasTheKeysOfTheAuthorities() throws IOException {
-        JsonNode services = new ObjectMapper()
+        JsonNode services = DataFormat.JSON.mapper()
                 .valueToTree(new Yaml().load(Files.readString(Repository.path("docker/compose.yaml"))))
                 .path("services");
 

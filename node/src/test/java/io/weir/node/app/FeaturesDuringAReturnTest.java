@@ -1,8 +1,8 @@
 package io.weir.node.app;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.MemberSystem;
 import io.weir.node.testkit.Answer;
@@ -220,7 +220,7 @@ class FeaturesDuringAReturnTest {
         String started =
                 cluster.post(AWAY, "/v1/verifications", "", cluster.token()).body();
         String path = "/v1/verifications/"
-                + new ObjectMapper().readTree(started).path("id").asText();
+                + DataFormat.JSON.mapper().readTree(started).path("id").asString();
         Await.until(
                 () -> "it ends: " + cluster.get(AWAY, path),
                 () -> cluster.get(AWAY, path).contains("\"running\":false"));

@@ -112,7 +112,7 @@ class FoldersEndToEndTest {
     private void newToken(String name, String options) throws IOException {
         write(
                 name,
-                first.json("token new " + name + " " + options).path("secret").asText());
+                first.json("token new " + name + " " + options).path("secret").asString());
     }
 
     private static String get(Machine machine, String path) {
@@ -219,7 +219,7 @@ class FoldersEndToEndTest {
         assertThat(first.cli(2, "apply conf --yes")).contains("from the source other", "--take-over");
         first.cli(0, "apply conf --yes --take-over");
         assertThat(get(first, "/shop")).startsWith("403");
-        String revision = first.json("history").get(0).path("id").asText();
+        String revision = first.json("history").get(0).path("id").asString();
         write("conf/pages/error.html", "later page");
         first.cli(0, "apply conf");
         first.cli(0, "revert " + revision + " --yes");
@@ -309,7 +309,7 @@ class FoldersEndToEndTest {
         write("tls/shop.pem", "nonsense");
         assertThat(as("preview", 2, "diff tls")).contains("upstream shop: bundle:shop.pem");
 
-        String withoutList = first.json("history").get(0).path("id").asText();
+        String withoutList = first.json("history").get(0).path("id").asString();
         write("tls/weir.yaml", separate.replace("mode: optional", "mode: optional, crl: \"bundle:clients.crl\""));
         write("tls/clients.crl", authority.crl(Instant.now().minus(Duration.ofDays(2)), Duration.ofDays(1)));
         assertThat(first.cli(2, "apply tls --yes")).contains("listener public: bundle:clients.crl", "expired");

@@ -1,10 +1,10 @@
 package io.weir.node.app;
 
+import io.weir.protocol.json.DataFormat;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
@@ -97,10 +97,10 @@ final class IdleScenario {
             });
 
             // The timers of actors count no runs, but are listed.
-            for (JsonNode task : new ObjectMapper()
+            for (JsonNode task : DataFormat.JSON.mapper()
                     .readTree(cluster.get(0, "/v1/diagnostics"))
                     .path("periodic")) {
-                String name = task.path("name").asText();
+                String name = task.path("name").asString();
                 assertThat(ALLOWED.containsKey(name) || counts(cluster, 0).getOrDefault(name, 0L) > 0)
                         .as("the timer %s is known", name)
                         .isTrue();

@@ -45,7 +45,7 @@ class InvitationPageTest {
             browser.awaitText("weir join weirjoin_", "127.0.0.1:9");
             inspect(browser, "join-command");
             String command = browser.run("return document.querySelector('dialog pre').textContent")
-                    .asText();
+                    .asString();
             browser.click("//button[.='Close']");
 
             Machine second = machines.machine("second");

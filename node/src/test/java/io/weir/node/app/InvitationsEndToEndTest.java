@@ -2,7 +2,7 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.app.InvitedMachines.Machine;
 import io.weir.node.certificates.local.CertFolder;
 import io.weir.node.invitations.JoinToken;
@@ -197,8 +197,8 @@ class InvitationsEndToEndTest {
         JsonNode deleted = first.json("invite");
         first.cli(
                 0,
-                "delete invitation -y " + deleted.path("invitation").path("id").asText());
-        assertThat(second.rejectedWith(deleted.path("token").asText())).contains("has been deleted");
+                "delete invitation -y " + deleted.path("invitation").path("id").asString());
+        assertThat(second.rejectedWith(deleted.path("token").asString())).contains("has been deleted");
 
         // The natural order: the new machine has been started already.
         second.start(file, "--set=weir.node.name=second");
@@ -303,7 +303,7 @@ class InvitationsEndToEndTest {
         startFirst();
         Path tokenFile = Files.writeString(
                 folder.resolve("token"), first.invite("--reusable --expires 1y " + first.ownAddress()) + "\r\n");
-        String id = first.json("get invitations").path(0).path("id").asText();
+        String id = first.json("get invitations").path(0).path("id").asString();
         List<Machine> edges = List.of(machines.machine("edge-1"), machines.machine("edge-2"));
         for (Machine edge : edges) {
             edge.variables.putAll(Map.of(

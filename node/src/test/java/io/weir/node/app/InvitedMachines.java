@@ -1,10 +1,10 @@
 package io.weir.node.app;
 
+import io.weir.protocol.json.DataFormat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.weir.cli.Cli;
 import io.weir.cli.Terminal;
 import io.weir.node.support.NodeEnvironment;
@@ -14,7 +14,6 @@ import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -154,7 +153,7 @@ final class InvitedMachines implements AutoCloseable {
 
         /** The token of {@code weir invite}. */
         String invite(String options) {
-            return json(("invite " + options).strip()).path("token").asText();
+            return json(("invite " + options).strip()).path("token").asString();
         }
 
         /** For the first invitation. */
@@ -163,11 +162,7 @@ final class InvitedMachines implements AutoCloseable {
         }
 
         JsonNode json(String line) {
-            try {
-                return new ObjectMapper().readTree(cli(0, line + " -o json"));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+                return DataFormat.JSON.mapper().readTree(cli(0, line + " -o json"));
         }
 
         /** Requires the exit status, and returns standard output, then standard error. */
@@ -208,9 +203,9 @@ final class InvitedMachines implements AutoCloseable {
                     found -> name + " lists " + List.of(members) + ", not " + found,
                     () -> json("get nodes")
                             .valueStream()
-                            .filter(member -> member.path("status").asText().equals("up"))
-                            .map(member -> member.path("name").asText() + " "
-                                    + member.path("role").asText())
+                            .filter(member -> member.path("status").asString().equals("up"))
+                            .map(member -> member.path("name").asString() + " "
+                                    + member.path("role").asString())
                             .sorted()
                             .toList(),
                     List.of(members)::equals);

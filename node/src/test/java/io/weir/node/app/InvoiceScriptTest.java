@@ -3,9 +3,9 @@ package io.weir.node.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.weir.node.testkit.Repository;
@@ -104,8 +104,8 @@ class InvoiceScriptTest {
 
     private void assertEachLineIsInvoicedOnce() {
         assertThat(items)
-                .map(item -> item.path("amount").asText() + " on "
-                        + item.path("invoice").asText())
+                .map(item -> item.path("amount").asString() + " on "
+                        + item.path("invoice").asString())
                 .containsExactlyInAnyOrder("100 on in_a", "100 on in_a", "300 on in_b");
         assertThat(invoices).containsExactlyInAnyOrder("a", "b");
     }
@@ -149,7 +149,7 @@ class InvoiceScriptTest {
         }
         String request =
                 exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath();
-        boolean fails = rejected.equals(request + " " + fields.path("customer").asText());
+        boolean fails = rejected.equals(request + " " + fields.path("customer").asString());
         byte[] body = (fails ? "{}" : respond(request, fields).toString()).getBytes(UTF_8);
         try (exchange) {
             exchange.sendResponseHeaders(fails ? 400 : 200, body.length);
@@ -159,9 +159,9 @@ class InvoiceScriptTest {
 
     /** A page has one item, so that the script has to follow the pages. */
     private JsonNode respond(String request, ObjectNode fields) {
-        String customer = fields.path("customer").asText();
+        String customer = fields.path("customer").asString();
         List<ObjectNode> own = items.stream()
-                .filter(item -> item.path("customer").asText().equals(customer))
+                .filter(item -> item.path("customer").asString().equals(customer))
                 .toList();
         switch (request) {
             case "GET /v1/invoiceitems" -> {

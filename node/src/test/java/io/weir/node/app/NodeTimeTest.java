@@ -1,9 +1,9 @@
 package io.weir.node.app;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
@@ -70,11 +70,11 @@ class NodeTimeTest {
                 EmbeddedCluster cluster = EmbeddedCluster.start(
                         folder, 2, DOCUMENT.formatted(backend.address()), "1:weir.node.role=edge")) {
             Map<String, Integer> nodesByTimer = new HashMap<>();
-            for (JsonNode timer : new ObjectMapper()
+            for (JsonNode timer : DataFormat.JSON.mapper()
                     .readTree(cluster.get(0, "/v1/diagnostics"))
                     .findPath("periodic")) {
                 nodesByTimer.put(
-                        timer.path("name").asText(), timer.path("nodes").size());
+                        timer.path("name").asString(), timer.path("nodes").size());
             }
             // Only core nodes watch edge nodes.
             assertThat(nodesByTimer).containsEntry("pause-detector", 2).containsEntry("edge-nodes", 1);

@@ -1,11 +1,11 @@
 package io.weir.node.app;
 
+import io.weir.protocol.json.DataFormat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.CountedLoad;
 import io.weir.node.testkit.JvmChild;
@@ -185,7 +185,7 @@ class ProcessGrowthTest {
         private void awaitMembers(int node, int all, int cores) {
             Await.result(
                     roles -> all + " members with " + cores + " core nodes: " + roles,
-                    () -> json(admin(node, "get nodes -o json")).findValuesAsText("role"),
+                    () -> json(admin(node, "get nodes -o json")).findValuesAsString("role"),
                     roles -> roles.size() == all
                             && roles.stream().filter("core"::equals).count() == cores);
         }
@@ -275,11 +275,7 @@ class ProcessGrowthTest {
         }
 
         private static JsonNode json(String text) {
-            try {
-                return new ObjectMapper().readTree(text);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+                return DataFormat.JSON.mapper().readTree(text);
         }
     }
 }

@@ -26,7 +26,6 @@ class ProcessStartTest {
             "com.amazon.corretto",
             "com.ctc.wstx",
             "com.dashjoin",
-            "com.fasterxml.jackson.module.scala",
             "com.github.luben",
             "com.google.protobuf",
             "com.networknt",

@@ -1,9 +1,9 @@
 package io.weir.node.app;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.BetweenMembers;
 import io.weir.node.testkit.EmbeddedCluster;
@@ -92,7 +92,7 @@ class ReturnEndToEndTest {
             cutOff(cluster, 2);
             change(cluster, 0, "second");
             putMemberOfFirstGroup(cluster);
-            String id = new ObjectMapper().readTree(revocation).findValue("id").asText();
+            String id = DataFormat.JSON.mapper().readTree(revocation).findValue("id").asString();
             assertThat(cluster.delete(0, "/v1/revocations/" + id).statusCode()).isBetween(200, 202);
 
             CompletableFuture<Integer> health = new CompletableFuture<>();
@@ -210,7 +210,7 @@ class ReturnEndToEndTest {
             }
             assertThat(cluster.node(2).terminate()).isZero();
 
-            JsonNode quota = new ObjectMapper().readTree(cluster.get(0, "/v1/limits?policy=monthly&key=" + LEAKED));
+            JsonNode quota = DataFormat.JSON.mapper().readTree(cluster.get(0, "/v1/limits?policy=monthly&key=" + LEAKED));
             assertThat(quota.findValue("spent").asLong()).isEqualTo(20);
             assertThat(quota.findValue("reserved").asLong()).isZero();
         }

@@ -1,16 +1,16 @@
 package io.weir.node.app;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.Hammer;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.KeepAliveClient;
 import io.weir.node.testkit.NodeCluster;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 
 /** Three nodes under load: what is ended on one has ended on all when the answer comes. */
 final class RevocationScenario {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = DataFormat.JSON.mapper();
     private static final String LOST = "a-key-that-was-revoked-under-load";
     private static final String KEPT = "a-key-of-somebody-else";
     private static final String DOCUMENT = """
@@ -70,7 +70,7 @@ final class RevocationScenario {
         HttpResponse<String> made =
                 cluster.post(0, "/v1/tokens", "{\"name\":\"on-call\",\"role\":\"operator\"}", cluster.token());
         assertThat(made.statusCode()).as(made.body()).isEqualTo(201);
-        String secret = JSON.readTree(made.body()).path("secret").asText();
+        String secret = JSON.readTree(made.body()).path("secret").asString();
         HttpResponse<String> refused = cluster.post(1, "/v1/tokens", "{\"name\":\"x\",\"role\":\"admin\"}", secret);
         assertThat(refused.statusCode()).as("an operator makes no tokens").isEqualTo(403);
         return secret;
@@ -81,16 +81,12 @@ final class RevocationScenario {
         Await.until(() -> "the audit log of node 1", () -> entriesOf(cluster).size() == 2);
         JsonNode entries = entriesOf(cluster);
         assertThat(entries).extracting(entry -> entry.path("outcome").asInt()).containsExactly(403, 200);
-        assertThat(entries.get(1).path("changes").get(0).asText())
+        assertThat(entries.get(1).path("changes").get(0).asString())
                 .isEqualTo("revocation of api-key " + Hashes.sha256(LOST) + ": added");
     }
 
     private static JsonNode entriesOf(NodeCluster cluster) {
-        try {
             return JSON.readTree(cluster.get(0, "/v1/audit?who=on-call")).path("entries");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static int status(int port, String key) throws IOException {

@@ -1,10 +1,11 @@
 package io.weir.node.app;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code packaging/Sbom.java}, which completes and checks the bill of materials of each package. */
 @Tag("process")
 class SbomTest {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = DataFormat.JSON.mapper();
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     /** Jars with native code or scripts that only the tests use. */
@@ -70,8 +71,8 @@ class SbomTest {
 
         JsonNode sbom = JSON.readTree(home.resolve("sbom.cdx.json").toFile());
         assertThat(natives).isNotEmpty();
-        assertThat(sbom.findValuesAsText("bom-ref")).containsAll(natives).doesNotHaveDuplicates();
-        List<String> purls = sbom.findValuesAsText("purl");
+        assertThat(sbom.findValuesAsString("bom-ref")).containsAll(natives).doesNotHaveDuplicates();
+        List<String> purls = sbom.findValuesAsString("purl");
         assertThat(purls).contains("pkg:github/libffi/libffi");
         for (String name :
                 "boringssl apr quiche aws-lc lmdb zstd brotli lz4 slab preact htm codemirror uplot api-reference jctools-core"

@@ -39,7 +39,7 @@ class StoredInvitationsTest {
             first.start();
 
             assertThat(first.json("get invitations").valueStream())
-                    .map(one -> one.path("state").asText() + " " + one.path("used") + " of " + one.path("nodes"))
+                    .map(one -> one.path("state").asString() + " " + one.path("used") + " of " + one.path("nodes"))
                     .containsExactly("open 1 of 2");
             assertThat(machines.machine("late").rejectedWith(token(generated, "token.deleted", first)))
                     .contains("the token has been deleted");

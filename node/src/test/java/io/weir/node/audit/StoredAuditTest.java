@@ -1,10 +1,11 @@
 package io.weir.node.audit;
 
+import io.weir.protocol.json.DataFormat;
 import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.weir.node.backup.TablePage;
 import io.weir.node.log.Row;
 import io.weir.node.testkit.EmbeddedCluster;
@@ -15,7 +16,6 @@ import io.weir.node.upgrade.StoredData;
 import io.weir.policy.api.testkit.Await;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +54,7 @@ class StoredAuditTest {
             assertThat(entries(cluster)).containsAll(entries);
             assertThat(backup(cluster))
                     .contains(entries.stream()
-                            .map(entry -> entry.path("hash").asText())
+                            .map(entry -> entry.path("hash").asString())
                             .toList())
                     .doesNotContain(AuditRows.TABLE);
         }
@@ -77,13 +77,13 @@ class StoredAuditTest {
 
     /** As a node has them in its backup that has returned to 0.4.0 after the move. */
     private static String asRows(String backup) throws IOException {
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = DataFormat.JSON.mapper();
         List<Row> rows = new ArrayList<>();
         for (String line : backup.lines().toList()) {
             JsonNode entry = json.readTree(line).path("entry");
-            if (entry.path("set").asText().equals(AuditRows.SET)) {
+            if (entry.path("set").asString().equals(AuditRows.SET)) {
                 rows.addAll(AuditRows.of(
-                        entry.path("id").asText(), entry.path("text").asText(), AuditRows.Kind.OTHER));
+                        entry.path("id").asString(), entry.path("text").asString(), AuditRows.Kind.OTHER));
             }
         }
         return json.writeValueAsString(
@@ -100,15 +100,11 @@ class StoredAuditTest {
     }
 
     private static List<JsonNode> entries(NodeCluster cluster) {
-        try {
             List<JsonNode> entries = new ArrayList<>();
-            new ObjectMapper()
+            DataFormat.JSON.mapper()
                     .readTree(cluster.get(0, "/v1/audit?limit=1000"))
                     .path("entries")
                     .forEach(entries::add);
             return entries;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -1,10 +1,10 @@
 package io.weir.node.backup;
 
+import io.weir.protocol.json.DataFormat;
 import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.secrets.ClusterSecret;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.NeedsFeature;
@@ -15,7 +15,6 @@ import io.weir.node.testkit.TestCli;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -121,7 +120,7 @@ class BackupEndToEndTest {
                 // So small a restore is usually over before a backup could begin, even without the pause.
                 assertThat(Instant.parse(json(second, "/v1/backups")
                                 .at("/backups/0/last")
-                                .asText()))
+                                .asString()))
                         .as("the restore has paused the schedule")
                         .isAfterOrEqualTo(beforeRestore.plus(ScheduledBackups.PAUSE));
                 assertThat(weir(second, 0, "restore --dry-run " + own))
@@ -173,7 +172,7 @@ class BackupEndToEndTest {
 
     private static String awaitBackup(EmbeddedCluster cluster) {
         Supplier<String> file =
-                () -> json(cluster, "/v1/backups").at("/backups/0/file").asText();
+                () -> json(cluster, "/v1/backups").at("/backups/0/file").asString();
         Await.until(() -> cluster.get(0, "/v1/backups"), () -> !file.get().isEmpty());
         return file.get();
     }
@@ -289,11 +288,7 @@ class BackupEndToEndTest {
     }
 
     private static JsonNode json(EmbeddedCluster cluster, String path) {
-        try {
-            return new ObjectMapper().readTree(cluster.get(0, path));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+            return DataFormat.JSON.mapper().readTree(cluster.get(0, path));
     }
 
     private int status(String path, String key) {

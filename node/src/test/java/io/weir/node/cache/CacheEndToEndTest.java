@@ -1,8 +1,9 @@
 package io.weir.node.cache;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.TestBackend;
@@ -12,8 +13,6 @@ import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Seeds;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -42,7 +41,7 @@ class CacheEndToEndTest {
 
     private static final int ROUNDS = Scale.of(14, 400);
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = DataFormat.JSON.mapper();
     private static final String DOCUMENT = """
             weir: 1
             listeners:
@@ -209,13 +208,9 @@ class CacheEndToEndTest {
         private static long waiting() {
             long waiting = 0;
             for (int node = 0; node < NODES; node++) {
-                try {
                     waiting += JSON.readTree(cluster.get(node, "/v1/cache"))
                             .at("/caches/0/coalesced")
                             .asLong();
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
             }
             return waiting;
         }

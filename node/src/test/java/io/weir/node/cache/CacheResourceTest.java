@@ -2,7 +2,7 @@ package io.weir.node.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.support.ReplicationResult;
@@ -52,7 +52,7 @@ class CacheResourceTest {
 
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         assertThat(AdminClient.json(response).path("applied"))
-                .extracting(JsonNode::asText)
+                .extracting(JsonNode::asString)
                 .containsExactly("node-1", "node-2");
         assertThat(node.get(FakePurges.class).all).containsExactly(new Purge(kind, value));
     }
@@ -87,7 +87,7 @@ class CacheResourceTest {
         node.get(FakePurges.class).spread = new ReplicationResult(List.of("node-1"), List.of("node-2"), true);
         HttpResponse<String> response = admin.delete("/v1/cache?all=true");
         assertThat(response.statusCode()).isEqualTo(202);
-        assertThat(AdminClient.json(response).path("missing").get(0).asText()).isEqualTo("node-2");
+        assertThat(AdminClient.json(response).path("missing").get(0).asString()).isEqualTo("node-2");
 
         node.get(FakePurges.class).extra = 5_000;
         assertThat(admin.delete("/v1/cache?all=true").statusCode()).isEqualTo(409);
@@ -98,7 +98,7 @@ class CacheResourceTest {
         JsonNode shown = AdminClient.json(admin.get("/v1/cache"));
 
         assertThat(shown.path("trusted").asBoolean()).isTrue();
-        assertThat(shown.path("caches").get(0).path("policy").asText()).isEqualTo("assets");
+        assertThat(shown.path("caches").get(0).path("policy").asString()).isEqualTo("assets");
         assertThat(shown.path("caches").get(0).path("bytes").asLong()).isEqualTo(4096);
     }
 

@@ -167,7 +167,7 @@ final class PurgeRounds {
         List<Integer> nodes = new ArrayList<>();
         json(body)
                 .path("missing")
-                .forEach(name -> nodes.add(Integer.parseInt(name.asText().substring("node-".length()))));
+                .forEach(name -> nodes.add(Integer.parseInt(name.asString().substring("node-".length()))));
         return nodes;
     }
 }

@@ -1,9 +1,9 @@
 package io.weir.node.certificates;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestLeaf;
@@ -79,12 +79,12 @@ class CertificateExpiryEndToEndTest {
                     1,
                     "/metrics",
                     "weir_certificate_expiry_days{certificate=\"weir.cluster.tls.certificate\"} 9.");
-            JsonNode list = new ObjectMapper()
+            JsonNode list = DataFormat.JSON.mapper()
                     .readTree(cluster.get(1, "/v1/certificates"))
                     .path("certificates");
             assertThat(list)
-                    .map(one -> one.path("name").asText() + " "
-                            + one.path("usedBy").path(0).asText())
+                    .map(one -> one.path("name").asString() + " "
+                            + one.path("usedBy").path(0).asString())
                     .containsExactly(
                             "file:bank.pem upstream bank",
                             "weir.cluster.tls.certificate cluster traffic",

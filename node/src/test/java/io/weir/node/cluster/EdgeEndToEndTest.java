@@ -3,7 +3,7 @@ package io.weir.node.cluster;
 import static io.weir.node.testkit.JsonText.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.certificates.local.CertFolder;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.EmbeddedCluster;
@@ -145,7 +145,7 @@ class EdgeEndToEndTest {
         String token = json(cluster.post(EDGE, "/v1/tokens", "{\"name\":\"o\",\"role\":\"operator\"}", cluster.token())
                         .body())
                 .path("secret")
-                .asText();
+                .asString();
         String revocation = "{\"kind\":\"api-key\",\"value\":\"" + Hashes.sha256(KEY) + "\"}";
         Await.until(
                 () -> "all confirm",
@@ -194,7 +194,7 @@ class EdgeEndToEndTest {
             // The end of an order is recorded after its certificate is stored.
             Supplier<String> report = () -> cluster.get(EDGE, "/v1/certificates/one");
             Await.until(
-                    report, () -> json(report.get()).at("/order/state").asText().equals("held"));
+                    report, () -> json(report.get()).at("/order/state").asString().equals("held"));
         }
     }
 
@@ -317,7 +317,7 @@ class EdgeEndToEndTest {
                 () -> "usage names both crashes",
                 () -> json(cluster.get(CORE, "/v1/usage"))
                         .path("crashes")
-                        .findValuesAsText("node")
+                        .findValuesAsString("node")
                         .containsAll(List.of("node-1", "node-2")));
     }
 
@@ -335,12 +335,12 @@ class EdgeEndToEndTest {
         return json(response.body())
                 .path("missing")
                 .valueStream()
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .toList();
     }
 
     private List<String> roles(int node) {
-        return json(cluster.get(node, "/v1/cluster")).path("members").findValuesAsText("role");
+        return json(cluster.get(node, "/v1/cluster")).path("members").findValuesAsString("role");
     }
 
     private List<String> bodies(String path, String headers) {

@@ -3,7 +3,7 @@ package io.weir.node.cluster;
 import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.support.RecordTexts;
 import io.weir.node.testkit.FakeTime;
 import io.weir.node.testkit.NeedsFeature;
@@ -198,7 +198,7 @@ class ProcessUpdateTest {
                 () -> "the removal of " + name,
                 () -> !RecordTexts.decode(cluster.get(1, "/v1/cluster"), JsonNode.class)
                         .path("members")
-                        .findValuesAsText("name")
+                        .findValuesAsString("name")
                         .contains(name));
         String revocation = "{\"kind\":\"consumer\",\"value\":\"missed-by-" + name + "\"}";
         Await.until(
@@ -273,8 +273,8 @@ class ProcessUpdateTest {
     private static String budget(ProcessCluster cluster, String policy, String consumer) {
         JsonNode budget = read(cluster, "/v1/budgets?policy=" + policy + "&key=" + consumer)
                 .at("/budgets/0");
-        return "spent " + budget.path("spent").asText() + ", left "
-                + budget.path("left").asText();
+        return "spent " + budget.path("spent").asString() + ", left "
+                + budget.path("left").asString();
     }
 
     private static JsonNode read(ProcessCluster cluster, String path) {

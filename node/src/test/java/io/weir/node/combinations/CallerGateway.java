@@ -1,6 +1,6 @@
 package io.weir.node.combinations;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -166,7 +166,7 @@ final class CallerGateway implements AutoCloseable {
         return Gateway.json(post("/v1/tokens", "{'name':'" + name + "','role':'admin','part':'shop'}")
                         .body())
                 .path("secret")
-                .asText();
+                .asString();
     }
 
     /** Replaces the part {@code shop}, and returns the status. */

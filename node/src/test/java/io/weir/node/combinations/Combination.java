@@ -1,8 +1,8 @@
 package io.weir.node.combinations;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.parse.PolicyKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +57,7 @@ record Combination(int number, List<Example> examples) {
 
     private String adapted() {
         return examples.stream()
-                .map(example -> example.fields().path("adapted").asText())
+                .map(example -> example.fields().path("adapted").asString())
                 .filter(side -> !side.isEmpty())
                 .findFirst()
                 .orElse("");
@@ -96,7 +96,7 @@ record Combination(int number, List<Example> examples) {
             merge(fields, example.fields().path("route"));
         }
         for (Example example : examples) {
-            JsonNode needed = NEEDED.get(example.fields().path("needs").asText());
+            JsonNode needed = NEEDED.get(example.fields().path("needs").asString());
             if (needed != null && policies.stream().noneMatch(policy -> policy.has("authenticate"))) {
                 policies.add(policy(copy, policies.size(), "authenticate", needed));
             }

@@ -2,7 +2,7 @@ package io.weir.node.combinations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.parse.PolicyKind;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
@@ -138,10 +138,10 @@ class CombinationsEndToEndTest {
                 String line = lines.get(mistake.path("line").asInt() - 1);
                 Combination at = byLine.get(line.substring(0, line.indexOf(',') + 1));
                 assertThat(at).as("the combination of %s in %s", mistake, line).isNotNull();
-                assertThat(mistake.path("expected").asText())
+                assertThat(mistake.path("expected").asString())
                         .as("%s: %s", at, mistake)
                         .isNotEmpty();
-                rejected.put(String.valueOf(at), mistake.path("message").asText());
+                rejected.put(String.valueOf(at), mistake.path("message").asString());
                 left.remove(at);
             }
         }
@@ -209,7 +209,7 @@ class CombinationsEndToEndTest {
             String revocation = revokes
                     ? gateway.admin("POST", "/v1/revocations", Map.of("kind", "consumer", "value", "cy"))
                             .path("id")
-                            .asText()
+                            .asString()
                     : "";
             if (!revokes) {
                 gateway.delete("/v1/consumers/cy");

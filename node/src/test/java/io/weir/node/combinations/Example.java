@@ -2,8 +2,8 @@ package io.weir.node.combinations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import io.weir.config.parse.PolicyKind;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,7 +51,7 @@ record Example(String name, @Nullable PolicyKind<?> kind, JsonNode fields) {
                     .isNotNull();
             List<Example> examples = new ArrayList<>();
             for (JsonNode item : JSON.<JsonNode>valueToTree(new Yaml().load(file))) {
-                assertThat(item.fieldNames()).toIterable().as(resource).isSubsetOf(FIELDS);
+                assertThat(item.propertyNames().iterator()).toIterable().as(resource).isSubsetOf(FIELDS);
                 examples.add(new Example(word + "#" + (examples.size() + 1), kind, item));
             }
             assertThat(examples).as(resource).isNotEmpty();

@@ -5,7 +5,7 @@ import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.weir.node.combinations.Gateway.Request;
 import io.weir.node.testkit.Gzip;
@@ -158,7 +158,7 @@ class FeaturesTogetherEndToEndTest {
                 .containsExactly(200, 200, 429, 429);
         assertThat(gateway.get("/v1/budgets?policy=teams&key=red")
                         .at("/budgets/0/left")
-                        .asText())
+                        .asString())
                 .isEqualTo("0.00");
         assertThat(ask("bob", "X-Team: red").status()).isEqualTo(403);
     }
@@ -343,7 +343,7 @@ class FeaturesTogetherEndToEndTest {
             assertThat(client.answer().status()).as("while the hold lasts").isEqualTo(401);
             assertThat(gateway.backends.received(mark)).isEmpty();
             if (revocation != null) {
-                gateway.delete("/v1/revocations/" + revocation.path("id").asText());
+                gateway.delete("/v1/revocations/" + revocation.path("id").asString());
             }
         } finally {
             gateway.admin("POST", "/v1/upstreams/app/release", Map.of());
@@ -437,8 +437,8 @@ class FeaturesTogetherEndToEndTest {
             Supplier<String> budget = () -> {
                 JsonNode view =
                         gateway.get("/v1/budgets?policy=prepaid&key=ann").at("/budgets/0");
-                return view.path("reserved").asText() + " reserved, "
-                        + view.path("left").asText() + " left";
+                return view.path("reserved").asString() + " reserved, "
+                        + view.path("left").asString() + " left";
             };
             gateway.send(client, request("ann", "POST " + CHAT, "{\"model\":\"m\",\"max_tokens\":400}"));
             Await.until(
@@ -554,7 +554,7 @@ class FeaturesTogetherEndToEndTest {
         assertThat(configure(document.formatted("all"))).doesNotContain("ceiling");
         assertThat(gateway.explain(request("", "POST " + CHAT, ASK))
                         .path("upstream")
-                        .asText())
+                        .asString())
                 .isEqualTo("app");
 
         assertThat(Stream.of(CHAT, "/b" + CHAT, CHAT, "/b" + CHAT)

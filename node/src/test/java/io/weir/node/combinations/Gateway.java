@@ -2,7 +2,7 @@ package io.weir.node.combinations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.NodeCluster;
@@ -11,7 +11,6 @@ import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.Repository;
 import io.weir.node.testkit.WireClient;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -131,11 +130,7 @@ final class Gateway implements AutoCloseable {
     }
 
     static JsonNode json(String text) {
-        try {
             return Example.JSON.readTree(text);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     static String keyOf(String person) {

@@ -392,7 +392,7 @@ class IsolationEndToEndTest {
             client.send("POST /oauth/token HTTP/1.1\r\nHost: a\r\n" + basic("bob", "bob")
                     + "\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: " + form.length()
                     + "\r\n\r\n" + form);
-            return json(client.answer().body()).path("access_token").asText();
+            return json(client.answer().body()).path("access_token").asString();
         }
     }
 

@@ -53,7 +53,7 @@ class RightCallerEndToEndTest {
     private static void awaitOnlyBanned(String policy, String... clients) {
         String path = "/v1/bans?policy=" + policy;
         Await.until(() -> cluster.get(0, path), () -> Stream.of(clients).allMatch(cluster.get(0, path)::contains));
-        assertThat(json(cluster.get(0, path)).findValuesAsText("client")).containsExactlyInAnyOrder(clients);
+        assertThat(json(cluster.get(0, path)).findValuesAsString("client")).containsExactlyInAnyOrder(clients);
     }
 
     @Test
@@ -403,7 +403,7 @@ class RightCallerEndToEndTest {
         String revocation = json(gateway.post("/v1/revocations", "{'kind':'consumer','value':'acme'}")
                         .body())
                 .findValue("id")
-                .asText();
+                .asString();
         assertThat(gateway.billOf("acme").path("days").asInt()).isEqualTo(1);
         cluster.clock.setTo(cluster.clock.instant().plus(Duration.ofDays(4)));
         gateway.post("/v1/revocations", "{'kind':'consumer','value':'acme'}");
@@ -442,7 +442,7 @@ class RightCallerEndToEndTest {
         String token = json(portal("POST", "team/invitations", owner, "{'role':'owner'}")
                         .body())
                 .path("token")
-                .asText();
+                .asString();
         assertThat(portal("POST", "invitation/accept", gateway.bearer("owner"), "{'token':'" + token + "'}")
                         .body())
                 .as("an owner who has left the company")

@@ -1,7 +1,7 @@
 package io.weir.node.combinations;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import io.weir.node.combinations.Backends.Received;
 import io.weir.node.combinations.Gateway.Request;
 import io.weir.node.combinations.Gateway.Sent;
@@ -123,7 +123,7 @@ final class Trial {
                 ? value.properties().stream()
                         .map(field -> "<" + field.getKey() + ">" + xml(field.getValue()) + "</" + field.getKey() + ">")
                         .collect(Collectors.joining())
-                : value.asText();
+                : value.asString();
     }
 
     /** The same requests again, each with other values for all headers that the gateway has set for the backend. */
@@ -159,7 +159,7 @@ final class Trial {
         boolean agrees = status == 0 ? outcome.reached() : !outcome.reached() && status == outcome.response.status();
         // A dry run asks no other server, so the headers that one would set are missing.
         if (!agrees && !combination.any("asks-a-server")) {
-            faults.add("explain: \"" + report.path("summary").asText() + "\", but the request got "
+            faults.add("explain: \"" + report.path("summary").asString() + "\", but the request got "
                     + outcome.response.status());
         }
         return outcome;
@@ -185,7 +185,7 @@ final class Trial {
         boolean hasKey = caller.startsWith("consumer");
         boolean promised = ways.valueStream()
                 .anyMatch(way -> !way.path("conditional").asBoolean()
-                        && way.path("who").asText().startsWith("with ") == hasKey);
+                        && way.path("who").asString().startsWith("with ") == hasKey);
         if (outcome.reached() ? ways.isEmpty() : denied && promised) {
             faults.add(
                     "weir access: " + caller + " has " + ways + ", but its request got " + outcome.response.status());

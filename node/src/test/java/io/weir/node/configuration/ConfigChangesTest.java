@@ -3,7 +3,7 @@ package io.weir.node.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.ConfigService;
@@ -131,7 +131,7 @@ class ConfigChangesTest {
     void reset() {
         clean = expect(200, "POST /revisions/" + clean + "/restore", "")
                 .path("revision")
-                .asText();
+                .asString();
     }
 
     /** @param line the method, and a path that is below /v1/config unless it begins with /v1 */
@@ -168,7 +168,7 @@ class ConfigChangesTest {
             "Bearer "
                     + expect(201, "POST /v1/tokens", body, "Content-Type", "application/json")
                             .path("secret")
-                            .asText()
+                            .asString()
         };
     }
 
@@ -179,17 +179,17 @@ class ConfigChangesTest {
         assertThat(expect(422, "PUT /v1/config", "weir: 1").at("/errors/0").toString())
                 .contains("\"part\":\"shop\"", "\"line\":2", "\"column\":49");
         assertThat(expect(422, "POST /v1/what-if?part=other", SHOP).toString()).contains("of part other");
-        String tag = "\"r" + latest().path("revision").asText() + "\"";
+        String tag = "\"r" + latest().path("revision").asString() + "\"";
         expect(200, "PUT /v1/config", MAIN + "# more\n", "If-Match", tag);
         expect(200, "PUT /v1/config", MAIN + "# more\n", "If-Match", tag);
         expect(412, "PUT /v1/config", MAIN, "If-Match", tag);
         assertThat(text("/parts/shop")).isEqualTo(SHOP);
-        assertThat(expect(200, "GET /routes", "").findValuesAsText("part")).containsExactly("main", "shop");
+        assertThat(expect(200, "GET /routes", "").findValuesAsString("part")).containsExactly("main", "shop");
 
         JsonNode moved = expect(200, "PATCH /parts", "shop: null\nstore: |\n" + SHOP.indent(2));
         assertThat(moved.path("objects")).isEmpty();
-        assertThat(moved.path("diff").asText()).contains("--- a/shop\n+++ /dev/null", "+++ b/store");
-        assertThat(expect(200, "GET /parts", "").findValuesAsText("name")).containsExactly("main", "store");
+        assertThat(moved.path("diff").asString()).contains("--- a/shop\n+++ /dev/null", "+++ b/store");
+        assertThat(expect(200, "GET /parts", "").findValuesAsString("name")).containsExactly("main", "store");
         expect(400, "DELETE /parts/main", "");
         expect(200, "DELETE /parts/store", "");
         assertThat(members.get(2).node.config.live().configuration().text()).isEqualTo(MAIN + "# more\n");
@@ -241,7 +241,7 @@ class ConfigChangesTest {
         JsonNode route = expect(200, "GET /routes/all", "");
         expect(200, "PUT /routes/all", route.toString());
 
-        assertThat(route.at("/response-headers/set/X-Release").textValue()).isEqualTo("1.10");
+        assertThat(route.at("/response-headers/set/X-Release").stringValue(null)).isEqualTo("1.10");
         assertThat(text("/v1/config")).isEqualTo(written);
     }
 
@@ -272,7 +272,7 @@ class ConfigChangesTest {
                                 "X-Weir-Message",
                                 "f%C3%BCr 100% + more")
                         .path("revision")
-                        .asText();
+                        .asString();
         assertThat(text("/revisions"))
                 .contains("\"by\":\"admin\",\"message\":\"für 100% + more\",\"objects\":[{\"section\":\"consumers\"");
         String[] token = tokenOfShop("reader");
@@ -310,7 +310,7 @@ class ConfigChangesTest {
         }
         assertThat(expect(400, "PUT /v1/upstreams/own/registrations/127.0.0.1:1?ttl=0", "", token)
                         .path("field")
-                        .asText())
+                        .asString())
                 .as("access is granted")
                 .isEqualTo("ttl");
         String asks =
@@ -480,7 +480,7 @@ class ConfigChangesTest {
         expect(200, "DELETE /parts/shop?confirm=1s", "");
         awaitRollback(() -> {});
         assertThat(text("/parts/shop")).isEqualTo(SHOP);
-        assertThat(latest().path("message").asText()).contains("not confirmed in time");
+        assertThat(latest().path("message").asString()).contains("not confirmed in time");
     }
 
     private void awaitRollback(Runnable meanwhile) {
@@ -524,8 +524,8 @@ class ConfigChangesTest {
     private void awaitRollout(String state, String share) {
         Await.until(() -> rollout().toString(), () -> {
             JsonNode now = rollout();
-            return now.path("state").asText().equals(state)
-                    && now.path("share").asText().equals(share);
+            return now.path("state").asString().equals(state)
+                    && now.path("share").asString().equals(share);
         });
     }
 
@@ -545,7 +545,7 @@ class ConfigChangesTest {
             assertThat(wrong)
                     .startsWith(startRollout(400, ", \"" + wrong + "\"")
                             .path("field")
-                            .asText("none"));
+                            .asString("none"));
         }
         String[] token = tokenOfShop("releaser");
         startRollout(403, "", token);
@@ -554,7 +554,7 @@ class ConfigChangesTest {
         startRollout(200, ", \"steps\": \"0.5%,100%\"");
         assertThat(text("/routes/all"))
                 .contains("{\"upstream\":\"orders\",\"weight\":9950},{\"upstream\":\"next\",\"weight\":50}");
-        assertThat(expect(200, "GET /v1/status", "").at("/rollouts/0/share").asText())
+        assertThat(expect(200, "GET /v1/status", "").at("/rollouts/0/share").asString())
                 .isEqualTo("0.5%");
         startRollout(409, "");
         expect(403, "DELETE /v1/rollouts/all", "", token);
@@ -562,12 +562,12 @@ class ConfigChangesTest {
         expect(404, "DELETE /v1/rollouts/all", "");
         assertThat(text("/v1/config")).isEqualTo(before);
 
-        String during = startRollout(200, "").path("revision").asText();
+        String during = startRollout(200, "").path("revision").asString();
         assertThat(expect(200, "PUT /v1/config", before).path("warnings").toString())
                 .contains("cancels the rollout of all");
         awaitRollout("cancelled", "1%");
         expect(200, "POST /revisions/" + during + "/restore", "");
-        assertThat(rollout().path("state").asText()).isEqualTo("cancelled");
+        assertThat(rollout().path("state").asString()).isEqualTo("cancelled");
         startRollout(409, "");
         expect(200, "PUT /v1/config", before);
 
@@ -580,7 +580,7 @@ class ConfigChangesTest {
         // The status comes from another node, which activates the revision on its own.
         Await.until(() -> text("/v1/status"), () -> text("/v1/status").contains("back on orders"));
         assertThat(text("/v1/status")).contains("requests failed at next");
-        assertThat(latest().path("message").asText()).startsWith("rollout of all to next rolled back at 1%");
+        assertThat(latest().path("message").asString()).startsWith("rollout of all to next rolled back at 1%");
         expect(200, "DELETE /confirm", "");
         assertThat(text("/v1/config")).isEqualTo(before);
     }
@@ -612,9 +612,9 @@ class ConfigChangesTest {
         rolloutMillis.addAndGet(3_600_000);
 
         awaitRollout("completed", "100%");
-        assertThat(latest().path("message").asText())
+        assertThat(latest().path("message").asString())
                 .endsWith("completed: 0 of 400 requests failed at next, and 0 of 400 at orders");
-        assertThat(expect(200, "GET /routes/all", "").path("to").asText()).isEqualTo("next");
+        assertThat(expect(200, "GET /routes/all", "").path("to").asString()).isEqualTo("next");
         Await.until(() -> "a third member", join(cluster.grow()).node.config::ready);
     }
 
@@ -623,14 +623,14 @@ class ConfigChangesTest {
     void errorsRollAChangeBackAfterItsNodeHasDied() {
         assertThat(expect(200, "PUT /upstreams/orders?confirm=1h", UPSTREAM)
                         .at("/pending/routes/0")
-                        .asText())
+                        .asString())
                 .isEqualTo("all");
         members.remove(0).close();
         cluster.kill(0);
         Consumer<ExchangeRecord> loop = members.get(1).usage.forLoop();
         awaitRollback(() -> loop.accept(TestUsage.request("all", "", 502, 1)));
         assertThat(text("/v1/config")).isEqualTo(MAIN);
-        assertThat(latest().path("message").asText()).contains("requests failed");
+        assertThat(latest().path("message").asString()).contains("requests failed");
     }
 
     @Test
@@ -654,7 +654,7 @@ class ConfigChangesTest {
         assertThat(expect(201, "PUT /consumers/c09?dry-run=true", consumer).path("restoredAccess"))
                 .isEmpty();
         String withKey =
-                expect(201, "PUT /consumers/c09", consumer).path("revision").asText();
+                expect(201, "PUT /consumers/c09", consumer).path("revision").asString();
         assertThat(revoke("api-key", hash).path("matches").toString()).contains("leaked", "of c09");
         assertThat(revoke("api-key", "6e".repeat(32)).path("unknown").toString())
                 .contains("No consumer has");
@@ -667,14 +667,14 @@ class ConfigChangesTest {
 
         assertThat(expect(200, "PUT /consumers/c09", "{plan: a}")
                         .at("/removedKeys/0/sha256")
-                        .asText())
+                        .asString())
                 .isEqualTo(hash);
         String restore = "POST /revisions/" + withKey + "/restore?dry-run=true";
         assertThat(expect(200, restore, "").path("restoredAccess"))
                 .as("it is revoked")
                 .isEmpty();
-        listed.findValuesAsText("id").forEach(id -> expect(200, "DELETE /v1/revocations/" + id, ""));
-        assertThat(expect(200, restore, "").at("/restoredAccess/0").asText())
+        listed.findValuesAsString("id").forEach(id -> expect(200, "DELETE /v1/revocations/" + id, ""));
+        assertThat(expect(200, restore, "").at("/restoredAccess/0").asString())
                 .isEqualTo("make the API key \"leaked\" of c09 valid again");
     }
 
@@ -692,7 +692,7 @@ class ConfigChangesTest {
                     .isEmpty();
             assertThat(expect(200, "GET " + report + "?upstream=ordres", "")
                             .at("/unknown/0")
-                            .asText())
+                            .asString())
                     .isEqualTo("There is no upstream \"ordres\"; did you mean orders?");
         }
         for (String report : List.of("/v1/usage?format=csv&", "/v1/logs?")) {
@@ -710,7 +710,7 @@ class ConfigChangesTest {
     void reportsThePlaceholdersOfAViewersCopy() {
         String route = "{match: {path: /h}, to: orders, request-headers: {set: {X-Api-Key: hidden}}}";
         assertThat(expect(201, "PUT /routes/hidden?dry-run=true", route).path("hiddenValues"))
-                .extracting(JsonNode::asText)
+                .extracting(JsonNode::asString)
                 .containsExactly("routes/hidden.request-headers.set.X-Api-Key");
         expect(201, "PUT /routes/hidden", route);
         assertThat(expect(200, "PUT /routes/hidden?dry-run=true", route.replace("/h", "/i"))

@@ -3,7 +3,7 @@ package io.weir.node.configuration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.cli.Cli;
 import io.weir.cli.Terminal;
 import io.weir.config.controller.Controller;

@@ -1,8 +1,8 @@
 package io.weir.node.consumers;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCli;
@@ -70,7 +70,7 @@ class ConsumersEndToEndTest {
     void workLikeConfiguredOnesOnAllNodes() throws Exception {
         Path keys = Files.writeString(
                 folder.resolve("keys.json"),
-                new ObjectMapper().writeValueAsString(Map.of("keys", List.of(ISSUER.jwk()))));
+                DataFormat.JSON.mapper().writeValueAsString(Map.of("keys", List.of(ISSUER.jwk()))));
         String document = DOCUMENT.replace("@KEYS@", keys.toString()).replace("@OLD@", Sha256.hex("old"));
         try (TestBackend backend = TestBackend.saying("ok");
                 EmbeddedCluster started = EmbeddedCluster.start(

@@ -1,10 +1,10 @@
 package io.weir.node.consumers;
 
+import io.weir.protocol.json.DataFormat;
 import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.RsaKeys;
@@ -15,7 +15,6 @@ import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
@@ -90,7 +89,7 @@ class IdentityEndToEndTest {
     /** Returns an access token. */
     private String useAndDelete() {
         put("cus_1");
-        assertThat(topUp("acme", "5", "pay-1").at("/budget/left").asText()).isEqualTo("15.00");
+        assertThat(topUp("acme", "5", "pay-1").at("/budget/left").asString()).isEqualTo("15.00");
         assertThat(topUp("acme", "5", "pay-1").path("repeated").asBoolean()).isTrue();
         assertThat(List.of(chat("acme"), chat("acme"), chat("acme"))).containsExactly(200, 200, 429);
         assertThat(status("/shop/a", "X-Key: acme")).isEqualTo(200);
@@ -103,7 +102,7 @@ class IdentityEndToEndTest {
                                 "grant_type=client_credentials&client_id=acme&client_secret=acme")
                         .body())
                 .path("access_token")
-                .asText();
+                .asString();
         send("PATCH", "/v1/consumers/acme", "{\"plan\":\"gold\"}");
 
         assertThat(status("/ping", "Authorization: Bearer " + token)).isEqualTo(200);
@@ -129,7 +128,7 @@ class IdentityEndToEndTest {
         awaitBudget("acme", "amount 10.00, added 0.00, spent 0.00");
         assertThat(used()).isZero();
         assertThat(requests("acme")).isZero();
-        assertThat(get("/v1/consumers/acme/keys").at("/keys/0/lastUsed").asText())
+        assertThat(get("/v1/consumers/acme/keys").at("/keys/0/lastUsed").asString())
                 .isEmpty();
         assertThat(get("/v1/spend?consumer=acme&" + since).path("rows")).isEmpty();
         assertThat(get("/v1/limits/consumers").path("limits")).isEmpty();
@@ -145,25 +144,25 @@ class IdentityEndToEndTest {
 
     private void reportBothApart() {
         JsonNode bill = get("/v1/usage/consumers?limit=1&" + since);
-        String former = bill.findValuesAsText("consumer").stream()
+        String former = bill.findValuesAsString("consumer").stream()
                 .filter(name -> name.matches(FORMER))
                 .findFirst()
                 .orElseThrow();
 
-        assertThat(bill.findValuesAsText("requests")).containsExactlyInAnyOrder("6", "4");
-        assertThat(bill.path("next").asText()).isEmpty();
+        assertThat(bill.findValuesAsString("requests")).containsExactlyInAnyOrder("6", "4");
+        assertThat(bill.path("next").asString()).isEmpty();
         assertThat(List.of(requests(former), requests("acme"))).containsExactly(6, 4);
         assertThat(consumers("/v1/usage?by=consumer&outcome=forwarded")).containsExactlyInAnyOrder("acme", former);
         Await.until(
                 () -> "all spending",
                 () -> get("/v1/spend?by=consumer&" + since)
                         .path("rows")
-                        .findValuesAsText("cost")
+                        .findValuesAsString("cost")
                         .equals(List.of("3.00", "2.00")));
         assertThat(consumers("/v1/spend?by=consumer&" + since)).containsExactly("", "acme", former);
-        assertThat(get("/v1/apis/shop/versions").at("/versions/0/callers").findValuesAsText("name"))
+        assertThat(get("/v1/apis/shop/versions").at("/versions/0/callers").findValuesAsString("name"))
                 .containsExactly(former);
-        assertThat(get("/v1/sessions?upstream=backend").findValuesAsText("key"))
+        assertThat(get("/v1/sessions?upstream=backend").findValuesAsString("key"))
                 .containsExactlyInAnyOrder("acme", former);
         assertThat(get("/v1/logs?consumer=acme").toString()).contains("\"acme\"");
         assertThat(cluster.get(0, "/metrics")).contains("consumer=\"acme\"").doesNotContain("\u001f");
@@ -192,7 +191,7 @@ class IdentityEndToEndTest {
         topUp("old", "1", "pay-2");
         assertThat(chat("old")).isEqualTo(200);
         awaitBudget("old", "amount 11.00, added 1.00, spent 1.00");
-        assertThat(get("/v1/usage/consumers?limit=1&" + since).path("next").asText())
+        assertThat(get("/v1/usage/consumers?limit=1&" + since).path("next").asString())
                 .isEqualTo("acme");
 
         assertThat(weir(1, "diff " + file(configured("cus_7") + "  - { name: fresh }\n")))
@@ -240,18 +239,18 @@ class IdentityEndToEndTest {
 
     private String budget(String key) {
         JsonNode budget = get("/v1/budgets?key=" + key).at("/budgets/0");
-        assertThat(budget.path("key").asText()).isEqualTo(key);
+        assertThat(budget.path("key").asString()).isEqualTo(key);
         return "amount %s, added %s, spent %s"
                 .formatted(
-                        budget.path("amount").asText(),
-                        budget.path("added").asText(),
-                        budget.path("spent").asText());
+                        budget.path("amount").asString(),
+                        budget.path("added").asString(),
+                        budget.path("spent").asString());
     }
 
     private void awaitExhausted(int count) {
         Await.until(
                 () -> count + " events for a used quota",
-                () -> get("/v1/consumer-events").findValuesAsText("type").stream()
+                () -> get("/v1/consumer-events").findValuesAsString("type").stream()
                                 .filter("quota.exhausted"::equals)
                                 .count()
                         == count);
@@ -273,7 +272,7 @@ class IdentityEndToEndTest {
     }
 
     private List<String> consumers(String report) {
-        return get(report).findValuesAsText("consumer");
+        return get(report).findValuesAsString("consumer");
     }
 
     private JsonNode get(String path) {
@@ -289,11 +288,7 @@ class IdentityEndToEndTest {
     }
 
     private static JsonNode json(String text) {
-        try {
-            return new ObjectMapper().readTree(text);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+            return DataFormat.JSON.mapper().readTree(text);
     }
 
     private int chat(String key) {

@@ -1,9 +1,10 @@
 package io.weir.node.explain;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.TestBackend;
@@ -14,7 +15,6 @@ import io.weir.protocol.admin.ExplainReport;
 import io.weir.protocol.admin.WhatIfReport;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("cluster")
 class ExplainEndToEndTest {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = DataFormat.JSON.mapper();
     private static final String DOCUMENT = """
             weir: 1
             listeners: [{ name: public, address: "127.0.0.1:@PORT@" }]
@@ -94,11 +94,7 @@ class ExplainEndToEndTest {
     private ExplainReport explain(String json) {
         HttpResponse<String> response = cluster.post(0, "/v1/explain", json.replace('\'', '"'), cluster.token());
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        try {
             return JSON.readValue(response.body(), ExplainReport.class);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     @Test
@@ -283,7 +279,7 @@ class ExplainEndToEndTest {
                         cluster.post(0, "/v1/tokens", "{\"name\":\"o\",\"role\":\"operator\"}", cluster.token())
                                 .body())
                 .path("secret")
-                .asText();
+                .asString();
 
         for (String path :
                 List.of("config", "config/routes", "config/policies/signed", "config/revisions/1", "routes")) {

@@ -2,8 +2,8 @@ package io.weir.node.faults;
 
 import static io.weir.node.testkit.JsonText.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import io.weir.node.faults.Event.Change;
 import io.weir.node.faults.Event.Operation;
 import io.weir.node.faults.Event.Request;
@@ -96,9 +96,9 @@ final class Clients {
         };
         JsonNode body = body(response);
         if (operation == Operation.REVOKE && body.has("id")) {
-            revocations.put(key, body.path("id").asText());
+            revocations.put(key, body.path("id").asString());
         }
-        String revisionHash = body.path("hash").asText();
+        String revisionHash = body.path("hash").asString();
         return history.add(new Change(
                 at,
                 history.end(),
@@ -141,8 +141,8 @@ final class Clients {
         List<String> names = body(admin(host, "GET", "/v1/cluster", ""))
                 .path("members")
                 .valueStream()
-                .filter(member -> member.path("role").asText().equals("core"))
-                .map(member -> member.path("name").asText())
+                .filter(member -> member.path("role").asString().equals("core"))
+                .map(member -> member.path("name").asString())
                 .toList();
         return Host.ALL.stream().filter(one -> names.contains(one.toString())).toList();
     }
@@ -152,13 +152,13 @@ final class Clients {
         JsonNode voters = body(admin(host, "GET", "/v1/cluster", "")).path("voters");
         return voters.valueStream()
                         .anyMatch(voter -> voter.path("leader").asBoolean()
-                                && voter.path("name").asText().equals(host.toString()))
+                                && voter.path("name").asString().equals(host.toString()))
                 ? hosts(voters)
                 : List.of();
     }
 
     private static List<Host> hosts(JsonNode voters) {
-        List<String> names = voters.findValuesAsText("name");
+        List<String> names = voters.findValuesAsString("name");
         return Host.ALL.stream().filter(one -> names.contains(one.toString())).toList();
     }
 
@@ -169,19 +169,19 @@ final class Clients {
         JsonNode body = body(response);
         List<String> members = body.path("members")
                 .valueStream()
-                .filter(member -> member.path("status").asText().equals("up")
+                .filter(member -> member.path("status").asString().equals("up")
                         && member.path("reachable").asBoolean())
-                .map(member -> member.path("name").asText())
+                .map(member -> member.path("name").asString())
                 .sorted()
                 .toList();
         List<String> problems = body.path("problems")
                 .valueStream()
                 .filter(problem ->
-                        !ABOUT_EARLIER_REQUESTS.contains(problem.path("kind").asText()))
+                        !ABOUT_EARLIER_REQUESTS.contains(problem.path("kind").asString()))
                 // Its standbys always fail their probes.
-                .filter(problem -> !problem.path("name").asText().equals(Route.PRIMARY.toString()))
-                .map(problem -> problem.path("name").asText() + " "
-                        + problem.path("text").asText().split(":")[0])
+                .filter(problem -> !problem.path("name").asString().equals(Route.PRIMARY.toString()))
+                .map(problem -> problem.path("name").asString() + " "
+                        + problem.path("text").asString().split(":")[0])
                 .toList();
         return history.add(new Status(
                 at,
@@ -199,7 +199,7 @@ final class Clients {
         return body(readiness)
                 .path("waitingFor")
                 .valueStream()
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .toList();
     }
 
@@ -217,7 +217,7 @@ final class Clients {
         Map<Host, Long> counts = new TreeMap<>();
         for (JsonNode row : body.path("rows")) {
             Host.ALL.stream()
-                    .filter(counted -> row.at("/key/route").asText().equals("calm-" + counted))
+                    .filter(counted -> row.at("/key/route").asString().equals("calm-" + counted))
                     .forEach(counted ->
                             counts.put(counted, row.at("/figures/requests").asLong()));
         }
@@ -253,10 +253,10 @@ final class Clients {
     private static String problem(Answer response) {
         return response.status() == 0
                 ? response.body()
-                : body(response).path("type").asText().replace("urn:weir:problem:", "");
+                : body(response).path("type").asString().replace("urn:weir:problem:", "");
     }
 
     private static List<String> texts(JsonNode list) {
-        return list.valueStream().map(JsonNode::asText).toList();
+        return list.valueStream().map(JsonNode::asString).toList();
     }
 }

@@ -1,9 +1,10 @@
 package io.weir.node.kubernetes;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import io.weir.policy.api.testkit.Await;
@@ -32,7 +33,7 @@ import org.yaml.snakeyaml.Yaml;
 final class ApiServer implements AutoCloseable {
     static final List<String> PROGRAMS = List.of("etcd", "kube-apiserver", "helm");
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = DataFormat.JSON.mapper();
     private static final String GATEWAY_API = "gateway.networking.k8s.io";
     private static final List<String> GATEWAY_KINDS = List.of(
             "GatewayClass",
@@ -135,7 +136,7 @@ final class ApiServer implements AutoCloseable {
     void issueToken() throws IOException {
         JsonNode issued = call(
                 "POST", "/api/v1/namespaces/weir/serviceaccounts/weir/token", "application/json", "{\"spec\": {}}");
-        Files.writeString(folder.resolve("token"), issued.at("/status/token").asText());
+        Files.writeString(folder.resolve("token"), issued.at("/status/token").asString());
     }
 
     record Output(int status, String text) {}
@@ -230,14 +231,14 @@ final class ApiServer implements AutoCloseable {
         for (Object document : new Yaml().loadAll(yaml)) {
             if (document != null) {
                 JsonNode object = JSON.valueToTree(document);
-                String version = object.path("apiVersion").asText();
-                String namespace = object.at("/metadata/namespace").asText();
+                String version = object.path("apiVersion").asString();
+                String namespace = object.at("/metadata/namespace").asString();
                 call(
                         "PATCH",
                         (version.equals("v1") ? "/api/" : "/apis/") + version
                                 + (namespace.isEmpty() ? "" : "/namespaces/" + namespace)
-                                + "/" + plural(object.path("kind").asText()) + "/"
-                                + object.at("/metadata/name").asText()
+                                + "/" + plural(object.path("kind").asString()) + "/"
+                                + object.at("/metadata/name").asString()
                                 + "?fieldManager=test&force=true&fieldValidation=Strict",
                         "application/apply-patch+yaml",
                         object.toString());
@@ -274,11 +275,7 @@ final class ApiServer implements AutoCloseable {
     }
 
     private static JsonNode read(HttpResponse<String> response) {
-        try {
             return JSON.readTree(response.body());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private HttpResponse<String> send(String method, String path, String type, String body) {

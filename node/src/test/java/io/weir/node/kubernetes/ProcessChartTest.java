@@ -1,11 +1,12 @@
 package io.weir.node.kubernetes;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.SyntaxNodes;
 import io.weir.kubernetes.translate.PolicyFields;
@@ -32,7 +33,7 @@ import org.yaml.snakeyaml.Yaml;
 /** The chart with Helm, and the definition of WeirPolicy in a real API server. No node runs. */
 @Tag("process")
 class ProcessChartTest {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = DataFormat.JSON.mapper();
 
     @ParameterizedTest
     @CsvSource(
@@ -48,8 +49,8 @@ class ProcessChartTest {
 
         assertThat(helm.status()).as(helm.text()).isZero();
         JsonNode selector = tree(helm.text()).at("/spec/selector");
-        assertThat(selector.path("app.kubernetes.io/name").asText()).isEqualTo("weir");
-        assertThat(selector.path("app.kubernetes.io/component").asText()).isEqualTo(component);
+        assertThat(selector.path("app.kubernetes.io/name").asString()).isEqualTo("weir");
+        assertThat(selector.path("app.kubernetes.io/component").asString()).isEqualTo(component);
     }
 
     @ParameterizedTest
@@ -140,14 +141,14 @@ class ProcessChartTest {
                 MISSPELLED.forEach((spec, field) -> Stream.of("Strict", "Ignore")
                         .forEach(mode -> assertThat(create(api, tree(spec), mode)
                                         .path("message")
-                                        .asText())
+                                        .asString())
                                 .as(spec)
                                 .contains(field)));
                 for (String target :
                         List.of("kind: HttpRoute", "kind: HTTPRoute, group: gateway.networking.k8s.io/v1")) {
                     assertThat(create(api, tree("{ targetRefs: [{ " + target + ", name: r }], hsts: {} }"), "Strict")
                                     .path("message")
-                                    .asText())
+                                    .asString())
                             .contains("unknown kind or group");
                 }
                 List<JsonNode> valid = examples();
@@ -206,7 +207,7 @@ class ProcessChartTest {
             if (block.startsWith("apiVersion:")) {
                 for (Object document : new Yaml().loadAll(block)) {
                     JsonNode object = JSON.valueToTree(document);
-                    if (object.path("kind").asText().equals("WeirPolicy")) {
+                    if (object.path("kind").asString().equals("WeirPolicy")) {
                         specs.add(object.path("spec"));
                     }
                 }

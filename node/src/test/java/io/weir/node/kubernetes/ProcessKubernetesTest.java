@@ -3,7 +3,7 @@ package io.weir.node.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.support.Daemons;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.Hammer;
@@ -224,7 +224,7 @@ class ProcessKubernetesTest {
             awaitStatus("gateways/public", "Programmed=True");
             assertThat(api.get(GATEWAY_API + "gateways/public")
                             .at("/status/addresses/0/value")
-                            .asText())
+                            .asString())
                     .isEqualTo("192.0.2.7");
         }
 
@@ -250,7 +250,7 @@ class ProcessKubernetesTest {
                     () -> api.get(cart).findValues("observedGeneration").stream()
                             .anyMatch(seen -> seen.asInt() == 2));
             JsonNode written = api.get(cart);
-            assertThat(written.at("/status/parents").findValuesAsText("lastTransitionTime"))
+            assertThat(written.at("/status/parents").findValuesAsString("lastTransitionTime"))
                     .contains("2020-01-01T00:00:00Z", "2021-01-01T00:00:00Z");
 
             route("later");
@@ -324,7 +324,7 @@ class ProcessKubernetesTest {
                     () -> "an address",
                     () -> api.get("/apis/networking.k8s.io/v1/namespaces/shop/ingresses/members")
                             .at("/status/loadBalancer/ingress/0/ip")
-                            .asText()
+                            .asString()
                             .equals("192.0.2.7"));
         }
 
@@ -639,9 +639,9 @@ class ProcessKubernetesTest {
             Await.until(
                     () -> condition + " in " + api.get(GATEWAY_API + object).path("status"),
                     () -> api.get(GATEWAY_API + object).path("status").findParents("reason").stream()
-                            .map(one -> one.path("type").asText() + "="
-                                    + one.path("status").asText() + " "
-                                    + one.path("reason").asText())
+                            .map(one -> one.path("type").asString() + "="
+                                    + one.path("status").asString() + " "
+                                    + one.path("reason").asString())
                             .anyMatch(one -> one.startsWith(condition)));
         }
 

@@ -4,7 +4,7 @@ import static io.weir.node.testkit.JsonText.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.Admissions;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.CountedLoad;
@@ -342,7 +342,7 @@ class ProcessPartitionTest {
             Await.until(
                     () -> count + " reachable members",
                     () -> report().path("members")
-                            .findValuesAsText("reachable")
+                            .findValuesAsString("reachable")
                             .equals(Collections.nCopies(count, "true")));
         }
 
@@ -376,7 +376,7 @@ class ProcessPartitionTest {
             return json(response.body())
                     .path("missing")
                     .valueStream()
-                    .map(JsonNode::asText)
+                    .map(JsonNode::asString)
                     .toList();
         }
 

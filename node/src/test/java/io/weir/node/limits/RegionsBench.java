@@ -1,10 +1,10 @@
 package io.weir.node.limits;
 
+import io.weir.protocol.json.DataFormat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.Hashes;
@@ -404,7 +404,7 @@ class RegionsBench {
                                 .mapToLong(load -> load.failed(inside, 200))
                                 .sum());
                 Await.sleep(2_000);
-                JsonNode quota = new ObjectMapper()
+                JsonNode quota = DataFormat.JSON.mapper()
                         .readTree(cluster.get((leader + 1) % NODES, "/v1/limits?policy=large&key=customer-0"))
                         .path("quota");
                 note("after the return, " + counted.admitted() + " requests of a customer count as "

@@ -1,10 +1,10 @@
 package io.weir.node.membership;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Hashes;
@@ -217,7 +217,7 @@ class BrokenLinkEndToEndTest {
 
     private void removedEndGetsRevocationsAndLifts(int member, int out) {
         HttpResponse<String> revocation = revoke(member);
-        assertThat(json(revocation.body()).findValue("missing")).containsExactly(TextNode.valueOf("node-" + out));
+        assertThat(json(revocation.body()).findValue("missing")).containsExactly(StringNode.valueOf("node-" + out));
         Await.until(() -> "it has the revocation", () -> get(out, "/key", KEY).status() == 401);
         lift(member, revocation);
         Await.until(() -> "it has the lift", () -> get(out, "/key", KEY).status() == 200);
@@ -230,13 +230,13 @@ class BrokenLinkEndToEndTest {
     private HttpResponse<String> lift(int node, HttpResponse<String> revocation) {
         return cluster.delete(
                 node,
-                "/v1/revocations/" + json(revocation.body()).findValue("id").asText());
+                "/v1/revocations/" + json(revocation.body()).findValue("id").asString());
     }
 
     private static List<Integer> applied(HttpResponse<String> response) {
         assertThat(response.statusCode()).as(response.body()).isBetween(200, 202);
         List<Integer> nodes = new ArrayList<>();
-        json(response.body()).findValue("applied").forEach(name -> nodes.add(number(name.asText())));
+        json(response.body()).findValue("applied").forEach(name -> nodes.add(number(name.asString())));
         return nodes;
     }
 
@@ -285,7 +285,7 @@ class BrokenLinkEndToEndTest {
                             List<Integer> leaders = new ArrayList<>();
                             json(cluster.get(0, "/v1/cluster")).get("voters").forEach(voter -> {
                                 if (voter.get("leader").asBoolean()) {
-                                    leaders.add(number(voter.get("name").asText()));
+                                    leaders.add(number(voter.get("name").asString()));
                                 }
                             });
                             return leaders;
@@ -297,7 +297,7 @@ class BrokenLinkEndToEndTest {
     private boolean isMember(int observer, int node) {
         return json(cluster.get(observer, "/v1/cluster"))
                 .get("members")
-                .findValuesAsText("name")
+                .findValuesAsString("name")
                 .contains("node-" + node);
     }
 
@@ -326,10 +326,6 @@ class BrokenLinkEndToEndTest {
     }
 
     private static JsonNode json(String text) {
-        try {
-            return new ObjectMapper().readTree(text);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+            return DataFormat.JSON.mapper().readTree(text);
     }
 }

@@ -3,7 +3,7 @@ package io.weir.node.membership;
 import static io.weir.node.testkit.JsonText.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.KeepAliveClient;
 import io.weir.policy.api.testkit.Await;
@@ -99,7 +99,7 @@ class RegionsEndToEndTest {
                     () -> "the edge node has that node as a member",
                     () -> json(cluster.get(3, "/v1/cluster"))
                             .path("members")
-                            .findValuesAsText("name")
+                            .findValuesAsString("name")
                             .contains("node-2"));
         }
     }
@@ -119,7 +119,7 @@ class RegionsEndToEndTest {
         awaitVoters(cluster, "node-0 eu, node-2 us, node-3 ap");
         Await.until(
                 () -> "an edge node",
-                () -> report(cluster).path("members").findValuesAsText("role").contains("edge"));
+                () -> report(cluster).path("members").findValuesAsString("role").contains("edge"));
         cluster.awaitReady(1);
 
         stop(cluster, 3);
@@ -165,8 +165,8 @@ class RegionsEndToEndTest {
                 () -> report(cluster)
                         .path("voters")
                         .valueStream()
-                        .map(voter -> (voter.path("name").asText() + " "
-                                        + voter.path("region").asText())
+                        .map(voter -> (voter.path("name").asString() + " "
+                                        + voter.path("region").asString())
                                 .strip())
                         .collect(Collectors.joining(", ")),
                 expected::equals);

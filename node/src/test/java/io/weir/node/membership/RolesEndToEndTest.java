@@ -1,9 +1,9 @@
 package io.weir.node.membership;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.app.EmbeddedNode;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.EmbeddedCluster;
@@ -128,7 +128,7 @@ class RolesEndToEndTest {
                 () -> cluster.tryPut(core, DOCUMENT.replace("@CHANGE@", "after"))
                                 .statusCode()
                         == 200);
-        assertThat(json(core, "/v1/cluster").path("voters").findValuesAsText("name"))
+        assertThat(json(core, "/v1/cluster").path("voters").findValuesAsString("name"))
                 .containsExactly("node-" + core);
         assertThat(json(core, "/v1/usage?route=counted").at("/total/requests").asInt())
                 .isEqualTo(REQUESTS);
@@ -186,17 +186,13 @@ class RolesEndToEndTest {
                 .path("members")
                 .valueStream()
                 .map(member ->
-                        member.path("name").asText() + " " + member.path("role").asText())
+                        member.path("name").asString() + " " + member.path("role").asString())
                 .sorted()
                 .collect(Collectors.joining(", "));
     }
 
     private JsonNode json(int node, String path) {
-        try {
-            return new ObjectMapper().readTree(cluster.get(node, path));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+            return DataFormat.JSON.mapper().readTree(cluster.get(node, path));
     }
 
     private Answer get(int node, String path) {

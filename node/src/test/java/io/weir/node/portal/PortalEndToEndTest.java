@@ -3,7 +3,7 @@ package io.weir.node.portal;
 import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.node.testkit.Chromium;
 import io.weir.node.testkit.EmbeddedCluster;
@@ -136,7 +136,7 @@ class PortalEndToEndTest {
         browser.inFrame(() -> {
             browser.awaitText("<b>Orders</b>", "Orders are final.", "List orders", "teapot", "Python");
             assertThat(browser.run("return document.querySelector('#reference').innerHTML")
-                            .asText())
+                            .asString())
                     .contains("Terms")
                     .doesNotContain("top.ran");
         });
@@ -153,7 +153,7 @@ class PortalEndToEndTest {
         press("Choose free", "Confirm");
         browser.awaitText("2 of 2 requests left");
         customer =
-                browser.run("return document.querySelector('code').textContent").asText();
+                browser.run("return document.querySelector('code').textContent").asString();
         press("New key", "Make key");
         key = shownOnce("Your new key\n");
     }
@@ -176,7 +176,7 @@ class PortalEndToEndTest {
                 .allMatch(request -> request.field("Cookie").isEmpty());
         assertThat(browser.run(
                                 "return JSON.stringify([localStorage, sessionStorage, document.cookie, document.body.innerHTML])")
-                        .asText())
+                        .asString())
                 .doesNotContain(key);
         assertThat(request(EDGE)).isEqualTo(429);
 
@@ -204,7 +204,7 @@ class PortalEndToEndTest {
 
         String id = JsonBody.constant(cluster.get(CORE, "/v1/sign-ups/" + customer + "/members"))
                 .at("/members/1/id")
-                .asText();
+                .asString();
         assertThat(weir("sign-up members " + customer)).containsPattern(id + " +member");
         assertThat(weir("sign-up promote " + customer + " " + id)).containsPattern(id + " +owner");
     }
@@ -287,13 +287,13 @@ class PortalEndToEndTest {
         // The real month may have ended during the test.
         List<JsonNode> lines = new ArrayList<>();
         JsonBody.constant(cluster.get(EDGE, "/v1/bills"))
-                .findValuesAsText("month")
+                .findValuesAsString("month")
                 .forEach(closed -> JsonBody.constant(weir("bill " + closed + " -o json"))
                         .path("lines")
                         .forEach(lines::add));
         assertThat(lines.stream()
                         .collect(Collectors.toMap(
-                                line -> line.path("plan").asText(),
+                                line -> line.path("plan").asString(),
                                 line -> line.path("units").asInt(),
                                 Integer::sum)))
                 .isEqualTo(Map.of("free", 1 + 3, "gold", 3));
@@ -349,7 +349,7 @@ class PortalEndToEndTest {
     private String shownOnce(String title) {
         browser.awaitText(title);
         String secret = browser.run("return document.querySelector('dialog pre').textContent")
-                .asText();
+                .asString();
         // The example of a key arrives later, and would move the button away from under the pointer.
         browser.type("//button[.='Done']", Chromium.ENTER);
         return secret;

@@ -1,10 +1,11 @@
 package io.weir.node.secrets;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.BooleanNode;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.LiveFiles;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A whole node: whatever clients show, right or wrong, is in no answer, log, metric or file of it, and goes to no backend. */
 @Tag("cluster")
 class SecretsEndToEndTest {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = DataFormat.JSON.mapper();
     private static final TestKey SIGNER = TestKey.of("ES256", "k");
     private static final String DOCUMENT = """
             weir: 1
@@ -108,7 +109,7 @@ class SecretsEndToEndTest {
                             cluster.post(0, "/v1/tokens", "{\"name\":\"o\",\"role\":\"operator\"}", cluster.token())
                                     .body())
                     .path("secret")
-                    .asText();
+                    .asString();
             List<Integer> statuses = new ArrayList<>();
             StringBuilder responses = new StringBuilder();
             for (String field : shown.values()) {

@@ -2,7 +2,7 @@ package io.weir.node.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.controller.ControllerProblem;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.AdminRole;
@@ -182,7 +182,7 @@ class StatusResourceTest {
     void notesACompilation() throws Exception {
         node.compiling = Optional.of("the compilation of revision 13: file:api.json");
         assertThat(AdminClient.json(admin.get("/v1/status")).path("notes"))
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .anyMatch(note -> note.contains(" works on the compilation of revision 13: file:api.json."));
     }
 
@@ -193,12 +193,12 @@ class StatusResourceTest {
         assertThat(status.path("revision").asInt()).isEqualTo(12);
         assertThat(status.path("members")).hasSize(2);
         assertThat(status.at("/lastMinute/seconds").asInt()).isBetween(60, 119);
-        assertThat(status.path("problems").findValuesAsText("text"))
+        assertThat(status.path("problems").findValuesAsString("text"))
                 .containsSubsequence(
                         "not available: the server cannot be asked",
                         "1 of 1 endpoint down: connection refused (b:80)",
                         "1 of 3 endpoints down: connection refused (b:80)");
-        assertThat(status.findValuesAsText("since")).contains(NOW.toString());
+        assertThat(status.findValuesAsString("since")).contains(NOW.toString());
     }
 
     @ParameterizedTest

@@ -1,9 +1,10 @@
 package io.weir.node.telemetry;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.AdminRole;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two nodes with real traffic. The first writes an access log, the second does not. */
 @Tag("wire")
 class LogResourceTest {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = DataFormat.JSON.mapper();
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
     private static final String DOCUMENT = """
             weir: 1
@@ -163,7 +164,7 @@ class LogResourceTest {
                 List.of("status=6xx", "status=200,", "slower=1", "limit=10001", "path=orders", "follow=1")) {
             assertThat(AdminClient.json(admin.get("/v1/logs?" + wrong))
                             .path("field")
-                            .asText())
+                            .asString())
                     .isEqualTo(wrong.split("=")[0]);
         }
         otherCalls.reachable(false);
@@ -176,13 +177,13 @@ class LogResourceTest {
         node.get(Telemetry.class).close();
         List<ObjectNode> rows = rows("limit=9");
         assertThat(rows)
-                .extracting(row -> row.path("reason").asText())
+                .extracting(row -> row.path("reason").asString())
                 .containsExactly("", "no-credential", "rate-limited", "other", "bad-request");
-        assertThat(rows.get(2).path("policy").asText()).isEqualTo("few");
-        assertThat(rows.get(4).path("detail").asText()).isNotEmpty();
+        assertThat(rows.get(2).path("policy").asString()).isEqualTo("few");
+        assertThat(rows.get(4).path("detail").asString()).isNotEmpty();
         assertThat(rows.toString()).doesNotContain("secret");
         assertThat(rows.stream()
-                        .filter(row -> row.path("node").asText().equals("node-1"))
+                        .filter(row -> row.path("node").asString().equals("node-1"))
                         .map(row -> row.remove(List.of("node", "time")))
                         .toList())
                 .isEqualTo(parse(Files.readString(file)).stream()

@@ -1,9 +1,10 @@
 package io.weir.node.telemetry;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.weir.node.certificates.local.CertFolder;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.Ports;
@@ -40,7 +41,7 @@ final class ProcessPrometheusTest {
     private static final int RUNNING = 2;
     private static final Path DOCKER = Repository.path("docker");
     private static final String CERTIFICATES = "/etc/weir/(admin|certs)";
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = DataFormat.JSON.mapper();
     private static final String CONFIGURATION = """
     weir: 1
     certificates: [{ name: shop, chain: "file:shop.pem", key: "file:shop.key" }]
@@ -83,7 +84,7 @@ final class ProcessPrometheusTest {
                 () -> api("targets") + nodes.get(0).output(), () -> hasData("count(weir_config_revision > 0) == 2"));
 
         List<String> empty = new ArrayList<>(boardQueries());
-        List<String> rules = api("rules").findValuesAsText("query");
+        List<String> rules = api("rules").findValuesAsString("query");
         assertThat(rules).hasSameSizeAs(yaml("prometheus/rules.yml").findValues("alert"));
         rules.forEach(rule -> empty.add(rule.replaceFirst(" (<|>|==) [\\d.]+$", "")));
         Await.until(() -> "no data for\n" + String.join("\n", empty), () -> {
@@ -102,8 +103,8 @@ final class ProcessPrometheusTest {
                 "WeirNodeDown", "WeirHighErrorRate", "WeirEndpointDown", "WeirUpstreamDown", "WeirCertificateExpires");
         assertThat(alerts()).doesNotContain("WeirFewFileDescriptors", "WeirAccessLogLoss", "WeirUsageLoss");
 
-        assertThat(api("rules").findValuesAsText("health")).containsOnly("ok");
-        assertThat(api("alerts").findValuesAsText("summary"))
+        assertThat(api("rules").findValuesAsString("health")).containsOnly("ok");
+        assertThat(api("alerts").findValuesAsString("summary"))
                 .contains("gone has no healthy endpoint")
                 .noneMatch(text -> text.contains("error expanding"));
     }
@@ -111,11 +112,11 @@ final class ProcessPrometheusTest {
     @Test
     void composeRestartsItsServersAndMountsFilesThatExist() throws IOException {
         for (JsonNode service : yaml("compose.yaml").path("services")) {
-            boolean runsOnce = service.at("/entrypoint/1").asText().equals("/certs.sh");
-            assertThat(service.path("restart").asText()).isEqualTo(runsOnce ? "" : "unless-stopped");
+            boolean runsOnce = service.at("/entrypoint/1").asString().equals("/certs.sh");
+            assertThat(service.path("restart").asString()).isEqualTo(runsOnce ? "" : "unless-stopped");
             for (JsonNode volume : service.path("volumes")) {
-                if (volume.asText().startsWith("./")) {
-                    assertThat(DOCKER.resolve(volume.asText().split(":", 2)[0])).exists();
+                if (volume.asString().startsWith("./")) {
+                    assertThat(DOCKER.resolve(volume.asString().split(":", 2)[0])).exists();
                 }
             }
         }
@@ -153,7 +154,7 @@ final class ProcessPrometheusTest {
                 if (variable.getKey().startsWith("WEIR_ADMIN_TLS_")) {
                     arguments.add("--set="
                             + variable.getKey().toLowerCase(Locale.ROOT).replace('_', '.') + "="
-                            + variable.getValue().asText().replaceAll(CERTIFICATES, folder.toString()));
+                            + variable.getValue().asString().replaceAll(CERTIFICATES, folder.toString()));
                 }
             }
             nodes.add(JvmChild.start("node", folder.resolve("node-" + node + ".log"), arguments));
@@ -172,7 +173,7 @@ final class ProcessPrometheusTest {
         for (int node = 0; node < 3; node++) {
             String address = yaml("compose.yaml")
                     .at("/services/node-" + (node + 1) + "/networks/weir/ipv4_address")
-                    .asText();
+                    .asString();
             settings = settings.replace(address + ":8180", "127.0.0.1:" + (adminPort + node));
         }
         assertThat(settings).as("all targets are nodes of compose.yaml").doesNotContain(":8180\"");
@@ -208,16 +209,16 @@ final class ProcessPrometheusTest {
         try (Stream<Path> files = Files.list(DOCKER.resolve("grafana/boards"))) {
             for (Path file : files.toList()) {
                 JsonNode board = JSON.readTree(file.toFile());
-                List<String> queries = new ArrayList<>(board.findValuesAsText("expr"));
+                List<String> queries = new ArrayList<>(board.findValuesAsString("expr"));
                 assertThat(queries).as(file.toString()).isNotEmpty();
                 for (JsonNode variable : board.at("/templating/list")) {
-                    if (variable.path("type").asText().equals("query")) {
+                    if (variable.path("type").asString().equals("query")) {
                         queries.add(variable.path("query")
-                                .asText()
+                                .asString()
                                 .replaceFirst("label_values\\((\\w+).*, (\\w+)\\)", "$1{$2!=''}"));
                         queries.replaceAll(query -> query.replace(
-                                "$" + variable.path("name").asText(),
-                                variable.path("allValue").asText("weir")));
+                                "$" + variable.path("name").asString(),
+                                variable.path("allValue").asString("weir")));
                     }
                 }
                 queries.forEach(query -> all.add(query.replace("$__rate_interval", "1m")));
@@ -231,12 +232,12 @@ final class ProcessPrometheusTest {
     }
 
     private List<String> alerts() {
-        return api("alerts").findValuesAsText("alertname");
+        return api("alerts").findValuesAsString("alertname");
     }
 
     private boolean hasData(String query) {
         return api("query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8)).findValues("value").stream()
-                .anyMatch(sample -> !sample.path(1).asText().equals("NaN"));
+                .anyMatch(sample -> !sample.path(1).asString().equals("NaN"));
     }
 
     /** The failure as text while Prometheus starts, or if it rejects the request. */

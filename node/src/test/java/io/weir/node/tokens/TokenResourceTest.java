@@ -2,7 +2,7 @@ package io.weir.node.tokens;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminTokens;
@@ -53,16 +53,16 @@ class TokenResourceTest {
         HttpResponse<String> made = admin.post("/v1/tokens", "{\"name\":\"ci\",\"role\":\"operator\"}");
         assertThat(made.statusCode()).isEqualTo(201);
         JsonNode issued = AdminClient.json(made);
-        String secret = issued.path("secret").asText();
+        String secret = issued.path("secret").asString();
         assertThat(secret).isNotEmpty();
 
         HttpResponse<String> listed = admin.get("/v1/tokens");
         assertThat(listed.body()).doesNotContain(secret);
-        assertThat(AdminClient.json(listed).path("tokens").get(0).path("name").asText())
+        assertThat(AdminClient.json(listed).path("tokens").get(0).path("name").asString())
                 .isEqualTo("ci");
         assertThat(with(secret)).isEqualTo(200);
 
-        assertThat(admin.delete("/v1/tokens/" + issued.path("token").path("id").asText())
+        assertThat(admin.delete("/v1/tokens/" + issued.path("token").path("id").asString())
                         .statusCode())
                 .isEqualTo(200);
         assertThat(with(secret)).isEqualTo(401);
@@ -116,7 +116,7 @@ class TokenResourceTest {
         node.tokens.secretOf("taken", AdminRole.VIEWER);
         HttpResponse<String> response = admin.post("/v1/tokens", body);
         assertThat(response.statusCode()).as(why).isEqualTo(status);
-        assertThat(AdminClient.json(response).path("field").asText()).as(why).isEqualTo(field);
+        assertThat(AdminClient.json(response).path("field").asString()).as(why).isEqualTo(field);
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.weir.node.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.node.support.RecordFiles;
 import io.weir.node.testkit.LocalCalls;
 import java.io.IOException;
@@ -22,7 +22,7 @@ class OldAlertsTest {
 
     private OldAlerts open(LocalCalls calls, long version, String level) throws IOException {
         Path file = folder.resolve(calls.self());
-        RecordFiles.write(file, new OldAlerts.Ledger(version, Map.of("high", TextNode.valueOf(level))));
+        RecordFiles.write(file, new OldAlerts.Ledger(version, Map.of("high", StringNode.valueOf(level))));
         return new OldAlerts(file, calls);
     }
 

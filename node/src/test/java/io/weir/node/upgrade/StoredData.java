@@ -2,7 +2,7 @@ package io.weir.node.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.storage.DataFiles;
 import io.weir.node.support.RecordTexts;
 import io.weir.node.testkit.DamageTrials;
@@ -282,7 +282,7 @@ public final class StoredData implements AutoCloseable {
     }
 
     private WireMessage send(int node, String line, String headers, String body) {
-        String address = get(node, "/v1/nodes/self").at("/listeners/0/address").asText();
+        String address = get(node, "/v1/nodes/self").at("/listeners/0/address").asString();
         int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
         try (WireClient client = new WireClient(new InetSocketAddress("127.0.0.1", port))) {
             return client.send(line + " HTTP/1.1\r\nHost: api.example.com\r\nContent-Type: application/json\r\n"

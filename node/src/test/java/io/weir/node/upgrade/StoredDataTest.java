@@ -13,7 +13,7 @@ import static io.weir.node.upgrade.StoredData.bearer;
 import static io.weir.node.upgrade.StoredData.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.cluster.UnmergedData;
 import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.NodeCluster;
@@ -303,7 +303,7 @@ class StoredDataTest {
         return Stream.of(pointers)
                 .map(pointer -> item.at("/" + pointer).isMissingNode()
                         ? "(no " + pointer + " in " + item + ")"
-                        : item.at("/" + pointer).asText())
+                        : item.at("/" + pointer).asString())
                 .collect(Collectors.joining(" "));
     }
 
@@ -373,7 +373,7 @@ class StoredDataTest {
         }
 
         assertThat(data.get(node, "/v1/upstreams").path("upstreams"))
-                .filteredOn(upstream -> upstream.path("name").asText().equals("retired"))
+                .filteredOn(upstream -> upstream.path("name").asString().equals("retired"))
                 .map(upstream -> row(upstream, "endpoints/0/draining"))
                 .containsExactly("true");
         assertThat(row(data.get(node, "/v1/certificates/partner"), "sha256")).isEqualTo(data.generated("certificate"));
@@ -403,7 +403,7 @@ class StoredDataTest {
         assertThat(rows(groups, "state", "count")).containsExactly("muted 2");
         assertThat(data.get(node, "/v1/errors/" + row(groups, "0/id"))
                         .path("activity")
-                        .findValuesAsText("text"))
+                        .findValuesAsString("text"))
                 .containsOnlyOnce("known");
 
         JsonNode alerts = data.get(node, "/v1/alerts").path("alerts");
@@ -550,7 +550,7 @@ class StoredDataTest {
     private static String accountOf(StoredData data, String subject) throws GeneralSecurityException {
         WireMessage response = data.portalAs(subject, "GET", "account", "");
         assertThat(response.status()).as(response.body()).isEqualTo(200);
-        return json(response.body()).path("consumer").asText();
+        return json(response.body()).path("consumer").asString();
     }
 
     private static void assertRegion(StoredData data) {

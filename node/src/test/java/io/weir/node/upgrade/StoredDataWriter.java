@@ -14,8 +14,8 @@ import static io.weir.node.upgrade.StoredData.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.node.testkit.FakeTime;
 import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.Ports;
@@ -242,11 +242,11 @@ class StoredDataWriter {
                             .formatted(cluster.clusterPort(0));
             String token = data.admin(0, "POST", "/v1/invitations", invitation)
                     .path("token")
-                    .asText();
+                    .asString();
             generated.put("token.open", token);
             JsonNode reusable = data.admin(0, "POST", "/v1/invitations", "{\"reusable\":true}");
-            generated.put("token.deleted", reusable.path("token").asText());
-            generated.put("invitation.deleted", reusable.at("/invitation/id").asText());
+            generated.put("token.deleted", reusable.path("token").asString());
+            generated.put("invitation.deleted", reusable.at("/invitation/id").asString());
             data.admin(0, "DELETE", "/v1/invitations/" + generated.get("invitation.deleted"), "");
 
             Files.writeString(folder.resolve("token"), token);
@@ -324,13 +324,13 @@ class StoredDataWriter {
     private static String revoke(StoredData data, int node, String kind, String value) {
         return data.admin(node, "POST", "/v1/revocations", "{\"kind\":\"%s\",\"value\":\"%s\"}".formatted(kind, value))
                 .findPath("id")
-                .asText();
+                .asString();
     }
 
     private static String token(StoredData data, int node, String name) {
         return data.admin(node, "POST", "/v1/tokens", "{\"name\":\"" + name + "\",\"role\":\"viewer\"}")
                 .path("secret")
-                .asText();
+                .asString();
     }
 
     private void writeCounts(StoredData data) {
@@ -343,9 +343,9 @@ class StoredDataWriter {
         }
         Await.until(
                 () -> "the alert is sent: " + data.get(0, "/v1/alerts"),
-                () -> data.get(0, "/v1/alerts").findValuesAsText("status").contains("sent"));
-        generated.put("alert.since", data.get(0, "/v1/alerts").findPath("since").asText());
-        String group = data.get(0, "/v1/errors?route=broken").at("/groups/0/id").asText();
+                () -> data.get(0, "/v1/alerts").findValuesAsString("status").contains("sent"));
+        generated.put("alert.since", data.get(0, "/v1/alerts").findPath("since").asString());
+        String group = data.get(0, "/v1/errors?route=broken").at("/groups/0/id").asString();
         data.admin(0, "POST", "/v1/errors/" + group + "/mute", "");
         data.admin(0, "POST", "/v1/errors/" + group + "/comments", "{\"text\":\"known\"}");
     }
@@ -359,7 +359,7 @@ class StoredDataWriter {
                 "{\"plan\":\"gold\",\"external-id\":\"cus_1\",\"metadata\":{\"seats\":5}}");
         String bob = data.admin(0, "POST", "/v1/consumers/bob/keys", "{\"name\":\"main\"}")
                 .path("key")
-                .asText();
+                .asString();
         generated.put("key.bob", bob);
         for (int i = 0; i < 4; i++) {
             expect(200, data.request(0, "/sold", bob));
@@ -388,10 +388,10 @@ class StoredDataWriter {
         expect(200, data.portal("PUT", "plan", "{\"plan\":\"free\"}"));
         String carol = expect(201, data.portal("POST", "keys", "{\"name\":\"laptop\"}"))
                 .path("key")
-                .asText();
+                .asString();
         generated.put("key.carol", carol);
         JsonNode account = expect(202, data.portal("PUT", "plan", "{\"plan\":\"gold\"}"));
-        generated.put("consumer.carol", account.path("consumer").asText());
+        generated.put("consumer.carol", account.path("consumer").asString());
         for (int i = 0; i < 2; i++) {
             expect(200, data.request(0, "/sold", carol));
         }
@@ -434,7 +434,7 @@ class StoredDataWriter {
             expect(200, data.portalAs(colleague, "POST", "invitation/accept", "{\"token\":\"" + invite(data) + "\"}"));
         }
         String frank =
-                expect(200, data.portal("GET", "team", "")).at("/members/2/id").asText();
+                expect(200, data.portal("GET", "team", "")).at("/members/2/id").asString();
         expect(200, data.portal("DELETE", "team/members/" + frank, ""));
         generated.put("invitation", invite(data));
     }
@@ -442,7 +442,7 @@ class StoredDataWriter {
     private static String invite(StoredData data) throws GeneralSecurityException {
         return expect(201, data.portal("POST", "team/invitations", ""))
                 .path("token")
-                .asText();
+                .asString();
     }
 
     /** The log also has the region of the voter. */
@@ -518,11 +518,11 @@ class StoredDataWriter {
     private void billALogin(StoredData data) throws GeneralSecurityException {
         String rita = expect(200, data.portalAs("rita", "PUT", "plan", "{\"plan\":\"free\"}"))
                 .path("consumer")
-                .asText();
+                .asString();
         generated.put("consumer.rita", rita);
         String key = expect(201, data.portalAs("rita", "POST", "keys", "{\"name\":\"laptop\"}"))
                 .path("key")
-                .asText();
+                .asString();
         data.admin(0, "PATCH", "/v1/consumers/" + rita, "{\"plan\":\"units\"}");
         for (int i = 0; i < 7; i++) {
             expect(200, data.request(0, "/units", key));
@@ -549,8 +549,8 @@ class StoredDataWriter {
         revoke(data, 0, "consumer", "rex");
         data.admin(0, "DELETE", "/v1/consumers/paul/keys/deleted", "");
         JsonNode token = data.admin(0, "POST", "/v1/tokens", "{\"name\":\"former\",\"role\":\"viewer\"}");
-        generated.put("token.former", token.path("secret").asText());
-        data.admin(0, "DELETE", "/v1/tokens/" + token.findPath("id").asText(), "");
+        generated.put("token.former", token.path("secret").asString());
+        data.admin(0, "DELETE", "/v1/tokens/" + token.findPath("id").asString(), "");
     }
 
     /** The source {@code git} applies the part {@code shop}, in one revision for each content of its bundled file. */
@@ -564,7 +564,7 @@ class StoredDataWriter {
                     "PUT",
                     "/v1/config/sources/git",
                     "{\"parts\":{\"shop\":%s},\"files\":{\"shop/401.json\":\"%s\"}}"
-                            .formatted(TextNode.valueOf(SHOP), Sha256.hex(content)));
+                            .formatted(StringNode.valueOf(SHOP), Sha256.hex(content)));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.weir.protocol.bundle;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
@@ -19,7 +19,6 @@ public final class PrivateKeys {
             Pattern.compile("(?s)\\x30(?:[\\x00-\\x80]|\\x81.|\\x82..)\\x02\\x01[\\x00\\x01\\x03]");
 
     private static final int MAX_JSON_CHARACTERS = 1 << 20;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private PrivateKeys() {}
 
@@ -49,11 +48,11 @@ public final class PrivateKeys {
             return false;
         }
         try {
-            JsonNode root = JSON.readTree(text);
+            JsonNode root = DataFormat.JSON.readTree(text);
             return isPrivate(root)
-                    || root.path("private_key").isTextual()
+                    || root.path("private_key").isString()
                     || root.path("keys").valueStream().anyMatch(PrivateKeys::isPrivate);
-        } catch (JsonProcessingException notJson) {
+        } catch (IOException notJson) {
             return false;
         }
     }

@@ -1,10 +1,7 @@
 package io.weir.node.cluster;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import java.io.UncheckedIOException;
+import io.weir.node.support.CborFormat;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.node.state.NodeCalls;
@@ -14,7 +11,6 @@ import io.weir.protocol.cluster.CallMessage;
 import io.weir.protocol.cluster.CallMessage.Part;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -43,9 +39,6 @@ public final class ClusterCalls implements NodeCalls {
     private static final int PART_BYTES = 200 * 1024;
     private static final int MAX_REPLY_BYTES = 16 << 20;
     private static final Part FAILED = new Part(0, -1, new byte[0]);
-    private static final ObjectMapper CBOR = new CBORMapper()
-            .registerModules(new Jdk8Module(), new JavaTimeModule())
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     private final ActorSystem<?> system;
     private final AbsentNodes absent;
@@ -195,7 +188,7 @@ public final class ClusterCalls implements NodeCalls {
     public <Q, R> void serve(Topic<Q, R> topic, Function<Q, CompletionStage<R>> handler) {
         handlers.put(
                 topic.name(),
-                body -> handler.apply(decode(body, topic.request()))
+                body -> handler.apply(CborFormat.CBOR.decode(body, topic.request()))
                         .thenApply(reply -> encode(reply, MAX_REPLY_BYTES)));
     }
 
@@ -210,7 +203,7 @@ public final class ClusterCalls implements NodeCalls {
         return clock().orTimeout(
                         CompletableFuture.completedFuture(request)
                                 .thenCompose(body -> send(node, topic.name(), encode(body, PART_BYTES), timeout))
-                                .thenApplyAsync(reply -> decode(reply, topic.reply()), system.executionContext()),
+                                .thenApplyAsync(reply -> CborFormat.CBOR.decode(reply, topic.reply()), system.executionContext()),
                         timeout);
     }
 
@@ -271,22 +264,10 @@ public final class ClusterCalls implements NodeCalls {
     }
 
     private static byte[] encode(Object value, int maxBytes) {
-        try {
-            byte[] bytes = CBOR.writeValueAsBytes(value);
-            if (bytes.length > maxBytes) {
-                throw new IOException("a message has " + bytes.length + " bytes (expected at most " + maxBytes + ")");
-            }
-            return bytes;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        byte[] bytes = CborFormat.CBOR.bytes(value);
+        if (bytes.length > maxBytes) {
+            throw new UncheckedIOException(new IOException("a message has " + bytes.length + " bytes (expected at most " + maxBytes + ")"));
         }
-    }
-
-    private static <T> T decode(byte[] bytes, Class<T> type) {
-        try {
-            return CBOR.readValue(bytes, type);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return bytes;
     }
 }

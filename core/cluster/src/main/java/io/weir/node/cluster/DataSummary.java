@@ -1,10 +1,8 @@
 package io.weir.node.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.log.Table;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
@@ -34,13 +32,9 @@ final class DataSummary {
         if (json.isEmpty()) {
             return "no configuration";
         }
-        try {
-            JsonNode mark = new ObjectMapper().readTree(json);
-            return "revision " + mark.path("number").asLong() + " of "
-                    + Instant.ofEpochMilli(mark.path("atMillis").asLong()).truncatedTo(ChronoUnit.SECONDS);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        JsonNode mark = DataFormat.JSON.decodeTree(json);
+        return "revision " + mark.path("number").asLong(0) + " of "
+                + Instant.ofEpochMilli(mark.path("atMillis").asLong(0)).truncatedTo(ChronoUnit.SECONDS);
     }
 
     private static String count(long number, String noun) {

@@ -1,14 +1,11 @@
 package io.weir.node.membership;
 
+import io.weir.node.support.CborFormat;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.cluster.decide.CorePlan;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSelection;
@@ -27,8 +24,6 @@ final class RoleWire {
     private static final Logger LOG = LoggerFactory.getLogger(RoleWire.class);
     private static final String WIRE = "weir-roles";
 
-    private static final ObjectMapper CBOR =
-            new CBORMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     /**
      * @param cluster if not empty, only a node of this cluster replies
@@ -69,7 +64,7 @@ final class RoleWire {
     void listen(ActorRef<Runnable> actor, Consumer<Question> questions, Consumer<Reply> replies) {
         SystemActors.receive(system, WIRE, actor::tell, (byte[] bytes) -> {
             try {
-                Envelope envelope = CBOR.readValue(bytes, Envelope.class);
+                Envelope envelope = CborFormat.CBOR.read(bytes, Envelope.class);
                 if (envelope.question() != null) {
                     questions.accept(envelope.question());
                 } else if (envelope.reply() != null) {
@@ -94,11 +89,7 @@ final class RoleWire {
     }
 
     private void send(String node, Envelope envelope) {
-        try {
-            select(node, WIRE).tell(CBOR.writeValueAsBytes(envelope), null);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        select(node, WIRE).tell(CborFormat.CBOR.bytes(envelope), null);
     }
 
     /** Only a selection passes the quarantine of a removed member's address, and reaches its successor. */

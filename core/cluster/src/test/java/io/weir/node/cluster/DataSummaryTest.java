@@ -1,9 +1,9 @@
 package io.weir.node.cluster;
 
+import io.weir.protocol.json.DataFormat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.log.Row;
 import io.weir.node.log.Table;
 import io.weir.protocol.cluster.ConfigMark;
@@ -25,7 +25,7 @@ class DataSummaryTest {
     @ParameterizedTest
     @CsvSource({"1, 1 stored consumer", "1000, 1000 stored consumers", "1001, more than 1000 stored consumers"})
     void namesTheRevisionAndCountsOnlyTheRowsOfConsumers(int consumers, String text) throws IOException {
-        String mark = new ObjectMapper().writeValueAsString(new ConfigMark(14, "hash", 13, "base", 86_400_500, "me"));
+        String mark = DataFormat.JSON.mapper().writeValueAsString(new ConfigMark(14, "hash", 13, "base", 86_400_500, "me"));
         Map<String, Map<String, String>> sets =
                 Map.of(RevisionGate.SET, Map.of(RevisionGate.MARK, mark), "revocations", Map.of("id", "text"));
         Table rows = new Table() {

@@ -1,14 +1,10 @@
 package io.weir.node.testkit;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.weir.node.support.CborFormat;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.NodeClock;
 import io.weir.node.support.PeriodicWork;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +20,7 @@ import java.util.function.Function;
 
 /** Calls between nodes without a network. Values are encoded as on the wire. */
 public final class LocalCalls implements NodeCalls {
-    private static final ObjectMapper CBOR = new CBORMapper().registerModules(new Jdk8Module(), new JavaTimeModule());
+    
 
     private final String name;
     private final PeriodicWork timers = new PeriodicWork();
@@ -170,18 +166,10 @@ public final class LocalCalls implements NodeCalls {
     }
 
     private static byte[] encode(Object value) {
-        try {
-            return CBOR.writeValueAsBytes(value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+            return CborFormat.CBOR.bytes(value);
     }
 
     private static <T> T copy(Object value, Class<T> type) {
-        try {
-            return CBOR.readValue(encode(value), type);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+            return CborFormat.CBOR.decode(encode(value), type);
     }
 }

@@ -1,7 +1,6 @@
 package io.weir.node.admin;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.protocol.json.DataFormat;
 import io.weir.protocol.admin.ProblemReport;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +21,6 @@ public final class AdminResponses {
             ContentTypes.parse("application/openmetrics-text; version=1.0.0; charset=UTF-8");
     static final ContentType METRICS = ContentTypes.parse("text/plain; version=0.0.4; charset=UTF-8");
 
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private AdminResponses() {}
 
@@ -50,10 +48,6 @@ public final class AdminResponses {
     }
 
     public static String write(Object body) {
-        try {
-            return MAPPER.writeValueAsString(body);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a record cannot be serialized as JSON", e);
-        }
+        return DataFormat.JSON.text(body);
     }
 }

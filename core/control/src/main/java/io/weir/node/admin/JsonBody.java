@@ -1,13 +1,8 @@
 package io.weir.node.admin;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -23,12 +18,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public final class JsonBody {
     private static final long MAX_BYTES = 64 * 1024;
     private static final Duration MAX_DURATION = Duration.ofDays(3660);
-    private static final ObjectMapper MAPPER = JsonMapper.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .disable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
-            .disable(JsonParser.Feature.INCLUDE_SOURCE_IN_LOCATION)
-            .build();
 
     private final JsonNode object;
 
@@ -60,14 +49,14 @@ public final class JsonBody {
         String expected = "a JSON object with " + String.join(", ", fields);
         JsonNode node;
         try {
-            node = MAPPER.readTree(text);
-        } catch (JsonProcessingException e) {
+            node = DataFormat.STRICT_JSON.readTree(text);
+        } catch (IOException e) {
             throw AdminException.badRequest("body", "The body is not valid JSON.", expected);
         }
         if (!node.isObject()) {
             throw AdminException.badRequest("body", "The body is not a JSON object.", expected);
         }
-        node.fieldNames().forEachRemaining(name -> {
+        node.propertyNames().forEach(name -> {
             if (!fields.contains(name)) {
                 throw AdminException.badRequest("body", "The body has an unknown field.", expected);
             }
@@ -86,7 +75,7 @@ public final class JsonBody {
         if (value.isMissingNode() || value.isNull()) {
             return Optional.empty();
         }
-        String text = value.isTextual() ? value.textValue() : "";
+        String text = value.isString() ? value.stringValue() : "";
         if (text.isEmpty() || text.length() > max || text.chars().anyMatch(Character::isISOControl)) {
             throw AdminException.badRequest(
                     field,
@@ -99,13 +88,13 @@ public final class JsonBody {
     /** Text of several lines. */
     public String lines(String field, int max, String expected) {
         JsonNode value = object.path(field);
-        if (!value.isTextual()
-                || value.textValue().isEmpty()
-                || value.textValue().length() > max) {
+        if (!value.isString()
+                || value.stringValue().isEmpty()
+                || value.stringValue().length() > max) {
             throw AdminException.badRequest(
                     field, "The value is not a string of 1 to " + max + " characters.", expected);
         }
-        return value.textValue();
+        return value.stringValue();
     }
 
     /** A time in the next ten years. */
@@ -138,7 +127,7 @@ public final class JsonBody {
         if (has(field) && !object.path(field).isBoolean()) {
             throw AdminException.badRequest(field, "The value is not a boolean.", "true or false");
         }
-        return object.path(field).asBoolean();
+        return object.path(field).asBoolean(false);
     }
 
     public boolean has(String field) {
@@ -150,9 +139,9 @@ public final class JsonBody {
         Map<String, String> texts = new LinkedHashMap<>();
         boolean valid = !has(field) || object.path(field).isObject();
         for (Map.Entry<String, JsonNode> entry : object.path(field).properties()) {
-            valid &= entry.getValue().isTextual()
-                    && entry.getValue().asText().chars().noneMatch(Character::isISOControl);
-            texts.put(entry.getKey(), entry.getValue().asText());
+            valid &= entry.getValue().isString()
+                    && entry.getValue().asString("").chars().noneMatch(Character::isISOControl);
+            texts.put(entry.getKey(), entry.getValue().asString(""));
         }
         if (!valid) {
             throw AdminException.badRequest(

@@ -1,7 +1,7 @@
 package io.weir.node.audit;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import io.weir.protocol.json.DataFormat;
 import io.weir.protocol.admin.AuditReport.Entry;
 import io.weir.protocol.hash.Sha256;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +16,6 @@ final class AuditLine {
     /** The previous hash of a node's first entry. */
     static final String INITIAL_HASH = "0".repeat(64);
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String HASH = ",\"hash\":\"";
     private static final int END_LENGTH = HASH.length() + 64 + 2;
 
@@ -24,13 +23,9 @@ final class AuditLine {
 
     /** @param entry without a hash */
     static String of(Entry entry) {
-        try {
-            String text = JSON.writeValueAsString(entry);
-            String body = text.substring(0, text.length() - 1);
-            return body + HASH + Sha256.hex(body) + "\"}";
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a record cannot be serialized as JSON", e);
-        }
+        String text = DataFormat.JSON.text(entry);
+        String body = text.substring(0, text.length() - 1);
+        return body + HASH + Sha256.hex(body) + "\"}";
     }
 
     /** @param line of {@link #of} */
@@ -41,13 +36,13 @@ final class AuditLine {
     /** Empty if the line is malformed or its hash does not match. */
     static Optional<Entry> read(String line) {
         try {
-            Entry entry = JSON.readValue(line, Entry.class);
+            Entry entry = DataFormat.JSON.read(line, Entry.class);
             int end = line.length() - END_LENGTH;
             boolean whole = end > 0 && line.startsWith(HASH, end);
             return whole && Sha256.hex(line.substring(0, end)).equals(entry.hash())
                     ? Optional.of(entry)
                     : Optional.empty();
-        } catch (JsonProcessingException e) {
+        } catch (IOException e) {
             return Optional.empty();
         }
     }

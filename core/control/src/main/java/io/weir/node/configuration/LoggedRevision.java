@@ -1,14 +1,11 @@
 package io.weir.node.configuration;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.protocol.json.DataFormat;
 import io.weir.node.bundle.ClusterBundles;
 import io.weir.node.cluster.RevisionGate;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.protocol.cluster.ConfigMark;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,28 +19,18 @@ public record LoggedRevision(ConfigMark mark, String text) {
     private static final String KEY = RevisionGate.KEY;
     private static final String MARK = RevisionGate.MARK;
     private static final String TEXT = "text";
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     /** Its entries, by id. */
     public Map<String, String> entries() {
-        try {
-            return Map.of(KEY, key(mark), MARK, mark.number() == 0 ? "" : JSON.writeValueAsString(mark), TEXT, text);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Map.of(KEY, key(mark), MARK, mark.number() == 0 ? "" : DataFormat.JSON.text(mark), TEXT, text);
     }
 
     /** The revision after these entries have changed. */
     public LoggedRevision after(Map<String, String> texts) {
         String json = texts.get(MARK);
-        try {
-            ConfigMark next =
-                    json == null ? mark : json.isEmpty() ? ConfigMark.NONE : JSON.readValue(json, ConfigMark.class);
-            return new LoggedRevision(next, texts.getOrDefault(TEXT, text));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        ConfigMark next =
+                json == null ? mark : json.isEmpty() ? ConfigMark.NONE : DataFormat.JSON.decode(json, ConfigMark.class);
+        return new LoggedRevision(next, texts.getOrDefault(TEXT, text));
     }
 
     /** Identifies it in a condition. Unlike the mark, it reads the same in every release. */

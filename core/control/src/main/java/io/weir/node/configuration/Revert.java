@@ -1,11 +1,11 @@
 package io.weir.node.configuration;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 import io.weir.config.parse.BundleReferences;
 import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.Manifest;
@@ -156,7 +156,7 @@ record Revert(String id, Parts before, Parts after) {
         if (from.isObject() && to.isObject() && now instanceof ObjectNode object) {
             ObjectNode merged = object.deepCopy();
             Set<String> fields = new LinkedHashSet<>();
-            List.of(from, to).forEach(one -> one.fieldNames().forEachRemaining(fields::add));
+            List.of(from, to).forEach(one -> one.propertyNames().iterator().forEachRemaining(fields::add));
             for (String field : fields) {
                 merged.set(field, merge(from.path(field), to.path(field), now.path(field), place + "." + field));
             }

@@ -1,8 +1,9 @@
 package io.weir.node.configuration;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.core.JacksonException;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.change.TextEdit;
 import io.weir.node.support.DamagedException;
 import io.weir.node.support.PrivateFiles;
@@ -24,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 record RevisionFile(ConfigMark mark, String body) {
     private static final int HASH_CHARACTERS = 64;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /**
      * The revision to which a difference is applied.
@@ -38,30 +38,29 @@ record RevisionFile(ConfigMark mark, String body) {
         static final int FORMAT = 1;
     }
 
-    static RevisionFile of(ConfigMark mark, Link from, List<TextEdit> edits) throws IOException {
-        return new RevisionFile(mark, JSON.writeValueAsString(new Difference(Difference.FORMAT, from, edits)));
+    static RevisionFile of(ConfigMark mark, Link from, List<TextEdit> edits) {
+        return new RevisionFile(mark, DataFormat.JSON.text(new Difference(Difference.FORMAT, from, edits)));
     }
 
     /** @param file for the message */
     Difference difference(Path file) throws IOException {
-        JsonNode json = JSON.readTree(body);
-        if (json.path("format").asInt() != Difference.FORMAT) {
+        JsonNode json = DataFormat.JSON.readTree(body);
+        if (json.path("format").asInt(0) != Difference.FORMAT) {
             throw new IOException(file + " has format " + json.path("format") + " (expected " + Difference.FORMAT
                     + "); a later release has written it");
         }
-        return JSON.treeToValue(json, Difference.class);
+        return DataFormat.checked(() -> DataFormat.JSON.mapper().treeToValue(json, Difference.class));
     }
 
     static RevisionFile read(Path file) throws IOException {
         String content = unseal(file);
         int end = content.indexOf('\n');
-        try (JsonParser parser = JSON.createParser(content.substring(0, end))) {
+        try (JsonParser parser = DataFormat.JSON.mapper().createParser(content.substring(0, end))) {
             ConfigMark mark = parser.readValueAs(ConfigMark.class);
             ConfigMark.Note note = parser.nextToken() == null ? null : parser.readValueAs(ConfigMark.Note.class);
             ConfigMark.Ancestry ancestry =
                     parser.nextToken() == null ? null : parser.readValueAs(ConfigMark.Ancestry.class);
-            return new RevisionFile(mark.with(note, ancestry), content.substring(end + 1));
-        }
+            return new RevisionFile(mark.with(note, ancestry), content.substring(end + 1)); } catch (JacksonException e) { throw new IOException(file + " has a mark that this release cannot read", e); }
     }
 
     /** The note and the ancestry are further JSON values on the line of the mark. Earlier releases would reject them as fields. */
@@ -69,11 +68,11 @@ record RevisionFile(ConfigMark mark, String body) {
         String rest = mark.ancestry() != null
                 ? value(mark.note()) + value(mark.ancestry())
                 : mark.note() != null ? value(mark.note()) : "";
-        seal(file, JSON.writeValueAsString(mark.with(null, null)) + rest + "\n" + body);
+        seal(file, DataFormat.JSON.text(mark.with(null, null)) + rest + "\n" + body);
     }
 
-    private static String value(@Nullable Object value) throws IOException {
-        return " " + JSON.writeValueAsString(value);
+    private static String value(@Nullable Object value) {
+        return " " + DataFormat.JSON.text(value);
     }
 
     static void seal(Path file, String text) throws IOException {

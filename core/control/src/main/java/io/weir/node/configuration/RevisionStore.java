@@ -1,6 +1,6 @@
 package io.weir.node.configuration;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.protocol.json.DataFormat;
 import io.weir.node.configuration.RevisionFolder.Entry;
 import io.weir.node.support.DamagedException;
 import io.weir.node.support.FileCheck;
@@ -28,7 +28,6 @@ import org.slf4j.LoggerFactory;
  * whole. If a later one is live, an empty file {@code live-N} names it. Blocks; thread-safe.
  */
 final class RevisionStore {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String STATE = "state";
     private static final String LIVE = "live-";
     private static final Pattern LIVE_NAME = Pattern.compile(LIVE + "\\d{1,18}");
@@ -87,7 +86,7 @@ final class RevisionStore {
 
     private static State readState(Path directory) throws IOException {
         Path file = directory.resolve(STATE);
-        return Files.exists(file) ? JSON.readValue(RevisionFile.unseal(file), State.class) : State.NONE;
+        return Files.exists(file) ? DataFormat.JSON.read(RevisionFile.unseal(file), State.class) : State.NONE;
     }
 
     /** Release 0.6.0 may have advanced the state, and left {@code live-N} behind. */
@@ -329,7 +328,7 @@ final class RevisionStore {
     }
 
     private void save(State next) throws IOException {
-        RevisionFile.seal(directory.resolve(STATE), JSON.writeValueAsString(next));
+        RevisionFile.seal(directory.resolve(STATE), DataFormat.JSON.text(next));
         state = next;
         Optional<Path> former = liveFile(directory);
         if (former.isPresent()) {

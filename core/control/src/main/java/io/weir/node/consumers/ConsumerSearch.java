@@ -1,11 +1,9 @@
 package io.weir.node.consumers;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Contact;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.List;
@@ -18,7 +16,6 @@ import java.util.stream.Stream;
  * whatever its case and accents. There is no index, which every change would pay for: a search reads all rows, and parses only those that may match.
  */
 public final class ConsumerSearch {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern ACCENTS = Pattern.compile("[\\u0300-\\u036f]");
     private static final List<String> FIELDS = List.of("name\":\"", "mail\":\"", "external-id\":\"");
 
@@ -49,16 +46,12 @@ public final class ConsumerSearch {
         if (!mayMatch(new String(team, StandardCharsets.UTF_8))) {
             return false;
         }
-        try {
-            for (JsonNode member : JSON.readTree(team).path("members")) {
-                if (matches(member.path("name").asText(), member.path("email").asText())) {
-                    return true;
-                }
+        for (JsonNode member : DataFormat.JSON.decodeTree(team).path("members")) {
+            if (matches(member.path("name").asString(""), member.path("email").asString(""))) {
+                return true;
             }
-            return false;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
+        return false;
     }
 
     public boolean matches(String... texts) {

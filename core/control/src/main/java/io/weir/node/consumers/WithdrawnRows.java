@@ -1,10 +1,8 @@
 package io.weir.node.consumers;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.protocol.json.DataFormat;
 import io.weir.config.model.Consumer;
 import io.weir.config.parse.ConsumerJson;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -13,7 +11,6 @@ import java.util.function.UnaryOperator;
 
 /** Takes from the rows of a backup the access that has been withdrawn from stored consumers since. Pure. */
 public final class WithdrawnRows {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final UnaryOperator<byte[]> live;
     private final Predicate<String> accepted;
@@ -86,13 +83,9 @@ public final class WithdrawnRows {
 
     /** The row of a team is gone when its last other member has been removed. */
     private boolean hasRemovedMember(String owner, byte[] team) {
-        try {
-            return team.length > 0
-                    && JSON.readTree(team).path("members").findValuesAsText("id").stream()
-                            .anyMatch(login ->
-                                    live.apply(PortalRows.linkKey(PortalRows.removedLink(login, owner))).length > 0);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return team.length > 0
+                && DataFormat.JSON.decodeTree(team).path("members").findValuesAsString("id").stream()
+                        .anyMatch(login ->
+                                live.apply(PortalRows.linkKey(PortalRows.removedLink(login, owner))).length > 0);
     }
 }

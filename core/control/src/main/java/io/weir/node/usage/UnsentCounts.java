@@ -1,6 +1,6 @@
 package io.weir.node.usage;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.protocol.json.DataFormat;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
@@ -90,7 +90,7 @@ final class UnsentCounts {
     }
 
     private static void write(SealedFile file, Command batch) throws IOException {
-        file.write(new ObjectMapper().writeValueAsBytes(batch));
+        file.write(DataFormat.JSON.bytes(batch));
     }
 
     /** Those of one process are in the order of their numbers. */
@@ -192,7 +192,7 @@ final class UnsentCounts {
             Optional<byte[]> json = file.read();
             return json.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new ObjectMapper().readValue(json.get(), Command.class));
+                    : Optional.of(DataFormat.JSON.read(json.get(), Command.class));
         } catch (DamagedException e) {
             LOG.error("{}, so bills lack its requests", e.getMessage());
             return Optional.empty();

@@ -1,7 +1,8 @@
 package io.weir.node.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.weir.config.model.HostPort;
 import io.weir.node.cluster.NodeScope;
@@ -26,7 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 public final class AdminClient implements AutoCloseable {
     public static final String TOKEN = "a-token-of-many-characters";
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = DataFormat.JSON.mapper();
 
     private final AdminServer server;
 

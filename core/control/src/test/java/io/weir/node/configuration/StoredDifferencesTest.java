@@ -1,9 +1,9 @@
 package io.weir.node.configuration;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.configuration.RevisionStore.Stored;
 import io.weir.node.support.FileCheck;
 import io.weir.node.support.Quarantine;
@@ -201,7 +201,7 @@ class StoredDifferencesTest {
     void theLastReleaseFindsAWholeRevisionAndMayGoOn() throws IOException {
         adopt(3);
         Path state = directory.resolve("state");
-        assertThat(new ObjectMapper().readValue(RevisionFile.unseal(state), RevisionStore.State.class))
+        assertThat(DataFormat.JSON.mapper().readValue(RevisionFile.unseal(state), RevisionStore.State.class))
                 .isEqualTo(new RevisionStore.State(1, 0, 1));
         assertThat(RevisionFile.read(directory.resolve("revision-1")).body())
                 .isEqualTo(all.get(1).text());

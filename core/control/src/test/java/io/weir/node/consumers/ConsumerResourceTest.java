@@ -2,7 +2,7 @@ package io.weir.node.consumers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.parse.ConsumerJson;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.FakeNode;
@@ -89,7 +89,7 @@ class ConsumerResourceTest {
         send("PUT", "/a", JSON, "{}");
         String key = AdminClient.json(send("POST", "/a/keys", JSON, "{\"name\":\"ci\"}"))
                 .path("key")
-                .asText();
+                .asString();
         CRC32 checksum = new CRC32();
         checksum.update(key.substring(0, 40).getBytes(StandardCharsets.US_ASCII));
 
@@ -129,7 +129,7 @@ class ConsumerResourceTest {
         JsonNode again = AdminClient.json(send("POST", "", "application/octet-stream", lines));
 
         assertThat(first.path("created").asInt()).isEqualTo(2);
-        assertThat(first.path("errors").findValuesAsText("line")).containsExactly("3", "4", "5");
+        assertThat(first.path("errors").findValuesAsString("line")).containsExactly("3", "4", "5");
         assertThat(first.path("errors").toString()).contains("not valid JSON", "external-id", "more than 65536 bytes");
         assertThat(Stream.of("created", "updated", "unchanged", "rejected")
                         .map(count -> again.path(count).asInt()))
@@ -213,8 +213,8 @@ class ConsumerResourceTest {
         do {
             JsonNode page = AdminClient.json(admin.get("/v1/consumers?" + query + "&after=" + encode(after)));
             page.path("consumers")
-                    .forEach(consumer -> names.add(consumer.path("name").asText()));
-            after = page.path("next").asText();
+                    .forEach(consumer -> names.add(consumer.path("name").asString()));
+            after = page.path("next").asString();
         } while (!after.isEmpty());
         return names;
     }

@@ -1,13 +1,13 @@
 package io.weir.node.testkit;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public final class Chromium implements AutoCloseable {
     public static final String ENTER = "\uE007";
     public static final String ESCAPE = "\uE00C";
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = DataFormat.JSON.mapper();
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -74,7 +74,7 @@ public final class Chromium implements AutoCloseable {
             address += "/session/"
                     + command("/session", Map.of("capabilities", Map.of("alwaysMatch", wanted)))
                             .path("sessionId")
-                            .asText();
+                            .asString();
         } catch (RuntimeException | AssertionError e) {
             close();
             throw e;
@@ -113,7 +113,7 @@ public final class Chromium implements AutoCloseable {
 
     public String text() {
         return run("return new Promise(done => setTimeout(() => done(document.body.innerText), 50))")
-                .asText();
+                .asString();
     }
 
     public void awaitText(String... parts) {
@@ -146,7 +146,7 @@ public final class Chromium implements AutoCloseable {
         Await.until(() -> xpath + " in\n" + text() + "\n" + consoleErrors(), () -> {
             JsonNode found = post("/element", Map.of("using", "xpath", "value", xpath));
             return !found.has("error")
-                    && !post("/element/" + found.elements().next().asText() + action, body)
+                    && !post("/element/" + found.values().iterator().next().asString() + action, body)
                             .has("error");
         });
     }
@@ -166,7 +166,7 @@ public final class Chromium implements AutoCloseable {
         return Base64.getDecoder()
                 .decode(devTools("Page.captureScreenshot", Map.of("optimizeForSpeed", true))
                         .path("data")
-                        .asText());
+                        .asString());
     }
 
     /** What axe-core finds on the page. */
@@ -186,7 +186,7 @@ public final class Chromium implements AutoCloseable {
 
     /** Warnings and errors since the last call, including failed requests and violations of the CSP. */
     public List<String> consoleErrors() {
-        return command("/se/log", Map.of("type", "browser")).findValuesAsText("message");
+        return command("/se/log", Map.of("type", "browser")).findValuesAsString("message");
     }
 
     private JsonNode devTools(String name, Map<String, ?> parameters) {
@@ -200,7 +200,6 @@ public final class Chromium implements AutoCloseable {
     }
 
     private JsonNode post(String path, Map<String, ?> body) {
-        try {
             HttpRequest request = HttpRequest.newBuilder(URI.create(address + path))
                     .timeout(Duration.ofSeconds(Await.SECONDS))
                     .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
@@ -209,9 +208,6 @@ public final class Chromium implements AutoCloseable {
                             .join()
                             .body())
                     .path("value");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     @Override

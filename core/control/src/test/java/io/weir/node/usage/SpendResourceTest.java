@@ -3,7 +3,7 @@ package io.weir.node.usage;
 import static io.weir.node.admin.AdminClient.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.ConfigService;
@@ -68,7 +68,7 @@ class SpendResourceTest {
                 .containsExactly(new SpendReports.Query(
                         from, from.plusDays(2), false, true, Optional.of("acme"), Optional.empty(), "", 5));
         assertThat(Stream.of("/currency", "/rows/0/cost", "/days/0/day", "/missing/0")
-                        .map(path -> report.at(path).asText()))
+                        .map(path -> report.at(path).asString()))
                 .containsExactly("CHF", "1.750007", from.toString(), "node-2");
     }
 

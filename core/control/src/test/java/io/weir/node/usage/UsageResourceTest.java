@@ -1,9 +1,9 @@
 package io.weir.node.usage;
 
+import io.weir.protocol.json.DataFormat;
 import static io.weir.node.testkit.TestUsage.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.state.ExchangeRecord;
@@ -78,7 +78,7 @@ class UsageResourceTest {
             })
     void groupsFiltersAndCompares(String query, String expected) throws Exception {
         UsageReport report =
-                new ObjectMapper().readValue(admin.get(HOUR + "&" + query).body(), UsageReport.class);
+                DataFormat.JSON.mapper().readValue(admin.get(HOUR + "&" + query).body(), UsageReport.class);
         assertThat(report.rows().stream()
                         .map(row -> Objects.toString(row.time(), "")
                                 + String.join(" ", row.key().values()) + "="
@@ -214,7 +214,7 @@ class UsageResourceTest {
     void mistakesNameTheParameter(String query) throws Exception {
         HttpResponse<String> response = admin.get("/v1/usage?" + query);
         assertThat(response.statusCode()).isEqualTo(400);
-        assertThat(AdminClient.json(response).path("field").asText()).isEqualTo(query.substring(0, query.indexOf('=')));
+        assertThat(AdminClient.json(response).path("field").asString()).isEqualTo(query.substring(0, query.indexOf('=')));
     }
 
     /** The requests are at 10:30 and 11:30 UTC on 1 December. At +13:00, midnight is between them. */
@@ -237,7 +237,7 @@ class UsageResourceTest {
     void neighbouringReportsCountEachRequestOnce(int daysLater, String query, String expected) throws Exception {
         now = now.plusSeconds(daysLater * 86_400L);
         UsageReport report =
-                new ObjectMapper().readValue(admin.get("/v1/usage?" + query).body(), UsageReport.class);
+                DataFormat.JSON.mapper().readValue(admin.get("/v1/usage?" + query).body(), UsageReport.class);
 
         assertThat(report.rows().stream()
                         .map(row -> row.time() + "=" + row.figures().requests())

@@ -1,14 +1,13 @@
 package io.weir.node.log;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import java.io.IOException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.module.SimpleModule;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,46 +24,45 @@ final class CommandCodec {
                 .addDeserializer(Command.class, new Reader());
     }
 
-    private static final class Writer extends JsonSerializer<Command> {
+    private static final class Writer extends ValueSerializer<Command> {
         @Override
-        public void serialize(Command command, JsonGenerator out, SerializerProvider others) throws IOException {
+        public void serialize(Command command, JsonGenerator out, SerializationContext others) {
             out.writeStartObject();
             write("conditions", command.conditions(), out, others);
             write("changes", command.changes(), out, others);
-            out.writeFieldName("rows");
+            out.writeName("rows");
             out.writeStartArray(command.rows(), command.rows().size());
             for (Rows rows : command.rows()) {
                 out.writeStartObject();
-                out.writeStringField("table", rows.table());
-                out.writeStringField("op", rows.op().name());
-                out.writeBinaryField("packed", rows.packed());
-                out.writeNumberField("sums", rows.sums());
-                out.writeNumberField("width", rows.width());
+                out.writeStringProperty("table", rows.table());
+                out.writeStringProperty("op", rows.op().name());
+                out.writeBinaryProperty("packed", rows.packed());
+                out.writeNumberProperty("sums", rows.sums());
+                out.writeNumberProperty("width", rows.width());
                 out.writeEndObject();
             }
             out.writeEndArray();
             out.writeEndObject();
         }
 
-        private static void write(String name, List<Change> changes, JsonGenerator out, SerializerProvider others)
-                throws IOException {
-            out.writeFieldName(name);
+        private static void write(String name, List<Change> changes, JsonGenerator out, SerializationContext others) {
+            out.writeName(name);
             out.writeStartArray(changes, changes.size());
             for (Change change : changes) {
-                others.defaultSerializeValue(change, out);
+                others.writeValue(out, change);
             }
             out.writeEndArray();
         }
     }
 
     /** Skips the fields of later releases. The commands of the first releases have no rows. */
-    private static final class Reader extends JsonDeserializer<Command> {
+    private static final class Reader extends ValueDeserializer<Command> {
         @Override
-        public Command deserialize(JsonParser in, DeserializationContext others) throws IOException {
+        public Command deserialize(JsonParser in, DeserializationContext others) {
             List<Change> conditions = new ArrayList<>();
             List<Change> changes = new ArrayList<>();
             List<Rows> rows = new ArrayList<>();
-            for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+            for (String name = in.nextName(); name != null; name = in.nextName()) {
                 boolean isList = in.nextToken() == JsonToken.START_ARRAY;
                 while (isList && in.nextToken() != JsonToken.END_ARRAY) {
                     switch (name) {
@@ -79,17 +77,17 @@ final class CommandCodec {
             return new Command(conditions, changes, rows);
         }
 
-        private static Rows rows(JsonParser in, DeserializationContext others) throws IOException {
+        private static Rows rows(JsonParser in, DeserializationContext others) {
             String table = "";
             String op = "";
             byte[] packed = Row.NONE;
             int sums = 0;
             int width = 0;
-            for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+            for (String name = in.nextName(); name != null; name = in.nextName()) {
                 in.nextToken();
                 switch (name) {
-                    case "table" -> table = in.getText();
-                    case "op" -> op = in.getText();
+                    case "table" -> table = in.getString();
+                    case "op" -> op = in.getString();
                     case "packed" -> packed = in.getBinaryValue();
                     case "sums" -> sums = in.getIntValue();
                     case "width" -> width = in.getIntValue();

@@ -1,11 +1,11 @@
 package io.weir.node.log;
 
+import io.weir.node.support.CborFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 final class CommandCodecTest {
     /** As release 0.5.0 has written commands. */
-    private static final ObjectMapper REFLECTIVE = new CBORMapper();
+    private static final ObjectMapper REFLECTIVE = CborFormat.CBOR.mapper();
 
     private static final List<Row> ROWS = List.of(new Row(new byte[] {1}, new byte[20_000]));
     private static final Command FULL = new Command(

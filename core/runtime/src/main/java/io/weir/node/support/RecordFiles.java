@@ -1,8 +1,5 @@
 package io.weir.node.support;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,15 +18,13 @@ public final class RecordFiles {
     /** Damage can make compressed data expand a thousandfold. */
     private static final int MAX_CONTENT_BYTES = 32 << 20;
 
-    private static final ObjectMapper CBOR =
-            new CBORMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     private RecordFiles() {}
 
     public static byte[] encode(Record value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(bytes)) {
-            CBOR.writeValue(out, value);
+            out.write(CborFormat.CBOR.bytes(value));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -42,7 +37,7 @@ public final class RecordFiles {
             if (in.read() >= 0) {
                 throw new IOException("a stored record is too long");
             }
-            return CBOR.readValue(content, type);
+            return CborFormat.CBOR.read(content, type);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.weir.node.credentials;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.protocol.json.DataFormat;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.BackendCredentials;
@@ -11,7 +10,6 @@ import io.weir.node.secrets.Sealer;
 import io.weir.node.state.Snapshot;
 import io.weir.node.support.OnDemandTask;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.HashMap;
@@ -38,11 +36,6 @@ public final class SharedTokens {
     private final Cache<String, SharedToken> tokens =
             Caffeine.newBuilder().weakValues().build();
 
-    /** Not loaded on nodes without tokens. */
-    private static final class Json {
-        static final ObjectMapper MAPPER =
-                new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-    }
 
     /** @param follow starts the entries with a listener for the ids that change */
     public SharedTokens(
@@ -104,11 +97,7 @@ public final class SharedTokens {
     }
 
     String seal(String id, TokenState state) {
-        try {
-            return Base64.getEncoder().encodeToString(sealer.seal(SET, id, Json.MAPPER.writeValueAsBytes(state)));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Base64.getEncoder().encodeToString(sealer.seal(SET, id, DataFormat.JSON.bytes(state)));
     }
 
     /** Empty if there is no entry, or this node cannot decrypt it. */
@@ -117,7 +106,7 @@ public final class SharedTokens {
             byte[] json = text.isEmpty()
                     ? null
                     : sealer.open(SET, id, Base64.getDecoder().decode(text));
-            return json == null ? Optional.empty() : Optional.of(Json.MAPPER.readValue(json, TokenState.class));
+            return json == null ? Optional.empty() : Optional.of(DataFormat.JSON.read(json, TokenState.class));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }

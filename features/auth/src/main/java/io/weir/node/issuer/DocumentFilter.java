@@ -1,7 +1,7 @@
 package io.weir.node.issuer;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Route.Match;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;

@@ -1,7 +1,6 @@
 package io.weir.node.issuer;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.protocol.json.DataFormat;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.TokenIssuer;
@@ -15,7 +14,6 @@ import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.admin.SigningKeysReport;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.time.Duration;
@@ -95,11 +93,6 @@ public final class SigningKeys implements OwnIssuer {
         }
     }
 
-    /** Not loaded on nodes without token endpoints. */
-    private static final class Json {
-        static final ObjectMapper MAPPER =
-                new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-    }
 
     private SigningKeys(Store store, RecordId id) {
         this.store = store;
@@ -224,11 +217,7 @@ public final class SigningKeys implements OwnIssuer {
         if (known.equals(Optional.of(next))) {
             return CompletableFuture.completedFuture(false);
         }
-        try {
-            return store.vault.replace(id, before, Json.MAPPER.writeValueAsBytes(next));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return store.vault.replace(id, before, DataFormat.JSON.bytes(next));
     }
 
     private KeyRing tidied(KeyRing ring, Terms terms) {
@@ -267,7 +256,7 @@ public final class SigningKeys implements OwnIssuer {
     /** The parser's message is dropped, since it may quote a key. */
     private static KeyRing parse(byte[] json) {
         try {
-            return Json.MAPPER.readValue(json, KeyRing.class);
+            return DataFormat.JSON.read(json, KeyRing.class);
         } catch (IOException e) {
             throw new IllegalStateException("this version does not support its format");
         }

@@ -1,10 +1,10 @@
 package io.weir.node.issuer;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import com.nimbusds.jose.crypto.RSASSAVerifier;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jwt.SignedJWT;
@@ -26,8 +26,6 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.protocol.hash.Sha256;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -130,22 +128,18 @@ class TokenEndpointTest {
     }
 
     private static JsonNode json(WireMessage response) {
-        try {
-            return new ObjectMapper().readTree(response.body());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+            return DataFormat.JSON.mapper().readTree(response.body());
     }
 
     private static String error(WireMessage response) {
         assertThat(response.field("Cache-Control")).contains("no-store");
-        return response.status() + " " + json(response).path("error").asText();
+        return response.status() + " " + json(response).path("error").asString();
     }
 
     private String token(String parameters) {
         WireMessage response = post(gateway, basic("acme:" + KEY), GRANT + parameters);
         assertThat(response.status()).as(response.body()).isEqualTo(200);
-        return json(response).path("access_token").asText();
+        return json(response).path("access_token").asString();
     }
 
     private WireMessage get(String path, String headers) {
@@ -179,7 +173,7 @@ class TokenEndpointTest {
                 .hasToString(ISSUER);
         JWKSet keys = JWKSet.parse(get(metadata.getJWKSetURI().getPath(), "").body());
         WireMessage response = post(gateway, "", GRANT + "&client_id=acme&client_secret=" + KEY);
-        SignedJWT token = SignedJWT.parse(json(response).path("access_token").asText());
+        SignedJWT token = SignedJWT.parse(json(response).path("access_token").asString());
 
         assertThat(response.fields()).contains("Cache-Control: no-store", "Pragma: no-cache");
         assertThat(response.body()).endsWith("\"token_type\":\"Bearer\",\"expires_in\":900,\"scope\":\"read write\"}");

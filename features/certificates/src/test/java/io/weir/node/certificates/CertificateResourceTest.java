@@ -2,7 +2,7 @@ package io.weir.node.certificates;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.FakeNode;
@@ -48,21 +48,21 @@ class CertificateResourceTest {
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.body()).doesNotContain("PRIVATE");
         JsonNode shop = AdminClient.json(response).path("certificates").get(0);
-        assertThat(shop.path("name").asText()).isEqualTo("shop");
-        assertThat(shop.path("source").asText()).isEqualTo("file:shop.pem");
-        assertThat(shop.path("subject").asText()).isEqualTo("CN=shop.test");
-        assertThat(shop.path("issuer").asText()).isEqualTo("CN=Test Root");
-        assertThat(shop.path("names")).extracting(JsonNode::asText).containsExactly("*.shop.test", "shop.test");
-        assertThat(shop.path("key").asText()).isEqualTo("EC P-256");
+        assertThat(shop.path("name").asString()).isEqualTo("shop");
+        assertThat(shop.path("source").asString()).isEqualTo("file:shop.pem");
+        assertThat(shop.path("subject").asString()).isEqualTo("CN=shop.test");
+        assertThat(shop.path("issuer").asString()).isEqualTo("CN=Test Root");
+        assertThat(shop.path("names")).extracting(JsonNode::asString).containsExactly("*.shop.test", "shop.test");
+        assertThat(shop.path("key").asString()).isEqualTo("EC P-256");
         assertThat(shop.path("daysLeft").asInt()).isEqualTo(89);
-        assertThat(shop.path("sha256").asText()).matches("[0-9a-f]{64}");
+        assertThat(shop.path("sha256").asString()).matches("[0-9a-f]{64}");
         assertThat(shop.path("stapled").asBoolean()).isTrue();
-        assertThat(shop.path("since").asText()).isEqualTo("1970-01-01T00:00:00Z");
-        assertThat(shop.path("problem").asText()).isEqualTo("look at it");
+        assertThat(shop.path("since").asString()).isEqualTo("1970-01-01T00:00:00Z");
+        assertThat(shop.path("problem").asString()).isEqualTo("look at it");
         assertThat(AdminClient.json(admin.get("/v1/certificates/shop"))).isEqualTo(shop);
 
         JsonNode odd = AdminClient.json(admin.get("/v1/certificates/odd"));
-        assertThat(odd.path("problem").asText()).isEqualTo("cannot be opened");
+        assertThat(odd.path("problem").asString()).isEqualTo("cannot be opened");
         assertThat(odd.has("daysLeft")).as("nothing is known of it").isFalse();
         assertThat(admin.get("/v1/certificates/none").statusCode()).isEqualTo(404);
     }
@@ -151,7 +151,7 @@ class CertificateResourceTest {
                         routes: [{ name: a, match: { path: /a }, respond: {} }]
                         """)));
         JsonNode warnings = AdminClient.json(response).path("warnings");
-        assertThat(warnings.get(0).asText()).contains("route a has no authorize policy");
-        assertThat(warnings.get(1).asText()).isEqualTo("listener secure: no certificate covers a.test");
+        assertThat(warnings.get(0).asString()).contains("route a has no authorize policy");
+        assertThat(warnings.get(1).asString()).isEqualTo("listener secure: no certificate covers a.test");
     }
 }

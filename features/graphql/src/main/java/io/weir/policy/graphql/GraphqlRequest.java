@@ -1,7 +1,7 @@
 package io.weir.policy.graphql;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
 import org.jspecify.annotations.Nullable;
 
@@ -54,10 +54,10 @@ record GraphqlRequest(
             return null;
         }
         JsonNode hash = persisted.get("sha256Hash");
-        if (hash == null || !hash.isTextual()) {
+        if (hash == null || !hash.isString()) {
             throw GraphqlRejection.request("persistedQuery has no sha256Hash");
         }
-        return hash.textValue();
+        return hash.stringValue();
     }
 
     /** Access to a request's members. */
@@ -79,10 +79,10 @@ record GraphqlRequest(
             if (value == null || value.isNull()) {
                 return null;
             }
-            if (!value.isTextual()) {
+            if (!value.isString()) {
                 throw GraphqlRejection.request(name + " is not a string");
             }
-            return value.textValue();
+            return value.stringValue();
         }
 
         @Override

@@ -1,9 +1,8 @@
 package io.weir.policy.graphql;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.support.ContractSource;
@@ -14,7 +13,6 @@ import io.weir.protocol.http.Method;
 import io.weir.protocol.http.value.Charsets;
 import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryParameter;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -52,7 +50,7 @@ final class PersistedQueries {
         ObjectNode tree = source.tree();
         for (Map.Entry<String, JsonNode> entry : tree.properties()) {
             String id = entry.getKey();
-            String text = entry.getValue().textValue();
+            String text = entry.getValue().stringValue(null);
             if (text == null) {
                 throw source.refused(": \"" + id + "\" is not the text of a query");
             }
@@ -98,7 +96,6 @@ final class PersistedQueries {
 
     /** Replaces persisted query references with their text, so that the backend needs no query store. */
     static final class QueryInliner {
-        private static final JsonMapper JSON = new JsonMapper();
 
         private QueryInliner() {}
 
@@ -125,18 +122,14 @@ final class PersistedQueries {
 
         /** The body has already passed strict parsing. */
         private static byte[] body(byte[] body, List<@Nullable String> texts) {
-            try {
-                JsonNode root = JSON.readTree(body);
-                for (int i = 0; i < texts.size(); i++) {
-                    String text = texts.get(i);
-                    if (text != null) {
-                        put((ObjectNode) (root.isArray() ? root.get(i) : root), text);
-                    }
+            JsonNode root = DataFormat.JSON.decodeTree(body);
+            for (int i = 0; i < texts.size(); i++) {
+                String text = texts.get(i);
+                if (text != null) {
+                    put((ObjectNode) (root.isArray() ? root.get(i) : root), text);
                 }
-                return JSON.writeValueAsBytes(root);
-            } catch (IOException e) {
-                throw new IllegalStateException("validated JSON cannot be parsed", e);
             }
+            return DataFormat.JSON.bytes(root);
         }
 
         private static void put(ObjectNode request, String text) {
@@ -175,13 +168,9 @@ final class PersistedQueries {
         }
 
         private static String extensions(String value) {
-            try {
-                ObjectNode extensions = (ObjectNode) JSON.readTree(value);
-                extensions.remove("persistedQuery");
-                return extensions.isEmpty() ? "" : "extensions=" + encoded(JSON.writeValueAsString(extensions));
-            } catch (JsonProcessingException e) {
-                throw new IllegalStateException("validated JSON cannot be parsed", e);
-            }
+            ObjectNode extensions = (ObjectNode) DataFormat.JSON.decodeTree(value);
+            extensions.remove("persistedQuery");
+            return extensions.isEmpty() ? "" : "extensions=" + encoded(DataFormat.JSON.text(extensions));
         }
 
         /** Encodes as in RFC 3986, because a plus may be read literally. */

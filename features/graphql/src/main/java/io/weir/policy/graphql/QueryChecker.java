@@ -1,6 +1,6 @@
 package io.weir.policy.graphql;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
@@ -146,9 +146,9 @@ final class QueryChecker {
         /** Also counts other values that a backend may coerce to a number. */
         private static long number(JsonNode value) {
             if (value.isNumber()) {
-                return (long) Math.ceil(value.doubleValue());
+                return (long) Math.ceil(value.numberValue().doubleValue());
             }
-            return value.isTextual() ? ofText(value.textValue()) : 0;
+            return value.isString() ? ofText(value.stringValue()) : 0;
         }
 
         private static long ofText(String text) {

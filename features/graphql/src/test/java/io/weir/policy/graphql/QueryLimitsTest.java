@@ -1,10 +1,11 @@
 package io.weir.policy.graphql;
 
+import tools.jackson.core.JacksonException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
 import io.weir.policy.graphql.QueryChecker.GivenVariables;
 import io.weir.policy.graphql.QueryReader.FieldCosts;
@@ -15,7 +16,6 @@ import io.weir.policy.graphql.decide.QueryLimits.Request;
 import io.weir.policy.graphql.decide.QueryLimits.TooCostly;
 import io.weir.policy.graphql.decide.QueryLimits.TooDeep;
 import io.weir.policy.graphql.decide.QueryLimits.Verdict;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -39,7 +39,7 @@ final class QueryLimitsTest {
     private static JsonNode json(String text) {
         try {
             return new JsonMapper().readTree(text);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new IllegalArgumentException(text, e);
         }
     }

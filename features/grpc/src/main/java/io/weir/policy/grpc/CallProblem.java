@@ -1,6 +1,6 @@
 package io.weir.policy.grpc;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonGenerator;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.RetryInfo;
@@ -9,7 +9,6 @@ import io.weir.policy.api.RequestIds;
 import io.weir.policy.grpc.MessageWriter.UnrepresentableException;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.Problem;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -61,17 +60,17 @@ record CallProblem(MessageWriter messages, GrpcCode code, String text, List<Any>
         }
     }
 
-    private void write(JsonGenerator out) throws IOException {
+    private void write(JsonGenerator out) throws MessageWriter.UnrepresentableException {
         out.writeStartObject();
-        out.writeStringField("type", TYPE + "call-failed");
-        out.writeStringField("title", "The upstream returned a gRPC error");
-        out.writeNumberField("status", status());
+        out.writeStringProperty("type", TYPE + "call-failed");
+        out.writeStringProperty("title", "The upstream returned a gRPC error");
+        out.writeNumberProperty("status", status());
         if (!text.isEmpty()) {
-            out.writeStringField("detail", text);
+            out.writeStringProperty("detail", text);
         }
-        out.writeStringField("grpcStatus", code.name());
+        out.writeStringProperty("grpcStatus", code.name());
         if (!details.isEmpty()) {
-            out.writeArrayFieldStart("details");
+            out.writeArrayPropertyStart("details");
             for (Any detail : details) {
                 out.writeRawValue(new String(detail(detail), StandardCharsets.UTF_8));
             }
@@ -88,8 +87,8 @@ record CallProblem(MessageWriter messages, GrpcCode code, String text, List<Any>
         } catch (UnrepresentableException e) {
             return MessageWriter.json(out -> {
                 out.writeStartObject();
-                out.writeStringField("@type", detail.getTypeUrl());
-                out.writeStringField(
+                out.writeStringProperty("@type", detail.getTypeUrl());
+                out.writeStringProperty(
                         "value",
                         Base64.getEncoder().encodeToString(detail.getValue().toByteArray()));
                 out.writeEndObject();
@@ -102,10 +101,10 @@ record CallProblem(MessageWriter messages, GrpcCode code, String text, List<Any>
         try {
             return MessageWriter.json(out -> {
                 out.writeStartObject();
-                out.writeStringField("type", TYPE + problem.type());
-                out.writeStringField("title", problem.title());
-                out.writeNumberField("status", problem.status());
-                out.writeStringField("detail", problem.detail());
+                out.writeStringProperty("type", TYPE + problem.type());
+                out.writeStringProperty("title", problem.title());
+                out.writeNumberProperty("status", problem.status());
+                out.writeStringProperty("detail", problem.detail());
                 writeIds(out, ids);
                 out.writeEndObject();
             });
@@ -114,10 +113,10 @@ record CallProblem(MessageWriter messages, GrpcCode code, String text, List<Any>
         }
     }
 
-    private static void writeIds(JsonGenerator out, RequestIds ids) throws IOException {
-        out.writeStringField("requestId", ids.requestId());
+    private static void writeIds(JsonGenerator out, RequestIds ids) {
+        out.writeStringProperty("requestId", ids.requestId());
         if (!ids.traceId().isEmpty()) {
-            out.writeStringField("traceId", ids.traceId());
+            out.writeStringProperty("traceId", ids.traceId());
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.weir.policy.grpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -154,11 +154,11 @@ final class CallReader {
         if (kind == WellKnownType.FIELD_MASK && text.indexOf('_') >= 0) {
             // Like the name of a parameter, a mask may use the names of the .proto file.
             String camelCase = WellKnownType.MaskText.text(List.of(text));
-            return messages.read(field.getMessageType(), TextNode.valueOf(camelCase == null ? text : camelCase), at);
+            return messages.read(field.getMessageType(), StringNode.valueOf(camelCase == null ? text : camelCase), at);
         }
         if (!kind.isText()) {
             throw new InvalidFieldException(at, "is not a single value");
         }
-        return messages.read(field.getMessageType(), TextNode.valueOf(text), at);
+        return messages.read(field.getMessageType(), StringNode.valueOf(text), at);
     }
 }

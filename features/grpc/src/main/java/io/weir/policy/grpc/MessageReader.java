@@ -1,6 +1,6 @@
 package io.weir.policy.grpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -244,13 +244,13 @@ final class MessageReader {
                 return;
             }
             JsonNode url = json.path(TYPE);
-            Descriptor type = url.isTextual() ? types.find(url.textValue()) : null;
+            Descriptor type = url.isString() ? types.find(url.stringValue()) : null;
             if (type == null) {
                 throw new InvalidFieldException(at.member(TYPE), "does not name a known type");
             }
             Message value =
                     WellKnownType.of(type) == WellKnownType.NONE ? fields(type, json, at) : inner(type, json, at);
-            message.setField(field(message, 1), url.textValue());
+            message.setField(field(message, 1), url.stringValue());
             message.setField(field(message, 2), value.toByteString());
         }
 

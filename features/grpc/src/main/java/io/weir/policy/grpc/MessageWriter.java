@@ -1,7 +1,11 @@
 package io.weir.policy.grpc;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import tools.jackson.core.StreamWriteFeature;
+import io.weir.protocol.json.JsonFactories;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -23,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes messages as JSON (Protobuf JSON mapping): lower camel case names, enums by name. Immutable. */
 final class MessageWriter {
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonFactory FACTORY = JsonFactories.builder().disable(StreamWriteFeature.AUTO_CLOSE_CONTENT).build();
 
     /** The limits up to which double and float represent every integer. */
     private static final double EXACT = 1L << 53;
@@ -74,23 +78,21 @@ final class MessageWriter {
     }
 
     interface Writing {
-        void to(JsonGenerator out) throws IOException;
+        void to(JsonGenerator out) throws UnrepresentableException;
     }
 
     static byte[] json(Writing writing) throws UnrepresentableException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-        try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
-            out.disable(JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT);
+        try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), bytes)) {
+            
             writing.to(out);
-        } catch (UnrepresentableException e) {
-            throw e;
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new UnrepresentableException("cannot be written as JSON");
         }
         return bytes.toByteArray();
     }
 
-    void write(JsonGenerator out, MessageOrBuilder message) throws IOException {
+    void write(JsonGenerator out, MessageOrBuilder message) throws UnrepresentableException {
         WellKnownType kind = WellKnownType.of(message.getDescriptorForType());
         if (kind == WellKnownType.NONE) {
             out.writeStartObject();
@@ -101,11 +103,11 @@ final class MessageWriter {
         }
     }
 
-    void members(JsonGenerator out, MessageOrBuilder message) throws IOException {
+    void members(JsonGenerator out, MessageOrBuilder message) throws UnrepresentableException {
         for (Map.Entry<FieldDescriptor, Object> field : printedFields(message).entrySet()) {
             // Extensions have no name that could be read again.
             if (!field.getKey().isExtension()) {
-                out.writeFieldName(field.getKey().getJsonName());
+                out.writeName(field.getKey().getJsonName());
                 field(out, field.getKey(), field.getValue());
             }
         }
@@ -125,7 +127,7 @@ final class MessageWriter {
         return fields;
     }
 
-    void field(JsonGenerator out, FieldDescriptor field, Object value) throws IOException {
+    void field(JsonGenerator out, FieldDescriptor field, Object value) throws UnrepresentableException {
         if (field.isMapField()) {
             out.writeStartObject();
             for (Object entry : (List<?>) value) {
@@ -143,10 +145,10 @@ final class MessageWriter {
         }
     }
 
-    private void entry(JsonGenerator out, Message entry) throws IOException {
+    private void entry(JsonGenerator out, Message entry) throws UnrepresentableException {
         FieldDescriptor key = entry.getDescriptorForType().findFieldByNumber(1);
         FieldDescriptor value = entry.getDescriptorForType().findFieldByNumber(2);
-        out.writeFieldName(name(key, entry.getField(key)));
+        out.writeName(name(key, entry.getField(key)));
         value(out, value, entry.getField(value));
     }
 
@@ -158,7 +160,7 @@ final class MessageWriter {
         };
     }
 
-    void value(JsonGenerator out, FieldDescriptor field, Object value) throws IOException {
+    void value(JsonGenerator out, FieldDescriptor field, Object value) throws UnrepresentableException {
         switch (field.getType()) {
             case INT32, SINT32, SFIXED32 -> out.writeNumber((Integer) value);
             case UINT32, FIXED32 -> out.writeNumber(Integer.toUnsignedLong((Integer) value));
@@ -174,7 +176,7 @@ final class MessageWriter {
     }
 
     /** Writes whole numbers without a fraction, as other implementations do. */
-    private static void real(JsonGenerator out, Number number) throws IOException {
+    private static void real(JsonGenerator out, Number number) throws UnrepresentableException {
         double value = number.doubleValue();
         double exact = number instanceof Float ? EXACT_SINGLE : EXACT;
         String special = Scalars.special(value);
@@ -193,7 +195,7 @@ final class MessageWriter {
         return value == 0 && 1 / value < 0;
     }
 
-    private static void constant(JsonGenerator out, EnumValueDescriptor value) throws IOException {
+    private static void constant(JsonGenerator out, EnumValueDescriptor value) throws UnrepresentableException {
         if (value.getType().getFullName().equals(Scalars.NULL_VALUE)) {
             out.writeNull();
         } else if (value.getIndex() < 0) {
@@ -216,7 +218,7 @@ final class MessageWriter {
             this.types = types;
         }
 
-        void write(WellKnownType kind, JsonGenerator out, MessageOrBuilder message) throws IOException {
+        void write(WellKnownType kind, JsonGenerator out, MessageOrBuilder message) throws UnrepresentableException {
             switch (kind) {
                 case TIMESTAMP -> {
                     ProtoTimes.Moment moment = moment(message);
@@ -266,7 +268,7 @@ final class MessageWriter {
                     .stream().map(String.class::cast).toList();
         }
 
-        private void value(JsonGenerator out, MessageOrBuilder message) throws IOException {
+        private void value(JsonGenerator out, MessageOrBuilder message) throws UnrepresentableException {
             Map<FieldDescriptor, Object> set = message.getAllFields();
             if (set.isEmpty()) {
                 throw new UnrepresentableException("has an empty google.protobuf.Value");
@@ -278,7 +280,7 @@ final class MessageWriter {
             messages.value(out, kind.getKey(), kind.getValue());
         }
 
-        private void any(JsonGenerator out, MessageOrBuilder message) throws IOException {
+        private void any(JsonGenerator out, MessageOrBuilder message) throws UnrepresentableException {
             String url = (String) value(message, 1);
             if (url.isEmpty()) {
                 out.writeStartObject();
@@ -296,11 +298,11 @@ final class MessageWriter {
                 throw new UnrepresentableException("has google.protobuf.Any nested too deeply");
             }
             out.writeStartObject(inner);
-            out.writeStringField("@type", url);
+            out.writeStringProperty("@type", url);
             if (WellKnownType.of(type) == WellKnownType.NONE) {
                 messages.members(out, inner);
             } else {
-                out.writeFieldName("value");
+                out.writeName("value");
                 messages.write(out, inner);
             }
             out.writeEndObject();
@@ -309,8 +311,8 @@ final class MessageWriter {
         /** The number of enclosing {@code Any} objects. */
         private static int depth(JsonGenerator out) {
             int depth = 0;
-            for (var at = out.getOutputContext(); at != null; at = at.getParent()) {
-                depth += at.getCurrentValue() == null ? 0 : 1;
+            for (var at = out.streamWriteContext(); at != null; at = at.getParent()) {
+                depth += at.currentValue() == null ? 0 : 1;
             }
             return depth;
         }

@@ -1,8 +1,8 @@
 package io.weir.policy.grpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.StringNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -53,9 +53,9 @@ final class Scalars {
     static Object ofText(FieldDescriptor field, String text, InputLocation at) throws InvalidFieldException {
         if (field.getJavaType() == FieldDescriptor.JavaType.BOOLEAN) {
             boolean yes = text.equals("true");
-            return bool(yes || text.equals("false") ? BooleanNode.valueOf(yes) : TextNode.valueOf(text), at);
+            return bool(yes || text.equals("false") ? BooleanNode.valueOf(yes) : StringNode.valueOf(text), at);
         }
-        return ofJson(field, TextNode.valueOf(text), at);
+        return ofJson(field, StringNode.valueOf(text), at);
     }
 
     private static Object integer(FieldDescriptor field, JsonNode json, InputLocation at) throws InvalidFieldException {
@@ -109,14 +109,14 @@ final class Scalars {
 
     /** A BigDecimal has no negative zero. */
     private static float sign(JsonNode json) {
-        return json.isTextual() ? (json.textValue().startsWith("-") ? -1 : 1) : (float) json.doubleValue();
+        return json.isString() ? (json.stringValue().startsWith("-") ? -1 : 1) : json.numberValue().floatValue();
     }
 
     private static @Nullable Double special(JsonNode json) {
-        if (!json.isTextual()) {
+        if (!json.isString()) {
             return null;
         }
-        return switch (json.textValue()) {
+        return switch (json.stringValue()) {
             case NOT_A_NUMBER -> Double.NaN;
             case INFINITE -> Double.POSITIVE_INFINITY;
             case MINUS_INFINITE -> Double.NEGATIVE_INFINITY;
@@ -133,10 +133,10 @@ final class Scalars {
 
     /** Rejects lone surrogates, which cannot be encoded for the backend. */
     static String text(JsonNode json, InputLocation at) throws InvalidFieldException {
-        if (!json.isTextual() || !Utf8.canEncode(json.textValue())) {
+        if (!json.isString() || !Utf8.canEncode(json.stringValue())) {
             throw new InvalidFieldException(at, "is not a string");
         }
-        return json.textValue();
+        return json.stringValue();
     }
 
     /** Base64 in either alphabet, with padding or without. */
@@ -153,8 +153,8 @@ final class Scalars {
 
     /** Parses an enum by name or number. Open (proto3) enums accept any number. */
     private static Object constant(EnumDescriptor type, JsonNode json, InputLocation at) throws InvalidFieldException {
-        if (json.isTextual()) {
-            EnumValueDescriptor named = type.findValueByName(json.textValue());
+        if (json.isString()) {
+            EnumValueDescriptor named = type.findValueByName(json.stringValue());
             if (named != null) {
                 return named;
             }
@@ -188,7 +188,7 @@ final class Scalars {
         if (json.isNumber()) {
             return json.decimalValue();
         }
-        return json.isTextual() ? parseNumber(json.textValue()) : null;
+        return json.isString() ? parseNumber(json.stringValue()) : null;
     }
 
     /** By the grammar of JSON (RFC 8259 §6). */

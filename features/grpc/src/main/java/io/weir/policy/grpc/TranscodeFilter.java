@@ -1,6 +1,6 @@
 package io.weir.policy.grpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.google.protobuf.Message;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;

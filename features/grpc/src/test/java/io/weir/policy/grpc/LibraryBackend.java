@@ -1,6 +1,6 @@
 package io.weir.policy.grpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -38,7 +38,7 @@ final class LibraryBackend {
                                 book(tree("CreateBookRequest", request)
                                         .path("book")
                                         .path("title")
-                                        .asText())))
+                                        .asString())))
                 .unary(
                         "ListBooks",
                         (request, to) -> one(
@@ -65,13 +65,13 @@ final class LibraryBackend {
 
     private static void getBook(byte[] request, StreamObserver<byte[]> to) {
         JsonNode asked = tree("GetBookRequest", request);
-        String name = asked.path("name").asText();
+        String name = asked.path("name").asString();
         if (name.endsWith("lost")) {
             to.onError(failure(5, "no book \"" + name + "\"", "LOST"));
         } else if (name.endsWith("gone")) {
             to.onError(io.grpc.Status.UNAVAILABLE.withDescription("gone").asRuntimeException());
         } else {
-            one(to, book(name + " " + asked.path("page").path("pageSize").asText("0")));
+            one(to, book(name + " " + asked.path("page").path("pageSize").asString("0")));
         }
     }
 
@@ -87,9 +87,9 @@ final class LibraryBackend {
         for (int i = 1; i <= asked.path("page").path("pageSize").asInt(); i++) {
             to.onNext(book("book " + i));
         }
-        if (asked.path("name").asText().endsWith("lost")) {
+        if (asked.path("name").asString().endsWith("lost")) {
             to.onError(failure(10, "lost while watching", "WATCH"));
-        } else if (!asked.path("name").asText().endsWith("open")) {
+        } else if (!asked.path("name").asString().endsWith("open")) {
             to.onCompleted();
         }
     }

@@ -1,6 +1,6 @@
 package io.weir.node.pages;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import tools.jackson.core.io.JsonStringEncoder;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Errors.Page;
 import io.weir.config.parse.NamedFiles;
@@ -142,7 +142,9 @@ public final class ErrorPagesFilter implements Routing.ErrorPages {
 
     private static String escaped(String value, String type) {
         if (type.endsWith("json")) {
-            return new String(JsonStringEncoder.getInstance().quoteAsString(value));
+            StringBuilder escaped = new StringBuilder();
+JsonStringEncoder.getInstance().quoteAsString(value, escaped);
+return escaped.toString();
         }
         return type.equals("text/plain")
                 ? value

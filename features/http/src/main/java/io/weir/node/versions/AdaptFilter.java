@@ -1,6 +1,6 @@
 package io.weir.node.versions;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;

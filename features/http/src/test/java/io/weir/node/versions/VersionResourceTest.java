@@ -2,7 +2,7 @@ package io.weir.node.versions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.testkit.LocalCalls;
@@ -84,18 +84,18 @@ class VersionResourceTest {
         assertThat(report.path("missing").toString()).isEqualTo("[\"node-3\"]");
         assertThat(report.path("nodes").get(1).path("member").asBoolean()).isFalse();
         JsonNode old = report.path("versions").get(0);
-        assertThat(old.path("name").asText()).isEqualTo("v1");
-        assertThat(old.path("deprecated").asText()).isEqualTo("2026-06-01");
-        assertThat(old.path("sunset").asText()).isEqualTo("2027-01-01");
+        assertThat(old.path("name").asString()).isEqualTo("v1");
+        assertThat(old.path("deprecated").asString()).isEqualTo("2026-06-01");
+        assertThat(old.path("sunset").asString()).isEqualTo("2027-01-01");
         assertThat(old.path("requests").toString()).isEqualTo("{\"hour\":2,\"day\":4,\"total\":6}");
-        assertThat(old.path("lastSeen").asText()).isEqualTo(now.toString());
+        assertThat(old.path("lastSeen").asString()).isEqualTo(now.toString());
         assertThat(old.path("callers").get(0).toString())
                 .isEqualTo("{\"kind\":\"consumer\",\"name\":\"acme\",\"requests\":{\"hour\":1,\"day\":2,\"total\":3},"
                         + "\"lastSeen\":\"" + now + "\",\"nodes\":[\"node-1\",\"node-2\"]}");
-        assertThat(old.path("callers").get(1).path("name").asText()).isEqualTo("10.0.0.0/24");
+        assertThat(old.path("callers").get(1).path("name").asString()).isEqualTo("10.0.0.0/24");
         JsonNode current = report.path("versions").get(1);
         assertThat(current.path("byDefault").asBoolean()).isTrue();
-        assertThat(current.path("lastSeen").asText()).isEmpty();
+        assertThat(current.path("lastSeen").asString()).isEmpty();
         assertThat(current.path("callers")).isEmpty();
     }
 
@@ -103,6 +103,6 @@ class VersionResourceTest {
     void anApiThatIsNotThereIsToldSo() throws Exception {
         HttpResponse<String> response = admin.get("/v1/apis/nothing/versions");
         assertThat(response.statusCode()).isEqualTo(404);
-        assertThat(AdminClient.json(response).path("field").asText()).isEqualTo("api");
+        assertThat(AdminClient.json(response).path("field").asString()).isEqualTo("api");
     }
 }

@@ -41,7 +41,7 @@ final class MediaBound {
             }
             case SPEECH -> {
                 if (units.perMillionCharacters().isPresent()) {
-                    String text = sent.json("input").asText();
+                    String text = sent.json("input").asString("");
                     BigDecimal each =
                             BigDecimal.valueOf(units.perMillionCharacters().get(), 6);
                     yield bound(

@@ -1,8 +1,8 @@
 package io.weir.node.budget;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.node.models.ModelApi;
 import io.weir.node.models.ModelRequest;
 import io.weir.node.models.ModelRequest.InvalidException;
@@ -72,7 +72,7 @@ record OutputLimit(ModelRequest request, long tokens, long written, List<String>
                 .filter(modality -> !modality.isNull())
                 .toList();
         boolean asksForMedia =
-                modalities.stream().anyMatch(modality -> !modality.asText().equalsIgnoreCase("text"));
+                modalities.stream().anyMatch(modality -> !modality.asString("").equalsIgnoreCase("text"));
         boolean onlyText = !asksForMedia && !modalities.isEmpty();
         List<String> unbounded = asksForMedia ? List.of("responseModalities") : List.of();
         if (asked > 0 || limits.maxOutput() == 0) {
@@ -87,9 +87,9 @@ record OutputLimit(ModelRequest request, long tokens, long written, List<String>
     /** 0 if the field is missing or null. */
     private static long positive(JsonNode config, String field) throws InvalidException {
         JsonNode value = config.path(field);
-        if (config.hasNonNull(field) && !(value.isInt() && value.asInt() > 0 && value.asInt() <= 99_999_999)) {
+        if (config.hasNonNull(field) && !(value.isInt() && value.asInt(0) > 0 && value.asInt(0) <= 99_999_999)) {
             throw new InvalidException("\"" + field + "\" must be a whole number from 1 to 99999999.");
         }
-        return value.asLong();
+        return value.asLong(0);
     }
 }

@@ -10,7 +10,7 @@ import static io.weir.node.budget.TokenKind.IMAGE_OUTPUT;
 import static io.weir.node.budget.TokenKind.INPUT;
 import static io.weir.node.budget.TokenKind.OUTPUT;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.models.ModelApi;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -100,7 +100,7 @@ record Usage(
         boolean hasOwn = false;
         // The counts at the top repeat some iterations, and leave out compaction, advisors and declined attempts.
         for (JsonNode iteration : usage.path("iterations")) {
-            String type = iteration.path("type").asText();
+            String type = iteration.path("type").asString("");
             hasOwn |= type.equals("message") || type.equals("fallback_message");
             steps.add(new Step(word(iteration.path("model")), !type.equals("message"), tokens(api, iteration)));
             findOthers("", iteration, others);
@@ -124,7 +124,7 @@ record Usage(
     static boolean statesOutput(ModelApi api, JsonNode usage) {
         for (String name : OUTPUT_COUNTS) {
             JsonNode count = usage.path(name);
-            if (count.isNumber() ? count.asDouble() >= 0 : isDigits(count)) {
+            if (count.isNumber() ? count.asDouble(0) >= 0 : isDigits(count)) {
                 return true;
             }
         }
@@ -234,7 +234,7 @@ record Usage(
     private static long modality(JsonNode usage, String part, String modality) {
         return usage.path(part + "TokensDetails")
                 .valueStream()
-                .filter(detail -> detail.path("modality").asText().equals(modality))
+                .filter(detail -> detail.path("modality").asString("").equals(modality))
                 .mapToLong(detail -> count(detail.path("tokenCount")))
                 .sum();
     }
@@ -291,16 +291,16 @@ record Usage(
 
     private static double number(JsonNode value) {
         double number =
-                value.isNumber() || isDigits(value) && value.asText().length() <= MAX_DIGITS ? value.asDouble() : 0;
+                value.isNumber() || isDigits(value) && value.asString("").length() <= MAX_DIGITS ? value.asDouble(0) : 0;
         return number > 0 ? Math.min((double) Price.MAX_TOKENS, number) : 0;
     }
 
     private static boolean isDigits(JsonNode value) {
-        return value.isTextual() && DIGITS.matcher(value.textValue()).matches();
+        return value.isString() && DIGITS.matcher(value.stringValue()).matches();
     }
 
     private static String word(JsonNode value) {
-        return value.isTextual() ? printable(value.asText()) : "";
+        return value.isString() ? printable(value.asString("")) : "";
     }
 
     /** The provider's words appear in the status and in logs. */

@@ -1,19 +1,20 @@
 package io.weir.node.mcp;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.node.state.McpCall;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.value.Utf8;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashSet;
@@ -83,26 +84,26 @@ record McpMessage(
         if (malformed != null) {
             return new McpMessage(null, "", null, false, malformed);
         }
-        try (JsonParser parser = BoundedJsonParser.FACTORY.createParser(body)) {
+        try (JsonParser parser = BoundedJsonParser.FACTORY.createParser(ObjectReadContext.empty(), body)) {
             return parser.nextToken() == JsonToken.START_OBJECT
                     ? of(outline(parser, true))
                     : invalid(null, "Send one JSON-RPC message; batches are not supported.");
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             return new McpMessage(null, "", null, false, BoundedJsonParser.NOT_JSON);
         }
     }
 
     /** The strings and numbers of an object and of its {@code params}. Other values, such as arguments, become null. */
-    private static ObjectNode outline(JsonParser parser, boolean isMessage) throws IOException {
+    private static ObjectNode outline(JsonParser parser, boolean isMessage) {
         ObjectNode object = JsonNodeFactory.instance.objectNode();
-        for (String member = parser.nextFieldName(); member != null; member = parser.nextFieldName()) {
+        for (String member = parser.nextName(); member != null; member = parser.nextName()) {
             JsonToken token = parser.nextToken();
             if (token == JsonToken.START_OBJECT && isMessage && member.equals("params")) {
                 object.set(member, outline(parser, false));
             } else if (token == JsonToken.VALUE_STRING) {
-                object.set(member, TextNode.valueOf(parser.getText()));
+                object.set(member, StringNode.valueOf(parser.getString()));
             } else if (token.isNumeric()) {
-                object.set(member, BoundedJsonParser.JsonNumber.of(parser.getText()));
+                object.set(member, BoundedJsonParser.JsonNumber.of(parser.getString()));
             } else {
                 parser.skipChildren();
                 object.set(member, NullNode.instance);
@@ -113,11 +114,11 @@ record McpMessage(
 
     private static McpMessage of(ObjectNode message) {
         JsonNode sentId = message.path("id");
-        JsonNode id = message.has("method") && (sentId.isTextual() || sentId.isNumber()) ? sentId : null;
+        JsonNode id = message.has("method") && (sentId.isString() || sentId.isNumber()) ? sentId : null;
         if (!message.properties().stream().allMatch(member -> MEMBERS.contains(member.getKey()))) {
             return invalid(id, "A message has only the members jsonrpc, id, method, params, result and error.");
         }
-        if (!"2.0".equals(message.path("jsonrpc").textValue())) {
+        if (!"2.0".equals(message.path("jsonrpc").stringValue(null))) {
             return invalid(id, "jsonrpc must be \"2.0\".");
         }
         if (List.of("method", "result", "error").stream().filter(message::has).count() != 1) {
@@ -129,7 +130,7 @@ record McpMessage(
         if (id == null && !(sentId instanceof MissingNode)) {
             return invalid(null, "id must be a string or a number.");
         }
-        return request(id, message.path("method").textValue(), message.path("params"));
+        return request(id, message.path("method").stringValue(null), message.path("params"));
     }
 
     private static McpMessage request(@Nullable JsonNode id, @Nullable String method, JsonNode params) {
@@ -151,7 +152,7 @@ record McpMessage(
                 return invalid(id, "params has names that differ only in case or punctuation.");
             }
         }
-        String name = params.path(parameter).textValue();
+        String name = params.path(parameter).stringValue(null);
         return method.equals(CALL) && (name == null || !isName(name))
                 ? invalid(id, notAName("params.name"))
                 : new McpMessage(id, method, name, params.has("inputResponses") || params.has("requestState"), null);

@@ -1,8 +1,8 @@
 package io.weir.node.mcp;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
@@ -76,7 +76,7 @@ final class ToolList {
     }
 
     private static String name(JsonNode tool) {
-        return Objects.requireNonNullElse(tool.path("name").textValue(), "");
+        return Objects.requireNonNullElse(tool.path("name").stringValue(null), "");
     }
 
     /** The message with only these tools. One without a list is unchanged. */

@@ -1,8 +1,8 @@
 package io.weir.node.models;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.http.ParsedResponse;
@@ -58,9 +58,9 @@ final class HiddenFailure implements ResponseTranslation {
 
     /** The status for an error of a provider. */
     static int status(JsonNode error, int sent) {
-        String kind = error.path("type").asText() + " " + error.path("code").asText() + " "
-                + error.path("status").asText();
-        if (NO_CREDIT.matcher(kind + " " + error.path("message").asText()).find()) {
+        String kind = error.path("type").asString("") + " " + error.path("code").asString("") + " "
+                + error.path("status").asString("");
+        if (NO_CREDIT.matcher(kind + " " + error.path("message").asString("")).find()) {
             return 402;
         }
         if (sent != 200) {

@@ -1,7 +1,7 @@
 package io.weir.node.models;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.node.state.Routing;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.HeaderName;

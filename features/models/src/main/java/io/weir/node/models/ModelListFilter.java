@@ -1,9 +1,10 @@
 package io.weir.node.models;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.node.state.CoreContext;
 import io.weir.policy.api.BoundedWork;
@@ -31,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * filters the list of the route's upstream.
  */
 final class ModelListFilter implements Filter {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String PRIVATE = "private, no-store";
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 
@@ -96,11 +96,11 @@ final class ModelListFilter implements Filter {
     /** Has the members that the clients of OpenAI and of Anthropic require. */
     private byte[] list(@Nullable ConsumerPlan caller, JsonNode ofProvider, boolean isLaterPage) {
         Map<String, JsonNode> models = new TreeMap<>();
-        items(ofProvider).forEach(model -> models.put(model.path("id").asText(), model));
+        items(ofProvider).forEach(model -> models.put(model.path("id").asString(""), model));
         (policy == null ? Stream.<String>empty() : policy.names(caller))
                 .forEach(name -> models.putIfAbsent(
                         name,
-                        JSON.createObjectNode()
+                        JsonNodeFactory.instance.objectNode()
                                 .put("id", name)
                                 .put("object", "model")
                                 .put("created", 0)
@@ -113,12 +113,12 @@ final class ModelListFilter implements Filter {
         }
         models.keySet().removeIf(name -> !mayUse(caller, name));
         if (ofProvider.isArray()) {
-            return JsonBody.bytes(JSON.createArrayNode().addAll(models.values()));
+            return JsonBody.bytes(JsonNodeFactory.instance.arrayNode().addAll(models.values()));
         }
         // The provider's members say how to get its next page.
         ObjectNode list = ofProvider instanceof ObjectNode own
                 ? own
-                : JSON.createObjectNode().put("has_more", false);
+                : JsonNodeFactory.instance.objectNode().put("has_more", false);
         list.put("object", "list").putArray("data").addAll(models.values());
         return JsonBody.bytes(list);
     }
@@ -183,7 +183,7 @@ final class ModelListFilter implements Filter {
         /** Empty if it is no list of models. */
         private Optional<byte[]> filter(byte[] sent) {
             try {
-                return Optional.of(JSON.readTree(sent))
+                return Optional.of(DataFormat.JSON.readTree(sent))
                         .filter(tree -> items(tree).isArray())
                         .map(tree -> list(caller, tree, isLaterPage));
             } catch (IOException e) {

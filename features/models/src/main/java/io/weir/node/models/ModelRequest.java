@@ -1,17 +1,19 @@
 package io.weir.node.models;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import io.weir.protocol.json.DataFormat;
+import io.weir.protocol.json.JsonFactories;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.protocol.http.value.MediaType;
 import io.weir.protocol.http.value.Multipart;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,10 +33,9 @@ import java.util.regex.Pattern;
 public final class ModelRequest {
     private static final int MAX_DIGITS = 8;
 
-    private static final JsonFactory JSON = JsonFactory.builder()
+    private static final JsonFactory JSON = JsonFactories.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .disable(JsonFactory.Feature.CHARSET_DETECTION)
-            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .build();
 
     private static final Pattern MODEL = Pattern.compile("[!-~]{1,200}");
@@ -42,7 +43,7 @@ public final class ModelRequest {
     private static final int MAX_SCALAR = 200;
     private static final int MAX_KINDS = 100;
     private static final int MAX_TREE_BYTES = 256 * 1024;
-    private static final ObjectMapper TREES = new ObjectMapper();
+    
 
     /** Some servers ignore the case of names, so another spelling could replace these, even with null. */
     private static final Set<String> DECISIVE = Set.of(
@@ -152,15 +153,15 @@ public final class ModelRequest {
     }
 
     private void readJson() throws InvalidException {
-        try (JsonParser parser = JSON.createParser(bytes)) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), bytes)) {
             boolean isObject = parser.nextToken() == JsonToken.START_OBJECT;
-            while (isObject && parser.nextToken() == JsonToken.FIELD_NAME) {
+            while (isObject && parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 readMember(parser);
             }
             if (!isObject || parser.nextToken() != null) {
                 throw new InvalidException("The body must be one JSON object.");
             }
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new InvalidException("The body must be JSON in UTF-8, with each name once.");
         }
     }
@@ -190,7 +191,7 @@ public final class ModelRequest {
         }
     }
 
-    private void readMember(JsonParser parser) throws IOException, InvalidException {
+    private void readMember(JsonParser parser) throws InvalidException {
         String name = parser.currentName();
         if (members.size() == MAX_MEMBERS) {
             throw new InvalidException("The body has more than " + MAX_MEMBERS + " fields.");
@@ -200,7 +201,7 @@ public final class ModelRequest {
         int start = (int) parser.currentTokenLocation().getByteOffset();
         String text = "";
         if (token.isScalarValue()) {
-            text = parser.getTextLength() <= MAX_SCALAR ? parser.getText() : "";
+            text = parser.getStringLength() <= MAX_SCALAR ? parser.getString() : "";
         } else if (api.isGemini() && (GEMINI_CONTENT.contains(name) || name.equals("tools"))) {
             readGeminiParts(parser, name.equals("tools") ? tools : parts, name.equals("tools"));
         } else if (name.equalsIgnoreCase("models") || name.equalsIgnoreCase("fallbacks")) {
@@ -208,14 +209,14 @@ public final class ModelRequest {
         } else if (LISTS.contains(name)) {
             readItems(parser, name.equals("tools") || name.equals("context_management") ? tools : parts);
         } else if (SWITCHES.containsKey(name) && token == JsonToken.START_OBJECT) {
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 boolean wanted = parser.currentName().equals(SWITCHES.get(name));
-                text = parser.nextToken().isScalarValue() && wanted ? parser.getText() : text;
+                text = parser.nextToken().isScalarValue() && wanted ? parser.getString() : text;
                 parser.skipChildren();
             }
         } else if (name.equals("modalities") && token == JsonToken.START_ARRAY) {
             for (JsonToken item = parser.nextToken(); item != JsonToken.END_ARRAY; item = parser.nextToken()) {
-                text = parser.getText().equals("text") && !text.equals("other") ? "text" : "other";
+                text = parser.getString().equals("text") && !text.equals("other") ? "text" : "other";
                 parser.skipChildren();
             }
         } else {
@@ -225,14 +226,14 @@ public final class ModelRequest {
     }
 
     /** Each is a name, or an object with a {@code model}. Any other form gets the empty name, which only {@code *} allows. */
-    private void readFallbacks(JsonParser parser) throws IOException, InvalidException {
+    private void readFallbacks(JsonParser parser) throws InvalidException {
         if (parser.currentToken() == JsonToken.START_ARRAY) {
             while (parser.nextToken() != JsonToken.END_ARRAY) {
                 readFallbacks(parser);
             }
         } else if (parser.currentToken() == JsonToken.START_OBJECT) {
             boolean named = false;
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 boolean isModel = parser.currentName().equalsIgnoreCase("model");
                 parser.nextToken();
                 if (isModel) {
@@ -250,7 +251,7 @@ public final class ModelRequest {
     }
 
     /** Notes the types of the objects in the current value. */
-    private void readItems(JsonParser parser, Set<String> kinds) throws IOException, InvalidException {
+    private void readItems(JsonParser parser, Set<String> kinds) throws InvalidException {
         if (parser.currentToken() == JsonToken.START_ARRAY) {
             while (parser.nextToken() != JsonToken.END_ARRAY) {
                 readItems(parser, kinds);
@@ -261,14 +262,14 @@ public final class ModelRequest {
     }
 
     @SuppressWarnings("ReferenceEquality") // the set tells tools from messages
-    private void readItem(JsonParser parser, Set<String> kinds) throws IOException, InvalidException {
+    private void readItem(JsonParser parser, Set<String> kinds) throws InvalidException {
         boolean known = false;
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+        while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = parser.currentName().toLowerCase(Locale.ROOT);
             boolean present = parser.nextToken() != JsonToken.VALUE_NULL;
             known |= present && OF_ITEM.contains(name);
             if (present && name.equals("type")) {
-                note(kinds, parser.getText());
+                note(kinds, parser.getString());
             } else if (present && name.equals("model") && kinds == tools) {
                 note(otherModels, parser.getValueAsString(""));
             } else if (name.equals("images") && parser.isExpectedStartArrayToken()) {
@@ -295,13 +296,13 @@ public final class ModelRequest {
 
     /** Gemini's parts and tools have no {@code type}. The names of their members say what they are. */
     private static void readGeminiParts(JsonParser parser, Set<String> kinds, boolean isPart)
-            throws IOException, InvalidException {
+            throws InvalidException {
         if (parser.currentToken() == JsonToken.START_ARRAY) {
             while (parser.nextToken() != JsonToken.END_ARRAY) {
                 readGeminiParts(parser, kinds, isPart);
             }
         } else if (parser.currentToken() == JsonToken.START_OBJECT) {
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = parser.currentName();
                 if (parser.nextToken() != JsonToken.VALUE_NULL && isPart) {
                     note(kinds, name);
@@ -351,8 +352,8 @@ public final class ModelRequest {
             throw new InvalidException("\"" + field + "\" must have at most 256 KiB.");
         }
         try {
-            return TREES.readTree(bytes, member.start, member.end - member.start);
-        } catch (IOException e) {
+            return DataFormat.JSON.mapper().readTree(bytes, member.start, member.end - member.start);
+        } catch (JacksonException e) {
             throw new InvalidException("\"" + field + "\" is not valid JSON.");
         }
     }
@@ -420,7 +421,7 @@ public final class ModelRequest {
         }
         String written = isForm
                 ? other
-                : '"' + new String(JsonStringEncoder.getInstance().quoteAsString(other)) + '"';
+                : DataFormat.JSON.text(other);
         ModelRequest changed = with("model", written, JsonToken.VALUE_STRING, other);
         return with(other, changed.bytes, changed.members);
     }
@@ -435,7 +436,7 @@ public final class ModelRequest {
 
     /** Keeps the other options of the stream, except spellings that a lenient server could take for this one. */
     public ModelRequest withUsage() throws InvalidException {
-        ObjectNode options = TREES.createObjectNode();
+        ObjectNode options = JsonNodeFactory.instance.objectNode();
         for (Map.Entry<String, JsonNode> option : json("stream_options").properties()) {
             if (!option.getKey().equalsIgnoreCase("include_usage")) {
                 options.set(option.getKey(), option.getValue());

@@ -1,9 +1,9 @@
 package io.weir.node.models;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.node.limits.decide.JsonScanner;
 import io.weir.protocol.http.ResponseHeaderLines;
 import io.weir.protocol.http.value.MediaType;
@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What a response of a model API says about its usage and its failure, read while it passes. Its memory is bounded. Not thread-safe. */
 public final class ModelResponse implements JsonScanner.Members {
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final ObjectReader TREES = JSON.readerFor(JsonNode.class);
+    
 
     /** Events of OpenAI's responses have their members in {@code response}, and Anthropic's first event in {@code message}. */
     private static final JsonScanner.Pointers POINTERS = new JsonScanner.Pointers(Stream.concat(
@@ -54,10 +53,10 @@ public final class ModelResponse implements JsonScanner.Members {
     /** Audio can begin with any byte. */
     private final boolean isText;
 
-    private final ObjectNode usage = JSON.createObjectNode();
+    private final ObjectNode usage = JsonNodeFactory.instance.objectNode();
 
     /** The other members of the current event, or of the body. */
-    private final ObjectNode current = JSON.createObjectNode();
+    private final ObjectNode current = JsonNodeFactory.instance.objectNode();
 
     /** The first byte of the body that is no white space; 0 before it. */
     private byte first;
@@ -138,7 +137,7 @@ public final class ModelResponse implements JsonScanner.Members {
     public void accept(String pointer, byte[] json) {
         JsonNode value;
         try {
-            value = TREES.readValue(json);
+            value = DataFormat.JSON.read(json, JsonNode.class);
         } catch (IOException malformed) {
             return; // without its usage, a request costs its reservation
         }
@@ -157,13 +156,13 @@ public final class ModelResponse implements JsonScanner.Members {
                     eventHasUsage = true;
                     hasEarlyUsage = !hasOutput;
                     keepZeroOutput(value);
-                } else if (value.path("output_tokens").asLong() == 1) {
+                } else if (value.path("output_tokens").asLong(0) == 1) {
                     usage.remove("output_tokens"); // the placeholder of message_start
                 }
             }
             case "service_tier" -> usage.set(name, value);
-            case "duration" -> usage.putIfAbsent("seconds", usage.numberNode(value.asDouble())); // also from text
-            case "model", "modelVersion" -> model = ModelRequest.isModel(value.asText()) ? value.asText() : "";
+            case "duration" -> usage.putIfAbsent("seconds", usage.numberNode(value.asDouble(0))); // also from text
+            case "model", "modelVersion" -> model = ModelRequest.isModel(value.asString("")) ? value.asString("") : "";
             default -> current.set(name, value);
         }
     }
@@ -172,13 +171,13 @@ public final class ModelResponse implements JsonScanner.Members {
     private static void merge(ObjectNode known, JsonNode later) {
         boolean restatesInput = false;
         for (String name : INPUT) {
-            restatesInput |= later.path(name).asLong() > 0;
+            restatesInput |= later.path(name).asLong(0) > 0;
         }
         for (Map.Entry<String, JsonNode> member : later.properties()) {
             JsonNode value = member.getValue();
             if (value.isObject() && known.get(member.getKey()) instanceof ObjectNode inner) {
                 merge(inner, value);
-            } else if (value.isNumber() && value.asDouble() == 0
+            } else if (value.isNumber() && value.asDouble(0) == 0
                     ? restatesInput && member.getKey().equals("input_tokens")
                     : !value.isNull()) {
                 known.set(member.getKey(), value);
@@ -215,10 +214,10 @@ public final class ModelResponse implements JsonScanner.Members {
         if (hasData && !hasOutput && failure == null) {
             failure = error;
             hasOutput = error == null
-                    && !PRELUDE.contains(current.path("type").asText())
+                    && !PRELUDE.contains(current.path("type").asString(""))
                     && !isEmpty(current.path("choices"));
             hasContent = hasOutput
-                    && (current.path("type").asText().startsWith("response.output_")
+                    && (current.path("type").asString("").startsWith("response.output_")
                             || current.path("choices").valueStream().anyMatch(ModelResponse::hasContent));
         }
         current.removeAll();
@@ -227,7 +226,7 @@ public final class ModelResponse implements JsonScanner.Members {
     /** Whether the current event shows that an early usage does not cover the output. */
     private boolean precedesOutput() {
         return eventHasUsage
-                ? PRELUDE.contains(current.path("type").asText())
+                ? PRELUDE.contains(current.path("type").asString(""))
                 : current.path("choices").valueStream().anyMatch(ModelResponse::hasContent);
     }
 
@@ -248,23 +247,23 @@ public final class ModelResponse implements JsonScanner.Members {
     /** That of the current event, or of the body; null if it has none. */
     private @Nullable JsonNode error() {
         JsonNode error = current.path("error");
-        if ((error.isObject() || error.isTextual()) && !isBlank(error)) {
-            return error.isObject() ? error : JSON.createObjectNode().set("message", error);
+        if ((error.isObject() || error.isString()) && !isBlank(error)) {
+            return error.isObject() ? error : JsonNodeFactory.instance.objectNode().set("message", error);
         }
-        String type = current.path("type").asText();
+        String type = current.path("type").asString("");
         return type.equals("error")
                         || type.equals("response.failed")
-                        || current.path("object").asText().equals("error")
+                        || current.path("object").asString("").equals("error")
                 ? current.deepCopy()
                 : null;
     }
 
     /** Some servers write every member of their types, with an empty value where it does not apply. */
     private static boolean isBlank(JsonNode value) {
-        if (value.isContainerNode()) {
+        if (value.isContainer()) {
             return value.valueStream().allMatch(ModelResponse::isBlank);
         }
-        return value.isTextual() ? value.textValue().isEmpty() : value.asDouble() == 0;
+        return value.isString() ? value.stringValue().isEmpty() : value.asDouble(0) == 0;
     }
 
     /** A chat's first chunks may have only the role or the results of a content filter, or no choice at all. */

@@ -3,7 +3,7 @@ package io.weir.node.budget;
 import static io.weir.node.admin.AdminClient.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.ConfigService.Live;
@@ -77,7 +77,7 @@ class BudgetResourceTest {
 
     private static String row(JsonNode budget) {
         return Stream.of("policy", "key", "amount", "spent", "reserved", "left", "usedUp")
-                .map(field -> budget.path(field).asText())
+                .map(field -> budget.path(field).asString())
                 .collect(Collectors.joining(" "));
     }
 
@@ -121,7 +121,7 @@ class BudgetResourceTest {
         assertThat(rows("?policy=company")).hasSize(1);
         assertThat(rows("?key=bob"))
                 .containsExactly("each bob 1.00 0.00 0.50 0.50 false", "team lab 5.00 1.25 0.00 3.75 false");
-        assertThat(json(admin.get("/v1/budgets")).path("currency").asText()).isEqualTo("CHF");
+        assertThat(json(admin.get("/v1/budgets")).path("currency").asString()).isEqualTo("CHF");
         assertThat(admin.get("/v1/budgets?policy=eahc").body()).contains("each");
     }
 

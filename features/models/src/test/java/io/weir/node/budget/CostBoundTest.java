@@ -1,10 +1,10 @@
 package io.weir.node.budget;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.models.ModelApi;
 import io.weir.node.models.ModelRequest;
 import io.weir.node.testkit.Allocations;
@@ -39,7 +39,7 @@ class CostBoundTest {
         Price price = Objects.requireNonNull(terms.priceOf("m"));
         ModelRequest request = Terms.request(
                 ModelApi.CHAT, "{'model':'m','max_tokens':200,'messages':[{'role':'user','content':'a'}]}");
-        JsonNode usage = new ObjectMapper().readTree(Terms.json("{'prompt_tokens':500,'completion_tokens':200}"));
+        JsonNode usage = DataFormat.JSON.mapper().readTree(Terms.json("{'prompt_tokens':500,'completion_tokens':200}"));
 
         long bytes = Allocations.leastOf(() -> {
             try {
@@ -314,7 +314,7 @@ class CostBoundTest {
         assertThat(bound.unbounded()).isEmpty();
         assertThat(bound.amount()).isEqualTo(6_000);
 
-        Usage usage = Usage.read(api, new ObjectMapper().createObjectNode().put(field, "priority"));
+        Usage usage = Usage.read(api, DataFormat.JSON.mapper().createObjectNode().put(field, "priority"));
         assertThat(usage.inWordsOf(price, api).tiers()).containsValue(priced);
     }
 

@@ -1,8 +1,8 @@
 package io.weir.node.budget;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.models.ModelApi;
 import io.weir.node.models.ModelResponse;
 import io.weir.protocol.http.ParsedResponse;
@@ -231,6 +231,6 @@ class UsageShapesTest {
                 "EMBEDDINGS | {\"prompt_tokens\":5} | true"
             })
     void aMissingCountOfTheOutputIsNotZero(ModelApi api, String usage, boolean known) throws IOException {
-        assertThat(Usage.statesOutput(api, new ObjectMapper().readTree(usage))).isEqualTo(known);
+        assertThat(Usage.statesOutput(api, DataFormat.JSON.mapper().readTree(usage))).isEqualTo(known);
     }
 }

@@ -4,7 +4,7 @@ import static io.weir.node.testkit.JsonText.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -268,7 +268,7 @@ class McpTest {
     }
 
     private static List<String> names(WireMessage list) {
-        return json(list.body()).findValuesAsText("name");
+        return json(list.body()).findValuesAsString("name");
     }
 
     @Test
@@ -289,7 +289,7 @@ class McpTest {
         assertThat(post(LIST).body().split("\n\n", 0))
                 .hasSize(2)
                 .allSatisfy(event -> assertThat(
-                                json(event.substring("data: ".length())).findValuesAsText("name"))
+                                json(event.substring("data: ".length())).findValuesAsString("name"))
                         .hasSize(100)
                         .allMatch(name -> name.startsWith("get")));
     }
@@ -319,7 +319,7 @@ class McpTest {
     private static void assertUnreadable(String body) {
         JsonNode error = json(body);
         assertThat(error.path("id").asInt()).isEqualTo(7);
-        assertThat(error.at("/error/data/type").asText()).endsWith("mcp-list-unreadable");
+        assertThat(error.at("/error/data/type").asString()).endsWith("mcp-list-unreadable");
         assertThat(body).doesNotContain("drop");
     }
 
@@ -419,8 +419,8 @@ class McpTest {
                 JsonNode metadata = json(client.send("GET " + wellKnown + " HTTP/1.1\r\nHost: a:81\r\n\r\n")
                         .answer()
                         .body());
-                assertThat(metadata.path("resource").asText()).isEqualTo("http://a:81" + path);
-                assertThat(metadata.at("/authorization_servers/0").asText()).isEqualTo("http://" + backend.address());
+                assertThat(metadata.path("resource").asString()).isEqualTo("http://a:81" + path);
+                assertThat(metadata.at("/authorization_servers/0").asString()).isEqualTo("http://" + backend.address());
             }
             assertThat(client.get("/.well-known/oauth-protected-resource/own").body())
                     .isEqualTo("mine");

@@ -93,7 +93,7 @@ class ModelAccessTest {
                 WireClient client = gateway.client()) {
             WireMessage list = client.get("/v1/models", "X-Key: " + key + "\r\n");
 
-            assertThat(String.join(" ", json(list.body()).path("data").findValuesAsText("id")))
+            assertThat(String.join(" ", json(list.body()).path("data").findValuesAsString("id")))
                     .isEqualTo(models);
             assertThat(list.field("Cache-Control")).contains("private, no-store");
             client.send("GET /v1/models HTTP/1.1\r\nHost: a\r\nX-Key: " + key
@@ -111,7 +111,7 @@ class ModelAccessTest {
                 WireClient client = gateway.client()) {
             WireMessage page = client.get("/v1/models?after_id=a", "X-Key: cy\r\n");
 
-            assertThat(json(page.body()).path("data").findValuesAsText("id")).containsExactly("vendor/2", "vendor/9");
+            assertThat(json(page.body()).path("data").findValuesAsString("id")).containsExactly("vendor/2", "vendor/9");
         }
     }
 

@@ -1,14 +1,11 @@
 package io.weir.node.billing;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.protocol.json.DataFormat;
 import io.weir.node.events.BlockingLog;
 import io.weir.node.log.Change;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
 import io.weir.protocol.admin.Bill;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.YearMonth;
@@ -32,8 +29,6 @@ record Ledger(NavigableMap<YearMonth, Head> closed, NavigableMap<Instant, Tariff
     private static final String PRICES = "p";
 
     private static final int PAGE = 100;
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     /** @param attempt tells its lines from those of a node that did not finish closing the month */
     record Head(Bill.Closed bill, String attempt) {
@@ -126,18 +121,10 @@ record Ledger(NavigableMap<YearMonth, Head> closed, NavigableMap<Instant, Tariff
     }
 
     static byte[] json(Object value) {
-        try {
-            return JSON.writeValueAsBytes(value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return DataFormat.JSON.bytes(value);
     }
 
     static <T> T parse(Row row, Class<T> type) {
-        try {
-            return JSON.readValue(row.value(), type);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return DataFormat.JSON.decode(row.value(), type);
     }
 }

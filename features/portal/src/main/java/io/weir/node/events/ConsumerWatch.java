@@ -1,8 +1,8 @@
 package io.weir.node.events;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Consumer;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
@@ -149,7 +149,7 @@ public final class ConsumerWatch implements ConsumerStore.Observer {
             puts.add(new Row(row.key(), Row.NONE));
             ObjectNode state = Event.parse(row.value());
             // One that has moved to the stored consumers still exists.
-            if (!stored.has(state.at("/consumer/name").asText())) {
+            if (!stored.has(state.at("/consumer/name").asString(""))) {
                 events.addAll(ConsumerEvents.between(state, MissingNode.getInstance()));
             }
         });

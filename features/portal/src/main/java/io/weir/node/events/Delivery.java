@@ -1,7 +1,7 @@
 package io.weir.node.events;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.node.log.Row;
 import io.weir.protocol.hash.Sha256;
 import java.nio.ByteBuffer;
@@ -35,8 +35,8 @@ record Delivery(long dueMillis, long cursor, int attempts, String problem, JsonN
         return new Delivery(
                 key.getLong(),
                 key.getLong(),
-                value.path("attempts").asInt(),
-                value.path("problem").asText(),
+                value.path("attempts").asInt(0),
+                value.path("problem").asString(""),
                 value.path("event"));
     }
 

@@ -1,30 +1,24 @@
 package io.weir.node.events;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import tools.jackson.databind.node.JsonNodeFactory;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 
 /** Something that has happened, before it has its place in the feed. */
 record Event(String type, ObjectNode data) {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     static ObjectNode object() {
-        return JSON.createObjectNode();
+        return JsonNodeFactory.instance.objectNode();
     }
 
     static JsonNode tree(Object value) {
-        return JSON.valueToTree(value);
+        return DataFormat.JSON.tree(value);
     }
 
     static ObjectNode parse(byte[] json) {
-        try {
-            return (ObjectNode) JSON.readTree(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return (ObjectNode) DataFormat.JSON.decodeTree(json);
     }
 
     static byte[] bytes(JsonNode json) {

@@ -97,7 +97,7 @@ final class EventControl implements EventReports {
                 first.map(delivery ->
                                 delivery.attempts() > 0 ? delivery.problem() : "events come faster than it takes them")
                         .orElse(""),
-                first.map(delivery -> delivery.event().path("timestamp").asText())
+                first.map(delivery -> delivery.event().path("timestamp").asString(""))
                         .orElse(""),
                 paused ? "paused" : "active",
                 paused ? time(hold.untilMillis()) : "");
@@ -139,7 +139,7 @@ final class EventControl implements EventReports {
                     "a cursor of GET /v1/consumer-events");
         }
         Delivery delivery = new Delivery(0, cursor, 0, "", Event.parse(event));
-        String type = delivery.event().path("type").asText();
+        String type = delivery.event().path("type").asString("");
         if (!receiver.takes(type)) {
             throw AdminException.badRequest(
                     "cursor",

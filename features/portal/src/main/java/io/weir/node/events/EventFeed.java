@@ -1,6 +1,6 @@
 package io.weir.node.events;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Webhook;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
@@ -86,7 +86,7 @@ final class EventFeed {
             feed.add(new Row(key(cursor), Event.bytes(event)));
             receivers.stream()
                     .filter(receiver -> receiver.url().isPresent()
-                            && receiver.takes(event.path("type").asText()))
+                            && receiver.takes(event.path("type").asString("")))
                     .forEach(receiver -> deliveries
                             .computeIfAbsent(receiver.name(), any -> new ArrayList<>())
                             .add(new Delivery(0, cursor, 0, "", event).row()));

@@ -1,6 +1,6 @@
 package io.weir.node.events;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Webhook;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;

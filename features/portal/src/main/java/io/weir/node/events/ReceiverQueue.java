@@ -1,6 +1,6 @@
 package io.weir.node.events;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.model.Webhook;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
@@ -205,7 +205,7 @@ final class ReceiverQueue {
                         "webhook {}: {}; the event {} is sent again later",
                         receiver.name(),
                         attempt.problem(),
-                        delivery.event().path("id").asText());
+                        delivery.event().path("id").asString(""));
             }
         }
     }

@@ -1,6 +1,6 @@
 package io.weir.node.events;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.Webhook;
 import io.weir.config.parse.NamedFiles;
@@ -52,7 +52,7 @@ final class WebhookSender {
                 .map(ref -> TlsContexts.trustedCertificates(ref, secrets))
                 .orElse(List.of());
         return event -> {
-            String id = event.path("id").asText();
+            String id = event.path("id").asString("");
             String time = Long.toString(clock.instant().getEpochSecond());
             byte[] body = Event.bytes(event);
             Map<String, String> headers = Map.of(

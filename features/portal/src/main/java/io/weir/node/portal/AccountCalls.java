@@ -1,8 +1,8 @@
 package io.weir.node.portal;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Consumer.ApiKey;
 import io.weir.config.model.Credential;
 import io.weir.config.model.EnumNames;
@@ -125,8 +125,8 @@ final class AccountCalls {
 
     CompletionStage<Reply> choose(Call call) {
         JsonNode name = call.field("plan");
-        Plan plan = catalog.plan(name.asText())
-                .filter(found -> name.isTextual() && portal.plans().contains(found.name()))
+        Plan plan = catalog.plan(name.asString(""))
+                .filter(found -> name.isString() && portal.plans().contains(found.name()))
                 .orElseThrow(
                         () -> Refusal.invalid("\"plan\" must be one of " + String.join(", ", portal.plans()) + "."));
 
@@ -155,7 +155,7 @@ final class AccountCalls {
     CompletionStage<Reply> addKey(Call call) {
         JsonNode name = call.field("name");
         if (!name.isMissingNode()
-                && !(name.isTextual() && KEY_NAME.matcher(name.asText()).matches())) {
+                && !(name.isString() && KEY_NAME.matcher(name.asString("")).matches())) {
             throw Refusal.invalid(
                     "The name must have 1 to 40 letters, digits, '.', '_' or '-', and begin with a letter or digit.");
         }
@@ -163,15 +163,15 @@ final class AccountCalls {
         return newKey(
                 call,
                 account -> "created",
-                (account, hash) -> account.addKey(name.asText(), hash, portal.maxKeys(), accounts.now()));
+                (account, hash) -> account.addKey(name.asString(""), hash, portal.maxKeys(), accounts.now()));
     }
 
     private static Duration overlap(Call call) {
         JsonNode seconds = call.field("overlapSeconds");
-        if (!seconds.isInt() || seconds.asInt() < 0 || seconds.asInt() > MAX_OVERLAP_SECONDS) {
+        if (!seconds.isInt() || seconds.asInt(0) < 0 || seconds.asInt(0) > MAX_OVERLAP_SECONDS) {
             throw Refusal.invalid("\"overlapSeconds\" must be a whole number from 0 to " + MAX_OVERLAP_SECONDS + ".");
         }
-        return Duration.ofSeconds(seconds.asInt());
+        return Duration.ofSeconds(seconds.asInt(0));
     }
 
     private boolean isRevoked(ApiKey key) {

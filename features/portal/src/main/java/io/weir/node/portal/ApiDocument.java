@@ -1,10 +1,10 @@
 package io.weir.node.portal;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Credential;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.Route.Match.FieldMatch;
@@ -105,12 +105,12 @@ final class ApiDocument {
     private static String basePath(ObjectNode file) {
         JsonNode server = file.path("servers").path(0);
         String url = file.has("openapi")
-                ? server.path("url").asText()
-                : "//host/" + file.path("basePath").asText().replaceFirst("^/", "");
+                ? server.path("url").asString("")
+                : "//host/" + file.path("basePath").asString("").replaceFirst("^/", "");
         for (Map.Entry<String, JsonNode> variable : server.path("variables").properties()) {
             url = url.replace(
                     "{" + variable.getKey() + "}",
-                    variable.getValue().path("default").asText());
+                    variable.getValue().path("default").asString(""));
         }
         return OpenApiUrls.basePath(url);
     }
@@ -119,7 +119,7 @@ final class ApiDocument {
     private void add(String method, String path, JsonNode item, ObjectNode node, Catalog.Entry entry) {
         Map<String, JsonNode> parameters = new LinkedHashMap<>();
         Consumer<JsonNode> put = parameter -> parameters.put(
-                place(parameter.path("in").asText(), parameter.path("name").asText()), parameter);
+                place(parameter.path("in").asString(""), parameter.path("name").asString("")), parameter);
         Stream.of(item, node)
                 .flatMap(owner -> owner.path("parameters").valueStream())
                 .map(schemas::resolve)
@@ -156,26 +156,26 @@ final class ApiDocument {
     /** For pages that do not read OpenAPI. */
     ObjectNode summary(Function<Catalog.Entry, String> origins) {
         ObjectNode json = JSON.objectNode()
-                .put("title", source.path("info").path("title").asText())
-                .put("description", source.path("info").path("description").asText());
+                .put("title", source.path("info").path("title").asString(""))
+                .put("description", source.path("info").path("description").asString(""));
         for (Operation operation : operations) {
             ObjectNode item = json.withArrayProperty("operations")
                     .addObject()
                     .put("method", operation.method.toUpperCase(Locale.ROOT))
                     .put("path", base + operation.path)
-                    .put("summary", operation.node.path("summary").asText())
-                    .put("description", operation.node.path("description").asText())
-                    .put("deprecated", operation.node.path("deprecated").asBoolean());
+                    .put("summary", operation.node.path("summary").asString(""))
+                    .put("description", operation.node.path("description").asString(""))
+                    .put("deprecated", operation.node.path("deprecated").asBoolean(false));
             ArrayNode parameters = item.putArray("parameters");
             operation.parameters.stream()
-                    .filter(parameter -> !parameter.path("in").asText().equals("body"))
+                    .filter(parameter -> !parameter.path("in").asString("").equals("body"))
                     .forEach(parameter -> parameters
                             .addObject()
-                            .put("name", parameter.path("name").asText())
-                            .put("in", parameter.path("in").asText())
-                            .put("required", parameter.path("required").asBoolean())
+                            .put("name", parameter.path("name").asString(""))
+                            .put("in", parameter.path("in").asString(""))
+                            .put("required", parameter.path("required").asBoolean(false))
                             .put("type", schemas.typeText(Schemas.of(parameter)))
-                            .put("description", parameter.path("description").asText()));
+                            .put("description", parameter.path("description").asString("")));
             Optional<Map.Entry<String, JsonNode>> body = body(operation);
             body.ifPresent(content -> schemas.fields(content.getValue().path("schema"))
                     .forEach(field -> parameters
@@ -186,7 +186,7 @@ final class ApiDocument {
                             .put("type", schemas.typeText(field.schema()))
                             .put(
                                     "description",
-                                    field.schema().path("description").asText())));
+                                    field.schema().path("description").asString(""))));
             ObjectNode responses = item.putObject("responses");
             operation.node.path("responses").properties().stream()
                     .filter(response -> !response.getKey().startsWith("x-"))
@@ -194,7 +194,7 @@ final class ApiDocument {
                             response.getKey(),
                             schemas.resolve(response.getValue())
                                     .path("description")
-                                    .asText()));
+                                    .asString("")));
             item.put("curl", curl(operation, origins));
         }
         return json;
@@ -214,7 +214,7 @@ final class ApiDocument {
     /** The title, and a harmless command with which to try a key. */
     ObjectNode outline(Function<Catalog.Entry, String> origins) {
         return JSON.objectNode()
-                .put("title", source.path("info").path("title").asText())
+                .put("title", source.path("info").path("title").asString(""))
                 .put(
                         "curl",
                         operations.stream()
@@ -236,7 +236,7 @@ final class ApiDocument {
                         schemas.resolve(operation.node.path("requestBody")).path("content").properties().stream(),
                         operation.parameters.stream()
                                 .filter(parameter ->
-                                        parameter.path("in").asText().equals("body"))
+                                        parameter.path("in").asString("").equals("body"))
                                 .map(parameter -> Map.entry("application/json", parameter)))
                 .min(Comparator.comparing(content -> !content.getKey().contains("json")));
     }
@@ -301,7 +301,7 @@ final class ApiDocument {
                     group.path("tags").valueStream().filter(used::contains).toList();
             if (grouped.addAll(tags)) {
                 groups.addObject()
-                        .put("name", group.path("name").asText())
+                        .put("name", group.path("name").asString(""))
                         .putArray("tags")
                         .addAll(tags);
             }

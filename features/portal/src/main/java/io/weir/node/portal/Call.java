@@ -1,9 +1,8 @@
 package io.weir.node.portal;
 
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.state.PublicAddress;
 import java.io.IOException;
 import java.util.List;
@@ -19,10 +18,6 @@ import java.util.stream.Stream;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Call(Optional<Login> caller, String address, byte[] body, PublicAddress site, List<String> changes) {
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .build();
 
     Login login() {
         return caller.orElseThrow();
@@ -36,7 +31,7 @@ record Call(Optional<Login> caller, String address, byte[] body, PublicAddress s
     /** The body, which is an object with at most these fields. */
     JsonNode fields(String... names) {
         try {
-            JsonNode json = body.length == 0 ? JSON.createObjectNode() : JSON.readTree(body);
+            JsonNode json = body.length == 0 ? JsonNodeFactory.instance.objectNode() : DataFormat.STRICT_JSON.readTree(body);
             if (json.isObject()
                     && json.size() == Stream.of(names).filter(json::has).count()) {
                 return json;

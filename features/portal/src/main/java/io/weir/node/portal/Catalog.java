@@ -1,6 +1,6 @@
 package io.weir.node.portal;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Api;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;

@@ -1,6 +1,6 @@
 package io.weir.node.portal;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.model.Credential;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -42,9 +42,9 @@ record CurlExample(Schemas schemas) {
             words.add("-b " + followedBy(sent.name() + "=", variable));
         }
         for (JsonNode parameter : parameters) {
-            String name = parameter.path("name").asText();
-            String in = parameter.path("in").asText();
-            if (parameter.path("required").asBoolean() || in.equals("path")) {
+            String name = parameter.path("name").asString("");
+            String in = parameter.path("in").asString("");
+            if (parameter.path("required").asBoolean(false) || in.equals("path")) {
                 String value = text(schemas.example(parameter));
                 switch (in) {
                     case "path" -> path = path.replace("{" + name + "}", encode(value));
@@ -80,7 +80,7 @@ record CurlExample(Schemas schemas) {
 
     private static String text(JsonNode value) {
         JsonNode one = value.isArray() ? value.path(0) : value;
-        return one.isObject() ? one.toString() : one.asText();
+        return one.isObject() ? one.toString() : one.asString("");
     }
 
     private static String encode(String text) {

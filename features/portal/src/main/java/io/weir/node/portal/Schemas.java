@@ -1,10 +1,10 @@
 package io.weir.node.portal;
 
-import com.fasterxml.jackson.core.JsonPointer;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -46,8 +46,8 @@ record Schemas(ObjectNode root) {
 
     JsonNode resolve(JsonNode node) {
         JsonNode found = node;
-        for (int i = 0; i < MAX_DEPTH && found.path("$ref").asText().startsWith("#/"); i++) {
-            found = target(found.path("$ref").asText());
+        for (int i = 0; i < MAX_DEPTH && found.path("$ref").asString("").startsWith("#/"); i++) {
+            found = target(found.path("$ref").asString(""));
         }
         return found;
     }
@@ -91,14 +91,14 @@ record Schemas(ObjectNode root) {
     private static String type(List<JsonNode> parts) {
         JsonNode type = keyword(parts, "type");
         return (type.isArray() ? type.path(0) : type)
-                .asText(keyword(parts, "properties").isObject() ? "object" : "");
+                .asString(keyword(parts, "properties").isObject() ? "object" : "");
     }
 
     /** Such as {@code integer}, {@code array of string} or {@code open | closed}. */
     String typeText(JsonNode schema) {
         List<JsonNode> parts = parts(schema);
         if (!keyword(parts, "enum").isEmpty()) {
-            return keyword(parts, "enum").valueStream().map(JsonNode::asText).collect(Collectors.joining(" | "));
+            return keyword(parts, "enum").valueStream().map(each -> each.asString("")).collect(Collectors.joining(" | "));
         }
         String items = type(parts(keyword(parts, "items")));
         return type(parts) + (items.isEmpty() ? "" : " of " + items);
@@ -109,7 +109,7 @@ record Schemas(ObjectNode root) {
         List<JsonNode> parts = parts(schema);
         Set<String> required = parts.stream()
                 .flatMap(part -> part.path("required").valueStream())
-                .map(JsonNode::asText)
+                .map(each -> each.asString(""))
                 .collect(Collectors.toSet());
         Map<String, Field> fields = new LinkedHashMap<>();
         parts.forEach(part -> part.path("properties")
@@ -118,7 +118,7 @@ record Schemas(ObjectNode root) {
                         field.getKey(),
                         new Field(field.getKey(), required.contains(field.getKey()), resolve(field.getValue())))));
         return fields.values().stream()
-                .filter(field -> !field.schema.path("readOnly").asBoolean())
+                .filter(field -> !field.schema.path("readOnly").asBoolean(false))
                 .toList();
     }
 
@@ -156,19 +156,19 @@ record Schemas(ObjectNode root) {
             case "integer", "number" -> {
                 JsonNode exclusive = keyword(parts, "exclusiveMinimum");
                 long lowest = exclusive.isNumber()
-                        ? exclusive.asLong() + 1
-                        : keyword(parts, "minimum").asLong(1) + (exclusive.asBoolean() ? 1 : 0);
+                        ? exclusive.asLong(0) + 1
+                        : keyword(parts, "minimum").asLong(1) + (exclusive.asBoolean(false) ? 1 : 0);
                 yield JSON.numberNode(
                         Math.min(Math.max(1, lowest), keyword(parts, "maximum").asLong(Long.MAX_VALUE)));
             }
             case "boolean" -> JSON.booleanNode(true);
             default -> {
                 int length = Math.max(
-                        keyword(parts, "minLength").asInt(),
+                        keyword(parts, "minLength").asInt(0),
                         Math.min(4, keyword(parts, "maxLength").asInt(4)));
                 String text = "text".repeat(64).substring(0, Math.max(0, Math.min(256, length)));
-                yield JSON.textNode(
-                        FORMATS.getOrDefault(keyword(parts, "format").asText(), text));
+                yield JSON.stringNode(
+                        FORMATS.getOrDefault(keyword(parts, "format").asString(""), text));
             }
         };
     }
@@ -184,7 +184,7 @@ record Schemas(ObjectNode root) {
         Set<String> seen = new HashSet<>();
         while (!open.isEmpty()) {
             JsonNode node = open.pop();
-            String other = node.path("$ref").asText();
+            String other = node.path("$ref").asString("");
             if (node instanceof ObjectNode referrer
                     && other.startsWith("#/")
                     && !COMPONENT.matcher(other).matches()
@@ -199,7 +199,7 @@ record Schemas(ObjectNode root) {
             }
             node.forEach(open::push);
             // Any text, because the mappings of discriminators have references too.
-            Matcher reference = COMPONENT.matcher(node.isTextual() ? node.asText() : "");
+            Matcher reference = COMPONENT.matcher(node.isString() ? node.asString("") : "");
             if (reference.matches()) {
                 JsonPointer pointer = JsonPointer.compile(reference.group(1) + "/" + reference.group(2));
                 JsonNode target = root.at(pointer);

@@ -1,10 +1,7 @@
 package io.weir.node.portal;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.weir.protocol.json.DataFormat;
 import io.weir.config.adapt.JsonBody;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -24,9 +21,6 @@ record Team(List<Member> members, List<Invitation> invitations) {
     static final String OWNER = "owner";
     static final String MEMBER = "member";
 
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .build();
 
     /** @param byClaim it is a member only while its login has the company's claim */
     record Member(
@@ -93,15 +87,11 @@ record Team(List<Member> members, List<Invitation> invitations) {
     }
 
     static Team read(byte[] row) {
-        try {
-            return row.length == 0 ? NONE : JSON.readValue(row, Team.class);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return row.length == 0 ? NONE : DataFormat.JSON.decode(row, Team.class);
     }
 
     byte[] row() {
-        return members.isEmpty() ? new byte[0] : JsonBody.bytes(JSON.valueToTree(this));
+        return members.isEmpty() ? new byte[0] : JsonBody.bytes(DataFormat.JSON.tree(this));
     }
 
     Optional<Member> find(String id) {

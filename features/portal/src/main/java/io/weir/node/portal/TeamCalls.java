@@ -1,8 +1,8 @@
 package io.weir.node.portal;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Consumer;
 import io.weir.node.consumers.PortalRows;
 import io.weir.protocol.hash.Sha256;
@@ -69,14 +69,14 @@ final class TeamCalls {
     }
 
     private static boolean isOwner(JsonNode role) {
-        if (!List.of(Team.OWNER, Team.MEMBER).contains(role.asText())) {
+        if (!List.of(Team.OWNER, Team.MEMBER).contains(role.asString(""))) {
             throw Refusal.invalid("\"role\" must be owner or member.");
         }
-        return role.asText().equals(Team.OWNER);
+        return role.asString("").equals(Team.OWNER);
     }
 
     private static boolean isPrintable(JsonNode text) {
-        return text.isTextual() && Login.printable(text.asText()).equals(text.asText());
+        return text.isString() && Login.printable(text.asString("")).equals(text.asString(""));
     }
 
     CompletionStage<Reply> rename(Call call) {
@@ -85,7 +85,7 @@ final class TeamCalls {
             throw Refusal.invalid(
                     "\"name\" must be printable text of at most " + Login.MAX_TEXT_LENGTH + " characters.");
         }
-        String name = field.asText().strip();
+        String name = field.asString("").strip();
         // The team is stored, because only it keeps the owner's own name from now on.
         return asOwner(
                         call,
@@ -118,7 +118,7 @@ final class TeamCalls {
 
     CompletionStage<Reply> invite(Call call) {
         JsonNode body = call.fields("email", "role");
-        String email = body.path("email").asText();
+        String email = body.path("email").asString("");
         if (body.has("email")
                 && !(isPrintable(body.path("email")) && EMAIL.matcher(email).matches())) {
             throw Refusal.invalid(
@@ -175,7 +175,7 @@ final class TeamCalls {
 
     /** The place that the login has after it has accepted. */
     private Seat invited(Call call, PortalRows rows) {
-        String token = call.field("token").asText();
+        String token = call.field("token").asString("");
         if (!TOKEN.matcher(token).matches()) {
             throw Refusal.invalid("\"token\" must be the token of an invitation. The link may be incomplete.");
         }

@@ -1,7 +1,7 @@
 package io.weir.node.portal;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.model.Consumer.ApiKey;
 import io.weir.config.model.Policy;

@@ -2,7 +2,7 @@ package io.weir.node.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ConsumerJson;
@@ -143,9 +143,9 @@ class ClusterEventsTest {
 
     private List<String> typesOf(String consumer, int count) {
         Supplier<List<String>> types = () -> received.stream()
-                .filter(event -> event.at("/data/consumer/name").asText().equals(consumer))
+                .filter(event -> event.at("/data/consumer/name").asString().equals(consumer))
                 .distinct()
-                .map(event -> event.path("type").asText())
+                .map(event -> event.path("type").asString())
                 .toList();
         Await.until(
                 () -> count + " events, not " + types.get(), () -> types.get().size() >= count);

@@ -84,7 +84,7 @@ class ReceiverQueueTest {
     }
 
     private CompletionStage<HttpCalls.Reply> receive(HttpCalls.Call call) {
-        String consumer = Event.parse(call.body()).at("/data/consumer/name").asText();
+        String consumer = Event.parse(call.body()).at("/data/consumer/name").asString();
         sent.add(consumer);
         int status = statuses.getOrDefault(consumer, 204);
         return CompletableFuture.completedFuture(new HttpCalls.Reply(

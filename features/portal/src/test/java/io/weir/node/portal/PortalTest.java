@@ -3,7 +3,7 @@ package io.weir.node.portal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Contact;
@@ -257,12 +257,12 @@ class PortalTest {
     }
 
     private String signUp(String user) {
-        return call(user, "PUT plan", "{'plan':'free'}", 200).path("consumer").asText();
+        return call(user, "PUT plan", "{'plan':'free'}", 200).path("consumer").asString();
     }
 
     private int order(JsonNode key) {
         try (WireClient client = gateways.get(1).client()) {
-            return client.get("/v1/orders/7", "X-Key: " + key.path("key").asText() + "\r\n")
+            return client.get("/v1/orders/7", "X-Key: " + key.path("key").asString() + "\r\n")
                     .status();
         }
     }
@@ -281,7 +281,7 @@ class PortalTest {
         JsonNode first = call("ann", "POST keys", "", 201);
         assertThat(call("ann", "PUT plan", "{'plan':'gold'}", 202)
                         .at("/plan/name")
-                        .asText())
+                        .asString())
                 .isEqualTo("free");
         assertThat(List.of(order(first), order(first), order(first))).containsExactly(200, 200, 429);
 
@@ -312,15 +312,15 @@ class PortalTest {
     void aRotatedKeyWorksForItsOverlap() {
         signUp("bob");
         JsonNode first = call("bob", "POST keys", "{'name':'ci'}", 201);
-        String rotate = "POST keys/" + first.path("id").asText() + "/rotate";
+        String rotate = "POST keys/" + first.path("id").asString() + "/rotate";
         JsonNode second = call("bob", rotate, "{'overlapSeconds':3600}", 201);
         JsonNode third =
-                call("bob", "POST keys/" + second.path("id").asText() + "/rotate", "{'overlapSeconds':0}", 201);
+                call("bob", "POST keys/" + second.path("id").asString() + "/rotate", "{'overlapSeconds':0}", 201);
 
         assertThat(List.of(order(first), order(second), order(third))).containsExactly(200, 401, 200);
         call("bob", rotate, "{'overlapSeconds':7200}", 409);
         JsonNode account = call("bob", "GET account", "", 200);
-        assertThat(account.path("keys").findValuesAsText("name")).containsExactly("ci", "ci.3");
+        assertThat(account.path("keys").findValuesAsString("name")).containsExactly("ci", "ci.3");
         assertThat(account.toString()).doesNotContain("weir_");
     }
 
@@ -344,12 +344,12 @@ class PortalTest {
         JsonNode key = call("dee", "POST keys", "", 201);
         signUp("eve");
 
-        call("eve", "DELETE keys/" + key.path("id").asText(), "", 404);
+        call("eve", "DELETE keys/" + key.path("id").asString(), "", 404);
         assertThat(call("dee", "GET errors", "", 200).at("/errors/0").toString())
                 .isEqualTo("{\"status\":502,\"requestId\":\"" + consumer + "\"}");
         call(consumer, "GET account", "", 403);
         try (WireClient client = gateways.get(0).client()) {
-            assertThat(client.get("/api/account", "X-Key: " + key.path("key").asText() + "\r\n")
+            assertThat(client.get("/api/account", "X-Key: " + key.path("key").asString() + "\r\n")
                             .status())
                     .isEqualTo(403);
         }
@@ -368,7 +368,7 @@ class PortalTest {
         call("fay", "PUT plan", "{'plan':'free'}", 403);
         call("fay", "DELETE plan", "", 403);
         call("fay", "GET plans/staff/apis", "", 200);
-        String key = "keys/" + call("fay", "POST keys", "", 201).path("id").asText();
+        String key = "keys/" + call("fay", "POST keys", "", 201).path("id").asString();
 
         edit(consumer, json -> json.replace("\"staff\"", "\"free\",\"disabled\":true"));
         call("fay", "PUT plan", "{'plan':'gold'}", 403);
@@ -392,7 +392,7 @@ class PortalTest {
                 .isEqualTo(403);
         assertThat(browser.send(change.get().header("Origin", origin(0))).statusCode())
                 .isEqualTo(200);
-        assertThat(call("gus", "GET account", "", 200).at("/plan/name").asText())
+        assertThat(call("gus", "GET account", "", 200).at("/plan/name").asString())
                 .isEqualTo("free");
     }
 
@@ -432,16 +432,16 @@ class PortalTest {
     @Tag("process")
     void describesOnlyWhatThePlanOpensWithCommandsThatWork() throws Exception {
         signUp("kim");
-        String key = call("kim", "POST keys", "", 201).path("key").asText();
+        String key = call("kim", "POST keys", "", 201).path("key").asString();
         JsonNode apis = call("kim", "GET plans/free/apis", "", 200);
 
-        assertThat(apis.findValuesAsText("curl")).hasSize(2);
-        for (String curl : apis.findValuesAsText("curl")) {
+        assertThat(apis.findValuesAsString("curl")).hasSize(2);
+        for (String curl : apis.findValuesAsString("curl")) {
             ProcessBuilder shell = new ProcessBuilder("sh", "-c", curl + " -s --noproxy '*'");
             shell.environment().put("API_KEY", key);
             assertThat(shell.start().getInputStream()).as(curl).hasContent("ok");
         }
-        assertThat(call("kim", "GET " + apis.at("/apis/0/openapi").asText(), "", 200)
+        assertThat(call("kim", "GET " + apis.at("/apis/0/openapi").asString(), "", 200)
                         .toString())
                 .contains(
                         origin(0) + "/v1",
@@ -451,7 +451,7 @@ class PortalTest {
                         "#/x-shared/part0",
                         "\"part0\":{\"description\":\"ok\"}")
                 .doesNotContain("internal", "/orders/all", "Export");
-        assertThat(call("kim", "GET plans/gold/apis", "", 200).findValuesAsText("curl"))
+        assertThat(call("kim", "GET plans/gold/apis", "", 200).findValuesAsString("curl"))
                 .hasSize(4)
                 .contains("curl -H \"X-Key: $API_KEY\" -H 'X-V: v2' '"
                         + origin(0).replace("127.0.0.1", "stock.example.com") + "/stock/'");
@@ -485,7 +485,7 @@ class PortalTest {
     @Test
     void aKeyOpensNoRouteOutsideOfPlans() {
         signUp("lee");
-        String key = "X-Key: " + call("lee", "POST keys", "", 201).path("key").asText() + "\r\n";
+        String key = "X-Key: " + call("lee", "POST keys", "", 201).path("key").asString() + "\r\n";
         try (WireClient client = gateways.get(1).client()) {
             assertThat(client.get("/internal", key).body()).contains("No plan opens this route");
             for (String mistyped : List.of("/v2/orders/7", "/api/orders", "/V2/Orders/")) {
@@ -510,21 +510,21 @@ class PortalTest {
 
     private String invite(String owner, String json) {
         return "{'token':'"
-                + call(owner, "POST team/invitations", json, 201).path("token").asText() + "'}";
+                + call(owner, "POST team/invitations", json, 201).path("token").asString() + "'}";
     }
 
     /** Asks the node that has not made the changes. */
     private String consumerOf(String user) {
         return JsonBody.constant(send(1, user, "GET account", "").join().body())
                 .required("consumer")
-                .asText();
+                .asString();
     }
 
     private String member(String user, int index) {
         return "team/members/"
                 + call(user, "GET team", "", 200)
                         .at("/members/" + index + "/id")
-                        .asText();
+                        .asString();
     }
 
     private Contact contact(String consumer) {
@@ -541,7 +541,7 @@ class PortalTest {
         assertThat(consumerOf("ned")).isEqualTo(consumer);
         JsonNode first = call("ned", "POST keys", "", 201);
         JsonNode second =
-                call("ned", "POST keys/" + first.path("id").asText() + "/rotate", "{'overlapSeconds':3600}", 201);
+                call("ned", "POST keys/" + first.path("id").asString() + "/rotate", "{'overlapSeconds':3600}", 201);
         Stream.of("DELETE plan", "POST team/invitations", "DELETE " + member("ned", 0))
                 .forEach(line -> call("ned", line, "", 403));
         call("ned", "PUT plan", "{'plan':'gold'}", 403);
@@ -597,7 +597,7 @@ class PortalTest {
         assertThat(consumerOf("sue@acme")).isEqualTo(company);
         assertThat(Stream.of("sue", "sue@other", "acme").map(this::consumerOf)).doesNotContain(company);
         assertThat(signUp("tom")).as("an earlier account stays").isEqualTo(consumerOf("tom@acme"));
-        assertThat(call("rex@acme", "GET team", "", 200).findValuesAsText("role"))
+        assertThat(call("rex@acme", "GET team", "", 200).findValuesAsString("role"))
                 .containsExactly("owner", "member");
 
         call("rex@acme", "DELETE " + member("rex@acme", 1), "", 200);
@@ -615,7 +615,7 @@ class PortalTest {
                 "DELETE team/invitations/"
                         + call("uma", "GET team", "", 200)
                                 .at("/invitations/0/id")
-                                .asText(),
+                                .asString(),
                 "",
                 200);
         call("vic", "POST invitation/accept", withdrawn, 404);
@@ -713,7 +713,7 @@ class PortalTest {
                 .contains("login: /p/login");
         assertThat(call("yan", "GET plans/gold/outlines", "", 200)
                         .at("/apis/1/cors")
-                        .asText())
+                        .asString())
                 .contains(origin(0));
     }
 
@@ -729,7 +729,7 @@ class PortalTest {
             gateways.get(1).change(priced.replace("KEY", "consumer"));
             JsonNode usage =
                     JsonBody.constant(send(1, "zoe", "GET usage", "").join().body());
-            assertThat(usage.at("/spending/0/amount").asText()).isEqualTo("1.50");
+            assertThat(usage.at("/spending/0/amount").asString()).isEqualTo("1.50");
             assertThat(usage.at("/spending/0/day")).isEqualTo(usage.path("to"));
 
             gateways.get(1).change(priced.replace("KEY", "all"));

@@ -2,7 +2,7 @@ package io.weir.node.portal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.ConfigService;
@@ -33,8 +33,8 @@ class SignUpResourceTest {
                         .PUT(HttpRequest.BodyPublishers.ofString(WAITING)));
             }
             JsonNode page = AdminClient.json(admin.get("/v1/sign-ups?limit=1"));
-            assertThat(page.findValuesAsText("email")).containsExactly("a@example.com");
-            assertThat(page.path("next").asText()).isEqualTo("portal-a");
+            assertThat(page.findValuesAsString("email")).containsExactly("a@example.com");
+            assertThat(page.path("next").asString()).isEqualTo("portal-a");
 
             assertThat(admin.post("/v1/sign-ups/portal-a/approve", "{\"plan\":\"free\"}")
                             .statusCode())
@@ -47,7 +47,7 @@ class SignUpResourceTest {
 
             assertThat(AdminClient.json(admin.get("/v1/sign-ups")).path("signUps"))
                     .isEmpty();
-            assertThat(AdminClient.json(admin.get("/v1/sign-ups?all=true")).findValuesAsText("plan"))
+            assertThat(AdminClient.json(admin.get("/v1/sign-ups?all=true")).findValuesAsString("plan"))
                     .containsExactly("gold", "free");
             assertThat(admin.get("/v1/consumers/portal-b").body()).contains("Not yet");
         }

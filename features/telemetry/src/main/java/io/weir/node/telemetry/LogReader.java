@@ -1,16 +1,14 @@
 package io.weir.node.telemetry;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.state.RecentRequests.Cursor;
 import io.weir.node.state.RecentRequests.Request;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -30,7 +28,7 @@ public record LogReader(String node, RecentRequests recent) {
     static final NodeCalls.Topic<Query, Lines> TOPIC = new NodeCalls.Topic<>("logs", Query.class, Lines.class);
 
     /** ASCII only, as the access log is, so that a line cannot control a terminal. */
-    private static final ObjectWriter JSON = new ObjectMapper().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
+    private static final ObjectWriter JSON = DataFormat.JSON.mapper().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -148,14 +146,10 @@ public record LogReader(String node, RecentRequests recent) {
                 .put("outputTokens", request.model().outputTokens())
                 .put("cost", request.model().costText())
                 .removeIf(value ->
-                        value.isNumber() ? value.asLong() < 0 : value.asText().isEmpty());
+                        value.isNumber() ? value.asLong(0) < 0 : value.asString("").isEmpty());
     }
 
     static String json(ObjectNode fields) {
-        try {
-            return JSON.writeValueAsString(fields);
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
+        return JSON.writeValueAsString(fields);
     }
 }

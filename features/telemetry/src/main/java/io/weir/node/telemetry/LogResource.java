@@ -1,6 +1,6 @@
 package io.weir.node.telemetry;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.JsonNodeFactory;
 import io.weir.config.formation.AccessLogSettingsReader;
 import io.weir.config.parse.Units;
 import io.weir.node.admin.AdminException;

@@ -1,8 +1,9 @@
 package io.weir.node.telemetry;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.MissingNode;
+import java.io.IOException;
+import io.weir.protocol.json.DataFormat;
+import tools.jackson.databind.JsonNode;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.common.AttributesBuilder;
 import io.opentelemetry.api.logs.Severity;
@@ -26,7 +27,6 @@ record OtlpLogRecord(
         SpanContext getSpanContext,
         Attributes getAttributes)
         implements LogRecordData {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The fields of a JSON line become attributes, and link the record to its span. */
     static LogRecordData of(String line, Resource resource, long nowNanos) {
@@ -34,26 +34,26 @@ record OtlpLogRecord(
         AttributesBuilder attributes = Attributes.builder();
         for (Map.Entry<String, JsonNode> field : fields.properties()) {
             if (field.getValue().isNumber()) {
-                attributes.put(field.getKey(), field.getValue().asLong());
+                attributes.put(field.getKey(), field.getValue().asLong(0));
             } else {
-                attributes.put(field.getKey(), field.getValue().asText());
+                attributes.put(field.getKey(), field.getValue().asString(""));
             }
         }
         // Without valid ids the context is the invalid one, which is not exported.
         SpanContext span = SpanContext.create(
-                fields.path("traceId").asText(),
-                fields.path("spanId").asText(),
+                fields.path("traceId").asString(""),
+                fields.path("spanId").asString(""),
                 TraceFlags.getDefault(),
                 TraceState.getDefault());
         return new OtlpLogRecord(
-                resource, line, time(fields.path("time").asText()), nowNanos, span, attributes.build());
+                resource, line, time(fields.path("time").asString("")), nowNanos, span, attributes.build());
     }
 
     private static JsonNode fields(String line) {
         try {
-            return line.startsWith("{") ? JSON.readTree(line) : JSON.missingNode();
-        } catch (JsonProcessingException e) {
-            return JSON.missingNode(); // a template that only looks like JSON
+            return line.startsWith("{") ? DataFormat.JSON.readTree(line) : MissingNode.getInstance();
+        } catch (IOException e) {
+            return MissingNode.getInstance(); // a template that only looks like JSON
         }
     }
 

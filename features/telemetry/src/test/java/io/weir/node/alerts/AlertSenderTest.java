@@ -1,10 +1,10 @@
 package io.weir.node.alerts;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.model.Alert;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.LocalSecrets;
@@ -62,12 +62,12 @@ class AlertSenderTest {
             environment.put("URL", "http://" + receiver.address() + target + "\n");
             assertThat(send("{ webhook: env:URL }")).isEmpty();
             assertThat(receiver.request().target()).isEqualTo(target);
-            JsonNode json = new ObjectMapper().readTree(receiver.request().body());
-            assertThat(json.path("text").asText())
+            JsonNode json = DataFormat.JSON.mapper().readTree(receiver.request().body());
+            assertThat(json.path("text").asString())
                     .startsWith("[FIRING] high: 7%\norders is failing: 7%, limit 5%")
                     .contains(rule, "https://weir.example.com/ui/#/routes/orders")
                     .endsWith(description);
-            assertThat(json.at("/subject/kind").asText()).isEqualTo("route");
+            assertThat(json.at("/subject/kind").asString()).isEqualTo("route");
         }
     }
 

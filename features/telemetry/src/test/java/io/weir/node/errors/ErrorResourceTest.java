@@ -2,7 +2,7 @@ package io.weir.node.errors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.state.ExchangeRecord;
@@ -56,7 +56,7 @@ class ErrorResourceTest {
         JsonNode group = get("?status=waf").at("/groups/0");
         assertThat(group.path("matches"))
                 .hasToString("[{\"rule\":941100,\"message\":\"XSS\",\"field\":\"ARGS:text\"}]");
-        assertThat(get("/" + group.path("id").asText()).at("/samples/0/matches"))
+        assertThat(get("/" + group.path("id").asString()).at("/samples/0/matches"))
                 .isEqualTo(group.path("matches"));
         assertThat(get("?status=5xx,reset").path("groups")).isEmpty();
     }
@@ -102,9 +102,9 @@ class ErrorResourceTest {
             Await.until(() -> "ended: " + gateway.ended(), () -> gateway.ended().size() == 8);
 
             assertThat(get("").path("groups"))
-                    .extracting(group -> group.path("type").asText() + " " + group.path("count") + " "
+                    .extracting(group -> group.path("type").asString() + " " + group.path("count") + " "
                             // On a busy machine the backend counts as stalled before the client has left.
-                            + group.path("cause").asText().replaceFirst("The client.*", "by the client"))
+                            + group.path("cause").asString().replaceFirst("The client.*", "by the client"))
                     .containsExactlyInAnyOrder(
                             "upstream-response 2 ",
                             "upstream-response 1 ",
@@ -114,9 +114,9 @@ class ErrorResourceTest {
             JsonNode detail = get("/"
                     + get("?status=5xx&upstream=backend&from=5m")
                             .at("/groups/0/id")
-                            .asText());
-            assertThat(detail.at("/group/endpoint").asText()).isEqualTo(backend.address());
-            assertThat(detail.path("samples").findValuesAsText("user-agent")).containsExactly("curl", "curl");
+                            .asString());
+            assertThat(detail.at("/group/endpoint").asString()).isEqualTo(backend.address());
+            assertThat(detail.path("samples").findValuesAsString("user-agent")).containsExactly("curl", "curl");
             assertThat(detail.toString())
                     .contains(gateway.ended().get(0).requestId(), "x-own")
                     .doesNotContain("s3cret");
@@ -127,22 +127,22 @@ class ErrorResourceTest {
     void changesAndFiltersGroups() throws Exception {
         errors.forLoop().accept(TestUsage.request("orders", "acme", 503, 1));
         errors.forLoop().accept(TestUsage.request("search", "zeta", 503, 1));
-        String path = "/v1/errors/" + get("?consumer=acme").at("/groups/0/id").asText();
+        String path = "/v1/errors/" + get("?consumer=acme").at("/groups/0/id").asString();
 
         admin.post(path + "/mute?for=2h", "");
-        assertThat(get("?state=muted").findValuesAsText("route")).containsExactly("orders");
+        assertThat(get("?state=muted").findValuesAsString("route")).containsExactly("orders");
         admin.post(path + "/resolve", "");
-        assertThat(get("?state=open,regressed").findValuesAsText("route")).containsExactly("search");
+        assertThat(get("?state=open,regressed").findValuesAsString("route")).containsExactly("search");
         admin.post(path + "/reopen", "");
         assertThat(admin.post(path + "/comments", "{\"text\":\"\\u001b[2J\"}").statusCode())
                 .isEqualTo(400);
         assertThat(admin.post(path + "/mute?for=2", "").statusCode()).isEqualTo(400);
         JsonNode detail = AdminClient.json(admin.post(path + "/comments", "{\"text\":\"fixed 🎉\\nat last\"}"));
-        assertThat(detail.findValuesAsText("action")).containsExactly("mute", "resolve", "reopen", "comment");
-        assertThat(get("?route=orders").findValuesAsText("state")).containsExactly("open");
+        assertThat(detail.findValuesAsString("action")).containsExactly("mute", "resolve", "reopen", "comment");
+        assertThat(get("?route=orders").findValuesAsString("state")).containsExactly("open");
         assertThat(get("?limit=1").path("groups")).hasSize(1);
         for (String query : List.of("state=closed", "status=500", "from=never", "from=1h&to=2h", "limit=0")) {
-            assertThat(get("?" + query).path("field").asText()).isEqualTo(query.split("=", 2)[0]);
+            assertThat(get("?" + query).path("field").asString()).isEqualTo(query.split("=", 2)[0]);
         }
     }
 }

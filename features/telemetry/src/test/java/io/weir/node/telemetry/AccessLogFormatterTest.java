@@ -1,11 +1,11 @@
 package io.weir.node.telemetry;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.ModelUse;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
@@ -109,7 +109,7 @@ class AccessLogFormatterTest {
     }
 
     @Test
-    void whateverBytesArriveTheLineIsOneJsonObjectInAscii() throws JsonProcessingException {
+    void whateverBytesArriveTheLineIsOneJsonObjectInAscii() throws JacksonException {
         long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         for (int i = 0; i < 500; i++) {
@@ -122,12 +122,12 @@ class AccessLogFormatterTest {
             assertThat(text.chars().limit(text.length() - 1).allMatch(c -> c >= 0x20 && c < 0x7f))
                     .as("seed %d", seed)
                     .isTrue();
-            assertThat(json(text).get("path").asText()).as("seed %d", seed).isEqualTo(path);
+            assertThat(json(text).get("path").asString()).as("seed %d", seed).isEqualTo(path);
         }
     }
 
     @Test
-    void theLongestValuesFit() throws JsonProcessingException {
+    void theLongestValuesFit() throws JacksonException {
         String longest = "\u0001".repeat(100_000);
         SampleExchange exchange = new SampleExchange()
                 .on(SampleExchange.route(0, longest))
@@ -138,8 +138,8 @@ class AccessLogFormatterTest {
         exchange.requestIdLength = exchange.requestId.length;
         exchange.head = new SampleHead(Method.OTHER, longest, longest, longest, new byte[16]);
         JsonNode json = json(written(exchange));
-        assertThat(json.get("path").asText()).hasSize(JsonLine.MAX_LONG);
-        assertThat(json.get("host").asText()).hasSize(JsonLine.MAX_SHORT);
+        assertThat(json.get("path").asString()).hasSize(JsonLine.MAX_LONG);
+        assertThat(json.get("host").asString()).hasSize(JsonLine.MAX_SHORT);
     }
 
     @ParameterizedTest
@@ -184,8 +184,8 @@ class AccessLogFormatterTest {
         return new String(json.bytes(), 0, json.length(), StandardCharsets.ISO_8859_1);
     }
 
-    private static JsonNode json(String text) throws JsonProcessingException {
-        return new ObjectMapper().readTree(text);
+    private static JsonNode json(String text) throws JacksonException {
+        return DataFormat.JSON.mapper().readTree(text);
     }
 
     private static String written(String format, String... fields) {

@@ -1,10 +1,10 @@
 package io.weir.node.telemetry;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,15 +39,15 @@ class LoggingTest {
     void jsonIsOneObjectForEachEvent() throws Exception {
         List<JsonNode> events = new ArrayList<>();
         for (String line : said("JSON")) {
-            events.add(new ObjectMapper().readTree(line));
+            events.add(DataFormat.JSON.mapper().readTree(line));
         }
         assertThat(events).hasSize(3);
         JsonNode first = events.get(0);
         assertThat(first.get("timestamp").asLong()).isPositive();
-        assertThat(first.get("level").asText()).isEqualTo("INFO");
-        assertThat(first.get("loggerName").asText()).isEqualTo("io.weir.node.app.Sample");
-        assertThat(first.get("formattedMessage").asText()).isEqualTo("joined \"the\ncluster\"");
-        assertThat(events.get(2).get("throwable").get("message").asText()).isEqualTo("outer");
+        assertThat(first.get("level").asString()).isEqualTo("INFO");
+        assertThat(first.get("loggerName").asString()).isEqualTo("io.weir.node.app.Sample");
+        assertThat(first.get("formattedMessage").asString()).isEqualTo("joined \"the\ncluster\"");
+        assertThat(events.get(2).get("throwable").get("message").asString()).isEqualTo("outer");
     }
 
     @Test

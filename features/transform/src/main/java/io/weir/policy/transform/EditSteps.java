@@ -1,9 +1,9 @@
 package io.weir.policy.transform;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.json.JsonPointer;
 import io.weir.config.model.RewritePolicy.Statuses;
 import io.weir.policy.api.FilterContext;
@@ -230,10 +230,10 @@ final class EditSteps {
         /** Null unless the tree is one element that has members or is empty. */
         private static @Nullable String root(JsonNode tree) {
             String name =
-                    tree.isObject() && tree.size() == 1 ? tree.fieldNames().next() : null;
+                    tree.isObject() && tree.size() == 1 ? tree.propertyNames().iterator().next() : null;
             return name != null
                             && (tree.get(name).isObject()
-                                    || "".equals(tree.get(name).textValue()))
+                                    || "".equals(tree.get(name).stringValue(null)))
                     ? name
                     : null;
         }
@@ -354,7 +354,7 @@ final class EditSteps {
                 return object.remove(name) != null;
             } else if (change instanceof ObjectNode changes) {
                 JsonNode before = object.path(name);
-                boolean isNew = !before.isContainerNode();
+                boolean isNew = !before.isContainer();
                 if (isNew && !changes.isEmpty() && onlyRemoves(changes)) {
                     return false;
                 }
@@ -435,7 +435,7 @@ final class EditSteps {
         }
 
         private void take(JsonNode node, int depth) throws BodyFault {
-            left -= node.isTextual() ? node.textValue().length() + 2L : 2;
+            left -= node.isString() ? node.stringValue().length() + 2L : 2;
             if (left < 0 || depth > deepest) {
                 throw EditFaults.tooLarge();
             }

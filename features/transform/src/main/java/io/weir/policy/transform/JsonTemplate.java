@@ -1,12 +1,12 @@
 package io.weir.policy.transform;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BigIntegerNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BigIntegerNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.model.Template;
 import io.weir.config.parse.TemplateReader;
@@ -46,7 +46,7 @@ abstract class JsonTemplate {
             array.forEach(item -> items.add(of(item)));
             return new Items(items);
         }
-        return node.isTextual() ? text(node.textValue()) : new Constant(number(node));
+        return node.isString() ? text(node.stringValue()) : new Constant(number(node));
     }
 
     private static JsonNode fixed(ObjectNode object, Map<String, JsonTemplate> members) {
@@ -66,7 +66,7 @@ abstract class JsonTemplate {
         Template template = TemplateReader.of(text);
         boolean plain = template.variables().findAny().isEmpty();
         CompiledTemplate filling = CompiledTemplate.of(template, EncodingContext.TEXT);
-        return plain ? new Constant(TextNode.valueOf(plain(template))) : new Filled(filling);
+        return plain ? new Constant(StringNode.valueOf(plain(template))) : new Filled(filling);
     }
 
     private static String plain(Template template) {
@@ -102,7 +102,7 @@ abstract class JsonTemplate {
         JsonNode fill(FilterContext exchange) {
             try {
                 String text = filling.fill(exchange);
-                return text == null ? null : TextNode.valueOf(text);
+                return text == null ? null : StringNode.valueOf(text);
             } catch (TemplateValueException e) {
                 throw new IllegalStateException("a string cannot be encoded as JSON", e);
             }

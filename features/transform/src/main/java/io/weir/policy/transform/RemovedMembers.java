@@ -1,7 +1,7 @@
 package io.weir.policy.transform;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.json.JsonPointer;
 import io.weir.policy.transform.Transform.BodySteps;

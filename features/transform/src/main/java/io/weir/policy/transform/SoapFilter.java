@@ -1,8 +1,8 @@
 package io.weir.policy.transform;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.BodyFormat;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
@@ -309,8 +309,8 @@ final class SoapFilter implements Filter {
         }
 
         private Conversion.Converted fault(int status, JsonNode said) throws BodyFault {
-            String title = said.path("title").asText("");
-            String detail = said.path("detail").asText("");
+            String title = said.path("title").asString("");
+            String detail = said.path("detail").asString("");
             String reason = title.isEmpty()
                     ? "The upstream returned " + status
                     : detail.isEmpty() ? title : title + ": " + detail;

@@ -1,6 +1,6 @@
 package io.weir.policy.transform;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.policy.api.BodyTranslation;
 import io.weir.policy.api.BodyTranslation.Deferred;
 import io.weir.policy.api.BoundedWork;

@@ -1,6 +1,6 @@
 package io.weir.policy.transform;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.policy.transform.BodyEdits.BodyEdit;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.policy.transform.format.Codec;

@@ -3,7 +3,7 @@ package io.weir.policy.transform;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.json.JsonPointer;
 import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.transform.Transform.BodySteps.Op;
@@ -24,9 +24,9 @@ final class JsonPatchTest {
         List<JsonPatch.Operation> operations = new ArrayList<>();
         for (JsonNode one : Trees.of(json)) {
             operations.add(new JsonPatch.Operation(
-                    Op.valueOf(one.get("op").textValue().toUpperCase(Locale.ROOT)),
-                    JsonPointer.of(one.get("path").textValue()),
-                    one.has("from") ? JsonPointer.of(one.get("from").textValue()) : null,
+                    Op.valueOf(one.get("op").stringValue(null).toUpperCase(Locale.ROOT)),
+                    JsonPointer.of(one.get("path").stringValue(null)),
+                    one.has("from") ? JsonPointer.of(one.get("from").stringValue(null)) : null,
                     one.get("value")));
         }
         return new JsonPatch(operations, skipped, MAX, 64);

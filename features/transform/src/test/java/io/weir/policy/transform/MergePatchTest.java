@@ -2,9 +2,9 @@ package io.weir.policy.transform;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.transform.EditSteps.MergePatch;
 import io.weir.policy.transform.format.BodyFault;

@@ -1,6 +1,6 @@
 package io.weir.policy.validate;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
 import io.weir.config.json.BoundedJsonParser.JsonLevel;
@@ -83,7 +83,7 @@ final class BodySchema {
                 return "";
             }
             for (JsonNode item : value) {
-                if (item.isContainerNode()) {
+                if (item.isContainer()) {
                     return "";
                 }
             }

@@ -1,8 +1,8 @@
 package io.weir.policy.validate;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -50,13 +50,13 @@ final class CombinedSchemas {
     /** What {@code nullable} has moved below {@code else} still applies to all objects. */
     private static Stream<JsonNode> inline(ObjectNode schema) {
         boolean nullable = schema.path("if").size() == 1
-                && schema.path("if").path("type").asText().equals("null");
+                && schema.path("if").path("type").asString("").equals("null");
         return Stream.concat(
                 schema.path("allOf").valueStream(), nullable ? Stream.of(schema.path("else")) : Stream.empty());
     }
 
     private Optional<JsonNode> target(ObjectNode schema) {
-        return Optional.ofNullable(Pointers.of(schema.path("$ref").asText()))
+        return Optional.ofNullable(Pointers.of(schema.path("$ref").asString("")))
                 .filter(pointer -> !pointer.isEmpty())
                 .map(pointer -> Pointers.find(tree.root(), pointer));
     }
@@ -64,7 +64,7 @@ final class CombinedSchemas {
     private static Set<String> required(List<ObjectNode> parts) {
         return parts.stream()
                 .flatMap(part -> part.path("required").valueStream())
-                .map(JsonNode::asText)
+                .map(each -> each.asString(""))
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
@@ -74,7 +74,7 @@ final class CombinedSchemas {
     }
 
     private boolean isReadOnly(List<ObjectNode> parts, String name) {
-        return member(parts, name).anyMatch(part -> part.path("readOnly").asBoolean());
+        return member(parts, name).anyMatch(part -> part.path("readOnly").asBoolean(false));
     }
 
     /** A member that is {@code readOnly} is required only in responses (OpenAPI 3.0.4, Schema Object). Idempotent. */
@@ -89,7 +89,7 @@ final class CombinedSchemas {
 
     private void makeOptional(ObjectNode schema, Set<String> names, int depth) {
         if (schema.get("required") instanceof ArrayNode required) {
-            required.removeIf(name -> names.contains(name.asText()));
+            required.removeIf(name -> names.contains(name.asString("")));
         }
         JsonNode target = target(schema).orElse(null);
         if (target != null && depth < MAX_DEPTH && staysRequired(target, names) && canInline(schema, target)) {
@@ -114,12 +114,12 @@ final class CombinedSchemas {
 
     private boolean declaresNull(ObjectNode schema) {
         return !nullAsAbsent.contains(schema)
-                && (schema.path("nullable").asBoolean()
-                        || schema.path("x-nullable").asBoolean()
+                && (schema.path("nullable").asBoolean(false)
+                        || schema.path("x-nullable").asBoolean(false)
                         || SchemaTypes.isNullable(schema)
                         || schema.path("type")
                                 .valueStream()
-                                .anyMatch(type -> type.asText().equals("null")));
+                                .anyMatch(type -> type.asString("").equals("null")));
     }
 
     /** Takes back {@link #allowNullAsAbsent} where one part declares a member and another one requires it. Idempotent. */
@@ -147,11 +147,11 @@ final class CombinedSchemas {
         return schemas.map(schema -> schema.path("type"))
                 .map(type -> type.isArray()
                                 && type.size() == 2
-                                && type.get(1).asText().equals("null")
+                                && type.get(1).asString("").equals("null")
                         ? type.get(0)
                         : type)
-                .filter(JsonNode::isTextual)
-                .map(JsonNode::asText)
+                .filter(JsonNode::isString)
+                .map(each -> each.asString(""))
                 .findFirst()
                 .orElse("");
     }
@@ -175,7 +175,7 @@ final class CombinedSchemas {
      * @return two branches, of which the second accepts the usual values of the first; empty if there are none
      */
     List<Integer> overlap(ObjectNode schema) {
-        String property = schema.path("discriminator").path("propertyName").asText();
+        String property = schema.path("discriminator").path("propertyName").asString("");
         if (property.isEmpty() || !schema.path("oneOf").isArray()) {
             return List.of();
         }

@@ -1,6 +1,6 @@
 package io.weir.policy.validate;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -29,10 +29,10 @@ final class CommaFreeTexts {
         if (schema == null || depth > MAX_DEPTH) {
             return false;
         }
-        Predicate<JsonNode> lacksComma = value -> !value.asText().contains(",");
+        Predicate<JsonNode> lacksComma = value -> !value.asString("").contains(",");
         Predicate<JsonNode> part = inner -> only(document, inner, depth + 1);
-        return FORMATS.contains(schema.path("format").asText())
-                || PLAIN_PATTERN.matcher(schema.path("pattern").asText()).matches()
+        return FORMATS.contains(schema.path("format").asString(""))
+                || PLAIN_PATTERN.matcher(schema.path("pattern").asString("")).matches()
                 || schema.has("const") && lacksComma.test(schema.get("const"))
                 || all(schema.path("enum"), lacksComma)
                 || all(schema.path("anyOf"), part)
@@ -42,7 +42,7 @@ final class CommaFreeTexts {
                         && only(
                                 document,
                                 Pointers.find(
-                                        document, schema.get("$ref").asText().substring(1)),
+                                        document, schema.get("$ref").asString("").substring(1)),
                                 depth + 1);
     }
 

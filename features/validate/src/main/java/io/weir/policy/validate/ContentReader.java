@@ -1,9 +1,9 @@
 package io.weir.policy.validate;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.json.JsonEncoding;
 import io.weir.config.json.JsonLimits;
 import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
@@ -103,7 +103,7 @@ final class ContentReader {
             for (Map.Entry<String, JsonNode> one : content.properties()) {
                 kinds.add(kind(tree, one.getKey(), Pointers.child(pointer, one.getKey()), unchecked, faults));
             }
-            return new Draft(body.node().path("required").asBoolean(), withJsonOfRanges(kinds));
+            return new Draft(body.node().path("required").asBoolean(false), withJsonOfRanges(kinds));
         } catch (SchemaException e) {
             faults.unchecked(e);
             return Draft.ANY;
@@ -176,7 +176,7 @@ final class ContentReader {
         if (schema.isBoolean()) {
             return schema.booleanValue();
         }
-        for (var names = schema.fieldNames(); names.hasNext(); ) {
+        for (var names = schema.propertyNames().iterator(); names.hasNext(); ) {
             String name = names.next();
             boolean annotation = List.of(
                             "format",
@@ -189,7 +189,7 @@ final class ContentReader {
                             "default")
                     .contains(name);
             if (!annotation
-                    && !(name.equals("type") && schema.get("type").asText().equals("string"))) {
+                    && !(name.equals("type") && schema.get("type").asString("").equals("string"))) {
                 return false;
             }
         }
@@ -229,7 +229,7 @@ final class ContentReader {
                 return;
             }
             if (schema.has("$ref")) {
-                collect(schema.get("$ref").asText().substring(1), inBranch, branches);
+                collect(schema.get("$ref").asString("").substring(1), inBranch, branches);
             }
             if (SchemaTypes.isNullable(schema)) {
                 collect(Pointers.child(pointer, "else"), inBranch, branches);
@@ -252,7 +252,7 @@ final class ContentReader {
                 collect(Pointers.child(Pointers.child(pointer, "allOf"), i), inBranch, branches);
             }
             String properties = Pointers.child(pointer, "properties");
-            for (Iterator<String> names = schema.path("properties").fieldNames(); names.hasNext(); ) {
+            for (Iterator<String> names = schema.path("properties").propertyNames().iterator(); names.hasNext(); ) {
                 String name = names.next();
                 String at = Pointers.child(properties, name);
                 if (!inBranch) {

@@ -1,7 +1,7 @@
 package io.weir.policy.validate;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.parse.OpenApiUrls;
 import io.weir.policy.validate.ContentReader.BodyContent;
@@ -88,7 +88,7 @@ final class ContractReader {
         String others = Pointers.child(item.pointer(), "additionalOperations");
         item.node()
                 .path("additionalOperations")
-                .fieldNames()
+                .propertyNames().iterator()
                 .forEachRemaining(method -> operations.putIfAbsent(method, Pointers.child(others, method)));
         operations.forEach((method, at) -> {
             if (!faults.tolerate(() -> operation(path, method, item, tree.follow(at)))) {
@@ -120,14 +120,14 @@ final class ContractReader {
         Map<String, ContractTree.Place> latest = new LinkedHashMap<>();
         for (ContractTree.Place place :
                 tree.isSwagger() ? SwaggerOperations.upgrade(tree.root(), operation.node(), places) : places) {
-            String in = place.node().path("in").asText();
-            String name = place.node().path("name").asText();
+            String in = place.node().path("in").asString("");
+            String name = place.node().path("name").asString("");
             latest.put(in + ":" + (in.equals("header") ? name.toLowerCase(Locale.ROOT) : name), place);
         }
         List<ParameterReader.Draft> parameters = new ArrayList<>();
         for (ContractTree.Place place : latest.values()) {
-            if (place.node().path("in").asText().equals("path")
-                    && !path.names().contains(place.node().path("name").asText())) {
+            if (place.node().path("in").asString("").equals("path")
+                    && !path.names().contains(place.node().path("name").asString(""))) {
                 faults.unchecked(place.pointer(), "is not the only parameter of a segment of the path");
             } else {
                 faults.tolerate(() -> ParameterReader.read(place).ifPresent(parameters::add));
@@ -181,7 +181,7 @@ final class ContractReader {
     private String serversBasePath() throws SchemaException {
         if (tree.isSwagger()) {
             return OpenApiUrls.basePath(
-                    "//host/" + tree.root().path("basePath").asText().replaceFirst("^/", ""));
+                    "//host/" + tree.root().path("basePath").asString("").replaceFirst("^/", ""));
         }
         JsonNode servers = tree.root().path("servers");
         String first = serverPath(servers.path(0));
@@ -196,11 +196,11 @@ final class ContractReader {
     }
 
     private static String serverPath(JsonNode server) {
-        String url = server.path("url").asText();
+        String url = server.path("url").asString("");
         for (Map.Entry<String, JsonNode> variable : server.path("variables").properties()) {
             url = url.replace(
                     "{" + variable.getKey() + "}",
-                    variable.getValue().path("default").asText());
+                    variable.getValue().path("default").asString(""));
         }
         return OpenApiUrls.basePath(url);
     }

@@ -1,7 +1,7 @@
 package io.weir.policy.validate;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,13 +25,13 @@ final class ContractTree {
     record Place(String pointer, ObjectNode node) {}
 
     static ContractTree of(ObjectNode root, ContractErrors faults) throws SchemaException {
-        String version = root.path("openapi").asText();
-        boolean swagger = !root.has("openapi") && root.path("swagger").asText().matches("2(\\.0)?");
+        String version = root.path("openapi").asString("");
+        boolean swagger = !root.has("openapi") && root.path("swagger").asString("").matches("2(\\.0)?");
         if (!swagger && !version.matches("3\\.[012](\\..*)?")) {
             throw new SchemaException("/openapi", "is not OpenAPI 3.0 to 3.2, and there is no swagger: \"2.0\"");
         }
         JsonNode dialect = root.get("jsonSchemaDialect");
-        if (dialect != null && !DIALECTS.contains(dialect.asText())) {
+        if (dialect != null && !DIALECTS.contains(dialect.asString(""))) {
             faults.warn("/jsonSchemaDialect", "is not supported; schemas are read as JSON Schema 2020-12");
         }
         return new ContractTree(root, swagger || version.startsWith("3.0"));
@@ -63,7 +63,7 @@ final class ContractTree {
             if (reference == null) {
                 return new Place(at, object);
             }
-            at = target(reference.asText(), Pointers.child(at, "$ref"));
+            at = target(reference.asString(""), Pointers.child(at, "$ref"));
         }
         throw new SchemaException(pointer, "is a circular reference");
     }

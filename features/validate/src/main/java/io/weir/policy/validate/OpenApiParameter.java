@@ -1,12 +1,12 @@
 package io.weir.policy.validate;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.config.json.BoundedJsonParser.JsonNumber;
 import io.weir.config.model.EnumNames;
 import io.weir.policy.validate.ContractErrors.SchemaException;
@@ -138,31 +138,31 @@ record OpenApiParameter(
         /** Empty for ignored headers. */
         static Optional<Draft> read(ContractTree.Place place) throws SchemaException {
             ObjectNode node = place.node();
-            String name = node.path("name").asText();
-            OpenApiParameter.In in = in(node.path("in").asText(), Pointers.child(place.pointer(), "in"));
+            String name = node.path("name").asString("");
+            OpenApiParameter.In in = in(node.path("in").asString(""), Pointers.child(place.pointer(), "in"));
             if (name.isEmpty()) {
                 throw new SchemaException(place.pointer(), "has no name");
             }
             if (in == OpenApiParameter.In.HEADER && IGNORED_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
                 return Optional.empty();
             }
-            if (!node.path("schema").isContainerNode() && !node.path("schema").isBoolean()) {
+            if (!node.path("schema").isContainer() && !node.path("schema").isBoolean()) {
                 throw new SchemaException(place.pointer(), "has no schema");
             }
             boolean form = in == OpenApiParameter.In.QUERY || in == OpenApiParameter.In.COOKIE;
             String usual = form ? "form" : "simple";
-            if (!node.path("style").asText(usual).equals(usual)) {
+            if (!node.path("style").asString(usual).equals(usual)) {
                 throw new SchemaException(Pointers.child(place.pointer(), "style"), "is not " + usual);
             }
             boolean required =
-                    in == OpenApiParameter.In.PATH || node.path("required").asBoolean();
+                    in == OpenApiParameter.In.PATH || node.path("required").asBoolean(false);
             return Optional.of(new Draft(
                     in,
                     name,
                     required,
                     form && node.path("explode").asBoolean(true),
                     in == OpenApiParameter.In.QUERY
-                            && node.path("allowEmptyValue").asBoolean(),
+                            && node.path("allowEmptyValue").asBoolean(false),
                     Pointers.child(place.pointer(), "schema")));
         }
 
@@ -195,7 +195,7 @@ record OpenApiParameter(
                 found.add(NullNode.instance);
             }
             if (types.contains("string") || found.isEmpty()) {
-                found.add(TextNode.valueOf(text));
+                found.add(StringNode.valueOf(text));
             }
             return found;
         }

@@ -1,9 +1,9 @@
 package io.weir.policy.validate;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.policy.validate.SchemaChecker.Subschemas;
 import java.util.ArrayDeque;
@@ -83,7 +83,7 @@ final class OpenApiSchemas {
             translate(schema);
             removeUnsupported(schema, pointer);
             if (schema.has("$ref")) {
-                String reference = schema.get("$ref").asText();
+                String reference = schema.get("$ref").asString("");
                 String target = Pointers.of(reference);
                 if (target != null && !target.isEmpty() && Pointers.find(root, target) != null) {
                     link(pointer, target, true);
@@ -117,7 +117,7 @@ final class OpenApiSchemas {
                     keyword = SchemaChecker.invalidKeyword(shallow)) {
                 remove(schema, pointer, keyword, "is not valid JSON Schema 2020-12");
             }
-            removeUnsafe(schema, pointer, "pattern", schema.path("pattern").asText());
+            removeUnsafe(schema, pointer, "pattern", schema.path("pattern").asString(""));
             for (Map.Entry<String, JsonNode> member :
                     schema.path("patternProperties").properties()) {
                 removeUnsafe(schema, pointer, "patternProperties", member.getKey());
@@ -135,7 +135,7 @@ final class OpenApiSchemas {
         private void remove(ObjectNode schema, String pointer, String keyword, String why) {
             JsonNode removed = schema.remove(keyword);
             if (removed != null) {
-                changed |= removed.isContainerNode();
+                changed |= removed.isContainer();
                 // An unknown keyword has no effect for other validators either.
                 boolean restricts = SchemaChecker.KEYWORDS.contains(keyword)
                         || keyword.matches("dependencies|additionalItems|\\$recursiveRef");
@@ -213,11 +213,11 @@ final class OpenApiSchemas {
     /** Idempotent. Descriptions mix the forms of all versions, so each is read wherever it has only one meaning. */
     private void translate(ObjectNode schema) {
         boolean nullable =
-                schema.path("nullable").asBoolean() || schema.path("x-nullable").asBoolean();
+                schema.path("nullable").asBoolean(false) || schema.path("x-nullable").asBoolean(false);
         schema.remove(List.of("nullable", "x-nullable"));
         schema.remove(SchemaChecker.ANNOTATIONS);
         tree.dropIgnoredSiblings(schema);
-        if (schema.path("type").asText().equals("file")) {
+        if (schema.path("type").asString("").equals("file")) {
             schema.remove("type");
         }
         exclusive(schema, "minimum", "exclusiveMinimum");
@@ -237,7 +237,7 @@ final class OpenApiSchemas {
 
     private static void allowNull(ObjectNode schema) {
         JsonNode type = schema.path("type");
-        if (type.isTextual() && !type.asText().equals("null")) {
+        if (type.isString() && !type.asString("").equals("null")) {
             schema.putArray("type").add(type).add("null");
         }
         if (schema.get("enum") instanceof ArrayNode values
@@ -258,7 +258,7 @@ final class OpenApiSchemas {
         Set<String> needed = new HashSet<>();
         if (schema.get("required") instanceof ArrayNode required) {
             for (int i = required.size() - 1; i >= 0; i--) {
-                String name = required.get(i).asText();
+                String name = required.get(i).asString("");
                 if (!needed.add(name)) {
                     required.remove(i);
                 }

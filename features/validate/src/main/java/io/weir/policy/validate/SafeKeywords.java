@@ -1,6 +1,6 @@
 package io.weir.policy.validate;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaContext;
@@ -85,7 +85,7 @@ final class SafeKeywords {
 
         Format(SchemaLocation location, JsonNode node, Schema parent, SchemaContext context) {
             super(KeywordType.FORMAT, node, location, parent, context);
-            format = node.asText();
+            format = node.asString("");
         }
 
         @Override
@@ -104,7 +104,7 @@ final class SafeKeywords {
 
         UniqueItems(SchemaLocation location, JsonNode node, Schema parent, SchemaContext context) {
             super(KeywordType.UNIQUE_ITEMS, node, location, parent, context);
-            unique = node.asBoolean();
+            unique = node.asBoolean(false);
         }
 
         @Override
@@ -161,7 +161,7 @@ final class SafeKeywords {
             }
             return switch (one.getNodeType()) {
                 case NUMBER -> one.decimalValue().compareTo(other.decimalValue());
-                case STRING -> one.textValue().compareTo(other.textValue());
+                case STRING -> one.stringValue().compareTo(other.stringValue());
                 case BOOLEAN -> Boolean.compare(one.booleanValue(), other.booleanValue());
                 case ARRAY -> arrays(one, other);
                 case OBJECT -> objects(one, other);
@@ -195,7 +195,7 @@ final class SafeKeywords {
 
         private static List<String> names(JsonNode object) {
             List<String> names = new ArrayList<>(object.size());
-            for (Iterator<String> all = object.fieldNames(); all.hasNext(); ) {
+            for (Iterator<String> all = object.propertyNames().iterator(); all.hasNext(); ) {
                 names.add(all.next());
             }
             Collections.sort(names);
@@ -260,9 +260,9 @@ final class SafeKeywords {
 
         /** Unknown formats always pass, as do string formats applied to numbers. */
         static boolean matches(String format, JsonNode value) {
-            if (value.isTextual()) {
+            if (value.isString()) {
                 Predicate<String> texts = TEXTS.get(format);
-                return texts == null || texts.test(value.textValue());
+                return texts == null || texts.test(value.stringValue());
             }
             Predicate<BigDecimal> numbers = value.isNumber() ? NUMBERS.get(format) : null;
             return numbers == null || numbers.test(value.decimalValue());

@@ -1,7 +1,7 @@
 package io.weir.policy.validate;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
@@ -83,7 +83,7 @@ final class SchemaChecker {
     private void findAnchors(JsonNode node, String pointer) throws SchemaException {
         for (String keyword : List.of("$anchor", "$dynamicAnchor")) {
             JsonNode anchor = node.isObject() ? node.get(keyword) : null;
-            if (anchor != null && anchor.isTextual() && anchors.put(anchor.textValue(), pointer) != null) {
+            if (anchor != null && anchor.isString() && anchors.put(anchor.stringValue(), pointer) != null) {
                 throw new SchemaException(Pointers.child(pointer, keyword), "the anchor appears twice");
             }
         }
@@ -143,7 +143,7 @@ final class SchemaChecker {
             throw new SchemaException(pointer, "there are more than " + MAX_SCHEMAS + " schemas");
         }
         outdated(schema, pointer);
-        schema.fieldNames().forEachRemaining(keyword -> {
+        schema.propertyNames().iterator().forEachRemaining(keyword -> {
             if (isUnknown(keyword)) {
                 faults.ignored(Pointers.child(pointer, keyword), UNKNOWN);
             }
@@ -171,7 +171,7 @@ final class SchemaChecker {
 
     private static void identity(ObjectNode schema, String pointer) throws SchemaException {
         JsonNode dialect = schema.remove("$schema");
-        if (dialect != null && !MetaSchema.isDialect(dialect.asText())) {
+        if (dialect != null && !MetaSchema.isDialect(dialect.asString(""))) {
             throw new SchemaException(Pointers.child(pointer, "$schema"), "is not JSON Schema 2020-12");
         }
         if (schema.remove("$id") != null && !pointer.isEmpty()) {
@@ -183,7 +183,7 @@ final class SchemaChecker {
     private static void patterns(ObjectNode schema, String pointer) throws SchemaException {
         JsonNode pattern = schema.get("pattern");
         if (pattern != null) {
-            pattern(pattern.asText(), Pointers.child(pointer, "pattern"));
+            pattern(pattern.asString(""), Pointers.child(pointer, "pattern"));
         }
         if (schema.get("patternProperties") instanceof ObjectNode patterns) {
             for (Map.Entry<String, JsonNode> member : patterns.properties()) {
@@ -206,7 +206,7 @@ final class SchemaChecker {
         for (String keyword : List.of("$ref", "$dynamicRef")) {
             JsonNode reference = schema.remove(keyword);
             if (reference != null) {
-                targets.add(target(reference.asText(), Pointers.child(pointer, keyword)));
+                targets.add(target(reference.asString(""), Pointers.child(pointer, keyword)));
             }
         }
         for (String target : targets) {
@@ -380,7 +380,7 @@ final class SchemaChecker {
         private static void map(ObjectNode schema, String keyword, String pointer, boolean same, Visitor visitor)
                 throws SchemaException {
             if (schema.get(keyword) instanceof ObjectNode map) {
-                for (var names = map.fieldNames(); names.hasNext(); ) {
+                for (var names = map.propertyNames().iterator(); names.hasNext(); ) {
                     visitor.part(Pointers.child(Pointers.child(pointer, keyword), names.next()), same);
                 }
             }

@@ -1,7 +1,7 @@
 package io.weir.policy.validate;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.EnumNames;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class SchemaTypes {
             return Pointers.child(pointer, "items");
         }
         if (schema != null && schema.has("$ref")) {
-            return items(schema.get("$ref").asText().substring(1));
+            return items(schema.get("$ref").asString("").substring(1));
         }
         for (String part : parts(pointer)) {
             Set<String> types = find(part);
@@ -66,7 +66,7 @@ final class SchemaTypes {
 
     /** Whether it has the form that {@link OpenApiSchemas} gives a nullable combination. */
     static boolean isNullable(ObjectNode schema) {
-        return schema.path("if").path("type").asText().equals("null");
+        return schema.path("if").path("type").asString("").equals("null");
     }
 
     /** Null if it declares none. */
@@ -79,9 +79,9 @@ final class SchemaTypes {
         if (type != null) {
             Set<String> types = new TreeSet<>();
             if (type.isArray()) {
-                type.forEach(one -> types.add(one.asText()));
+                type.forEach(one -> types.add(one.asString("null")));
             } else {
-                types.add(type.asText());
+                types.add(type.asString(""));
             }
             return types;
         }
@@ -89,7 +89,7 @@ final class SchemaTypes {
             return find(Pointers.child(pointer, "else"));
         }
         Set<String> referred =
-                schema.has("$ref") ? find(schema.get("$ref").asText().substring(1)) : null;
+                schema.has("$ref") ? find(schema.get("$ref").asString("").substring(1)) : null;
         Set<String> all = narrowest(schema, pointer, referred);
         if (all != null) {
             return all;

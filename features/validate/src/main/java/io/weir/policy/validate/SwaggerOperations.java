@@ -1,7 +1,7 @@
 package io.weir.policy.validate;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,10 +23,10 @@ final class SwaggerOperations {
     static List<ContractTree.Place> upgrade(
             ObjectNode root, ObjectNode operation, List<ContractTree.Place> parameters) {
         List<String> types = new ArrayList<>();
-        (operation.has("consumes") ? operation : root).path("consumes").forEach(type -> types.add(type.asText()));
+        (operation.has("consumes") ? operation : root).path("consumes").forEach(type -> types.add(type.asString("")));
         List<ContractTree.Place> others = new ArrayList<>();
         for (ContractTree.Place place : parameters) {
-            switch (place.node().path("in").asText()) {
+            switch (place.node().path("in").asString("")) {
                 case "body" -> body(operation, place, types.isEmpty() ? List.of("application/json") : types);
                 case "formData" -> field(operation, place.node(), types);
                 default -> {
@@ -41,7 +41,7 @@ final class SwaggerOperations {
     private static void body(ObjectNode operation, ContractTree.Place parameter, List<String> types) {
         ObjectNode content = operation
                 .putObject("requestBody")
-                .put("required", parameter.node().path("required").asBoolean())
+                .put("required", parameter.node().path("required").asBoolean(false))
                 .putObject("content");
         JsonNode schema = parameter.node().path("schema");
         for (String type : types) {
@@ -57,12 +57,12 @@ final class SwaggerOperations {
                 .filter(type -> type.startsWith(FORM) || type.startsWith("multipart/"))
                 .toList();
         ObjectNode body = operation.withObjectProperty("requestBody");
-        String name = parameter.path("name").asText();
+        String name = parameter.path("name").asString("");
         for (String type : forms.isEmpty() ? List.of(FORM, "multipart/form-data") : forms) {
             ObjectNode media = body.withObjectProperty("content").withObjectProperty(type);
             ObjectNode schema = media.withObjectProperty("schema").put("type", "object");
             schema.withObjectProperty("properties").set(name, schema(parameter));
-            if (parameter.path("required").asBoolean()) {
+            if (parameter.path("required").asBoolean(false)) {
                 body.put("required", true);
                 schema.withArrayProperty("required").add(name);
             }
@@ -89,10 +89,10 @@ final class SwaggerOperations {
     }
 
     private static boolean isArray(ObjectNode parameter) {
-        return parameter.path("type").asText().equals("array");
+        return parameter.path("type").asString("").equals("array");
     }
 
     private static String collectionFormat(ObjectNode parameter) {
-        return parameter.path("collectionFormat").asText("csv");
+        return parameter.path("collectionFormat").asString("csv");
     }
 }

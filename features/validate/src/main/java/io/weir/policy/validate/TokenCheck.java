@@ -1,10 +1,10 @@
 package io.weir.policy.validate;
 
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.json.JsonTokens;
@@ -120,7 +120,7 @@ final class TokenCheck {
                 return false;
             }
         }
-        return rule.tests.isEmpty() || test(rule, TextNode.valueOf(tokens.text()));
+        return rule.tests.isEmpty() || test(rule, StringNode.valueOf(tokens.text()));
     }
 
     private static boolean number(JsonTokens tokens, TokenRule rule) {

@@ -1,6 +1,6 @@
 package io.weir.policy.validate;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.policy.validate.SafeKeywords.JsonOrder;
 import io.weir.policy.validate.SafeKeywords.ValueFormat;
 import io.weir.policy.validate.SchemaCompiler.SafePattern;
@@ -121,10 +121,10 @@ final class TokenRule {
             JsonNode schema = written;
             int steps = 0;
             for (int i = 0; i < MAX_REFERENCES && isOnlyReference(schema); i++) {
-                String pointer = Pointers.of(schema.path("$ref").asText());
+                String pointer = Pointers.of(schema.path("$ref").asString(""));
                 // The checker has decoded the pointer already, and the library may read an escape in it differently.
                 JsonNode target =
-                        pointer == null || !schema.path("$ref").asText().equals("#" + pointer)
+                        pointer == null || !schema.path("$ref").asString("").equals("#" + pointer)
                                 ? null
                                 : Pointers.find(document, pointer);
                 if (target == null) {
@@ -160,16 +160,16 @@ final class TokenRule {
             rule.steps = 2L
                     + schema.size()
                     + (long) ValidationBudget.OF_AN_ERROR * schema.path("type").size();
-            if (!schema.isObject() && !schema.booleanValue()) {
+            if (!schema.isObject() && !schema.booleanValue(false)) {
                 rule.types = 0;
             }
             for (Map.Entry<String, JsonNode> keyword : schema.properties()) {
                 read(keyword.getKey(), keyword.getValue(), rule);
             }
             for (JsonNode name : schema.path("required")) {
-                Member known = rule.members.getOrDefault(name.asText(), new Member(null, false));
+                Member known = rule.members.getOrDefault(name.asString(""), new Member(null, false));
                 rule.required += known.required ? 0 : 1;
-                rule.members.put(name.asText(), new Member(known.rule, true));
+                rule.members.put(name.asString(""), new Member(known.rule, true));
             }
         }
 
@@ -194,12 +194,12 @@ final class TokenRule {
                 case "const" -> among(List.of(value), rule);
                 case "enum" -> among(value, rule);
                 case "pattern" -> {
-                    SafePattern pattern = SafePattern.of(value.asText());
-                    rule.tests.add(scalar -> !scalar.isTextual() || pattern.matches(scalar.textValue()));
+                    SafePattern pattern = SafePattern.of(value.asString(""));
+                    rule.tests.add(scalar -> !scalar.isString() || pattern.matches(scalar.stringValue()));
                 }
                 case "format" -> {
                     if (formats) {
-                        rule.tests.add(scalar -> ValueFormat.matches(value.asText(), scalar));
+                        rule.tests.add(scalar -> ValueFormat.matches(value.asString(""), scalar));
                     }
                 }
                 default -> rule.types &= isAnnotation(keyword) ? -1 : 0;
@@ -207,20 +207,20 @@ final class TokenRule {
         }
 
         private static int types(JsonNode names) {
-            int types = TYPES.getOrDefault(names.asText(), 0);
+            int types = TYPES.getOrDefault(names.asString(""), 0);
             for (JsonNode name : names) {
-                types |= TYPES.getOrDefault(name.asText(), 0);
+                types |= TYPES.getOrDefault(name.asString(""), 0);
             }
             return types;
         }
 
         private static int count(JsonNode value, TokenRule rule) {
             rule.types &= value.isInt() ? -1 : 0;
-            return value.intValue();
+            return value.intValue(0);
         }
 
         private static void bound(JsonNode value, IntPredicate order, TokenRule rule) {
-            BigDecimal limit = value.decimalValue();
+            BigDecimal limit = value.decimalValue(BigDecimal.ZERO);
             rule.tests.add(scalar ->
                     !scalar.isNumber() || order.test(scalar.decimalValue().compareTo(limit)));
         }

@@ -1,8 +1,8 @@
 package io.weir.policy.validate;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.config.parse.ContractText;
 import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
 import io.weir.policy.validate.ContentReader.BodyContent;
@@ -204,7 +204,7 @@ final class DescriptionsAsWrittenTest {
     @Test
     void unknownKeywordsOfAPlainSchemaAreNamed() throws Exception {
         String schema = "{ title: a, x-own: 1, max-body: 1MiB, properties: { requried: { requried: [a] } } }";
-        new SchemaChecker(new ObjectMapper().readTree(ContractText.json("--- " + schema, "a.yaml")), faults).schema("");
+        new SchemaChecker(DataFormat.JSON.mapper().readTree(ContractText.json("--- " + schema, "a.yaml")), faults).schema("");
 
         assertThat(faults.warnings())
                 .containsExactly(

@@ -2,7 +2,7 @@ package io.weir.policy.validate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.policy.api.testkit.Seeds;
@@ -133,7 +133,7 @@ final class JsonTextTest {
         long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         ObjectMapper mapper = new ObjectMapper()
-                .enable(com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+                ;
         for (int run = 0; run < 5_000; run++) {
             byte[] text = RandomJson.broken(random);
             Problem refused = BoundedJsonParser.read(text, JsonLimits.DEFAULT, random.nextBoolean())

@@ -1,6 +1,6 @@
 package io.weir.node.app.demo;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.protocol.json.DataFormat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -31,7 +31,6 @@ public final class DemoBackend implements AutoCloseable {
     private static final int SLOWEST_MILLIS = 60_000;
     private static final Pattern MILLIS = Pattern.compile("(?:^|&)ms=([0-9]{1,6})(?:&|$)");
 
-    private final ObjectMapper json = new ObjectMapper();
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     private final String name;
     private final HttpServer server;
@@ -89,7 +88,7 @@ public final class DemoBackend implements AutoCloseable {
             send(
                     exchange,
                     status,
-                    json.writeValueAsBytes(last.equals("completions") ? completion() : describe(exchange)));
+                    DataFormat.JSON.bytes(last.equals("completions") ? completion() : describe(exchange)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

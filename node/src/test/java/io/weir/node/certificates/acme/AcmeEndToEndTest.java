@@ -1,14 +1,14 @@
 package io.weir.node.certificates.acme;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Pebble;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real node and a real ACME server: what was ordered is there again after the node was killed. */
 @Tag("process")
 class AcmeEndToEndTest {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = DataFormat.JSON.mapper();
     private static final String PLAIN = """
             weir: 1
             listeners:
@@ -46,7 +46,7 @@ class AcmeEndToEndTest {
             cluster.put(0, cluster.document(SECURE.replace("@ACME@", pebble.directory())));
             Await.until(
                     () -> "it is issued: " + order(cluster),
-                    () -> order(cluster).path("state").asText().equals("held"));
+                    () -> order(cluster).path("state").asString().equals("held"));
             Await.until(() -> "it is shown", () -> shows(cluster, pebble));
             X509Certificate issued = shown(cluster, pebble);
             Await.until(
@@ -55,18 +55,14 @@ class AcmeEndToEndTest {
             cluster.node(0).kill();
             cluster.startAll();
             assertThat(shown(cluster, pebble)).isEqualTo(issued);
-            assertThat(order(cluster).path("state").asText()).isEqualTo("held");
+            assertThat(order(cluster).path("state").asString()).isEqualTo("held");
             // Not requests: those whose nonce is refused come again.
             assertThat(pebble.logged("Added order")).isOne();
         }
     }
 
     private static JsonNode order(EmbeddedCluster cluster) {
-        try {
             return JSON.readTree(cluster.get(0, "/v1/certificates/shop")).path("order");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static boolean shows(EmbeddedCluster cluster, Pebble pebble) {

@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.protocol.json.DataFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -63,7 +63,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DryRunner {
     private static final int TIMEOUT_SECONDS = 10;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Snapshot snapshot;
     private final Optional<LimitQuery> limits;
@@ -374,7 +373,7 @@ public final class DryRunner {
                     .collect(Collectors.joining(", "));
             if (detail.isEmpty() && text.contains("application/problem+json")) {
                 try {
-                    detail = JSON.readTree(content).path("detail").asText();
+                    detail = DataFormat.JSON.readTree(content).path("detail").asString("");
                 } catch (IOException e) {
                     detail = "";
                 } // a fixed response may claim this type

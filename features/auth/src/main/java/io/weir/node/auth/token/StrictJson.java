@@ -1,19 +1,17 @@
 package io.weir.node.auth.token;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import java.io.IOException;
+import io.weir.protocol.json.JsonFactories;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -21,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 final class StrictJson {
     private static final int MAX_DEPTH = 20;
     private static final int MAX_NUMBER_LENGTH = 40;
-    private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
+    private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactories.builder()
                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxNestingDepth(MAX_DEPTH)
                             .maxNumberLength(MAX_NUMBER_LENGTH)
                             .build())
                     .build())
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            
             .addModule(new SimpleModule().addDeserializer(Number.class, new ExactNumbers()))
             .build();
     private static final ObjectReader OBJECTS = MAPPER.readerFor(new TypeReference<Map<String, Object>>() {});
@@ -36,26 +34,22 @@ final class StrictJson {
     private StrictJson() {}
 
     static byte[] bytes(Map<String, ?> object) {
-        try {
-            return MAPPER.writeValueAsBytes(object);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a JSON value cannot be serialized", e);
-        }
+        return MAPPER.writeValueAsBytes(object);
     }
 
     /** Null if the text is not a valid object. */
     static @Nullable Map<String, Object> object(byte[] text) {
         try {
             return OBJECTS.readValue(text);
-        } catch (IOException | NumberFormatException malformed) {
+        } catch (JacksonException | NumberFormatException malformed) {
             return null;
         }
     }
 
     /** Keeps all digits. Integers are longs where they fit, the only integer type in CEL. */
-    private static final class ExactNumbers extends JsonDeserializer<Number> {
+    private static final class ExactNumbers extends ValueDeserializer<Number> {
         @Override
-        public Number deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+        public Number deserialize(JsonParser parser, DeserializationContext context) {
             if (parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
                 return parser.getDecimalValue();
             }

@@ -2,7 +2,7 @@ package io.weir.node.auth.revocation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.state.StalenessGuard;
@@ -37,20 +37,20 @@ class RevocationResourceTest {
         HttpResponse<String> response = admin.post("/v1/revocations", "{\"kind\":\"token\",\"value\":\"jti-1\"}");
         assertThat(response.statusCode()).isEqualTo(200);
         JsonNode applied = AdminClient.json(response);
-        assertThat(applied.path("applied")).extracting(JsonNode::asText).containsExactly("node-1", "node-2");
+        assertThat(applied.path("applied")).extracting(JsonNode::asString).containsExactly("node-1", "node-2");
 
         JsonNode listed = AdminClient.json(admin.get("/v1/revocations?kind=token"));
         assertThat(listed.path("count").asInt()).isEqualTo(1);
         JsonNode revocation = listed.path("revocations").get(0);
-        assertThat(revocation.path("value").asText()).isEqualTo("jti-1");
-        assertThat(revocation.path("by").asText()).isEqualTo("admin");
-        assertThat(revocation.path("expires").asText())
+        assertThat(revocation.path("value").asString()).isEqualTo("jti-1");
+        assertThat(revocation.path("by").asString()).isEqualTo("admin");
+        assertThat(revocation.path("expires").asString())
                 .as("a token may be valid for any time")
                 .isEmpty();
         assertThat(AdminClient.json(admin.get("/v1/revocations?kind=session")).path("revocations"))
                 .isEmpty();
 
-        String id = applied.path("id").asText();
+        String id = applied.path("id").asString();
         assertThat(admin.delete("/v1/revocations/" + id).statusCode()).isEqualTo(200);
         assertThat(admin.delete("/v1/revocations/" + id).statusCode()).isEqualTo(404);
     }
@@ -60,7 +60,7 @@ class RevocationResourceTest {
         node.get(FakeRevocations.class).spread = new ReplicationResult(List.of("node-1"), List.of("node-2"), true);
         HttpResponse<String> response = admin.post("/v1/revocations", "{\"kind\":\"consumer\",\"value\":\"acme\"}");
         assertThat(response.statusCode()).isEqualTo(202);
-        assertThat(AdminClient.json(response).path("missing").get(0).asText()).isEqualTo("node-2");
+        assertThat(AdminClient.json(response).path("missing").get(0).asString()).isEqualTo("node-2");
 
         node.get(FakeRevocations.class).spread = new ReplicationResult(List.of(), List.of("node-1", "node-2"), false);
         assertThat(admin.post("/v1/revocations", "{\"kind\":\"consumer\",\"value\":\"acme\"}")
@@ -99,7 +99,7 @@ class RevocationResourceTest {
     void whatIsWrongIsNamed(String body, String field, String why) throws Exception {
         HttpResponse<String> response = admin.post("/v1/revocations", body);
         assertThat(response.statusCode()).as(why).isEqualTo(400);
-        assertThat(AdminClient.json(response).path("field").asText()).as(why).isEqualTo(field);
+        assertThat(AdminClient.json(response).path("field").asString()).as(why).isEqualTo(field);
         assertThat(response.body()).doesNotContain("my-secret-key");
         assertThat(node.get(FakeRevocations.class).all).isEmpty();
     }

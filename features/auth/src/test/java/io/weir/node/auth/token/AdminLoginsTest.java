@@ -2,7 +2,7 @@ package io.weir.node.auth.token;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.admin.AdminClient;
@@ -106,14 +106,14 @@ class AdminLoginsTest {
         JsonNode start = AdminClient.json(
                 admin.send(post(admin, "/v1/login", Map.of("redirectUri", "http://" + admin.address() + "/ui/"))));
         String back = BROWSER.send(
-                        HttpRequest.newBuilder(URI.create(start.path("url").asText()))
+                        HttpRequest.newBuilder(URI.create(start.path("url").asString()))
                                 .build(),
                         HttpResponse.BodyHandlers.discarding())
                 .headers()
                 .firstValue("Location")
                 .orElseThrow();
         Map<String, String> fields =
-                new HashMap<>(Map.of("ticket", start.path("ticket").asText()));
+                new HashMap<>(Map.of("ticket", start.path("ticket").asString()));
         Stream.of(URI.create(back).getQuery().split("&", -1))
                 .map(pair -> pair.split("=", 2))
                 .forEach(pair -> fields.put(pair[0], pair[1]));
@@ -123,7 +123,7 @@ class AdminLoginsTest {
     private String logIn(AdminClient finishing) throws Exception {
         return AdminClient.json(finishing.send(post(finishing, SESSION, visitIssuer())))
                 .path("token")
-                .asText();
+                .asString();
     }
 
     private int finish(Map<String, String> fields) throws Exception {

@@ -1,6 +1,6 @@
 package io.weir.node.certificates.acme;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.JsonNodeFactory;
 import io.weir.config.model.Certificate.DnsUpdates;
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.NamedFiles;

@@ -1,10 +1,10 @@
 package io.weir.node.certificates.acme;
 
+import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.outbound.OutboundCalls;
@@ -199,14 +199,14 @@ class Dns01Test {
                         new TestClock());
                 TestBackend webhook = TestBackend.answering(request -> {
                     try {
-                        JsonNode record = new ObjectMapper().readTree(request.body());
+                        JsonNode record = DataFormat.JSON.mapper().readTree(request.body());
                         if (request.target().equals("/dns/present")) {
                             zone.add(
-                                    record.path("fqdn").asText().replace("_acme-challenge.", ""),
-                                    record.path("value").asText());
+                                    record.path("fqdn").asString().replace("_acme-challenge.", ""),
+                                    record.path("value").asString());
                         }
                         return TestBackend.ok("");
-                    } catch (IOException | OrderFailure | InterruptedException e) {
+                    } catch (OrderFailure | InterruptedException e) {
                         throw new AssertionError(e);
                     }
                 })) {

@@ -1,6 +1,6 @@
 package io.weir.node.certificates.acme;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.protocol.json.DataFormat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -89,10 +89,10 @@ final class ScriptedServer implements AutoCloseable {
             if (path.equals("/order")) {
                 orders.add(new String(
                         Base64.getUrlDecoder()
-                                .decode(new ObjectMapper()
+                                .decode(DataFormat.JSON.mapper()
                                         .readTree(request)
                                         .get("payload")
-                                        .asText()),
+                                        .asString()),
                         StandardCharsets.UTF_8));
             }
             Reply reply = twist.apply(path, usual(path));

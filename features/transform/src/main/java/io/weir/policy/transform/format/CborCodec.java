@@ -1,15 +1,18 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
-import com.fasterxml.jackson.dataformat.cbor.CBORGenerator;
+import tools.jackson.core.StreamWriteConstraints;
+import tools.jackson.core.util.JsonRecyclerPools;
+import io.weir.protocol.json.JsonFactories;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.cbor.CBORFactory;
 import io.weir.protocol.http.value.Utf8;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
@@ -23,9 +26,7 @@ import java.util.Map;
  * numbers if those would be inexact.
  */
 public final class CborCodec implements Codec {
-    private static final CBORFactory FACTORY = CBORFactory.builder()
-            .enable(CBORGenerator.Feature.ENCODE_USING_STANDARD_NEGATIVE_BIGINT_ENCODING)
-            .build();
+    private static final CBORFactory FACTORY = CBORFactory.builder().recyclerPool(JsonRecyclerPools.threadLocalPool()).streamWriteConstraints(StreamWriteConstraints.builder().maxNestingDepth(JsonFactories.MAX_DEPTH).build()).build();
 
     private final int depth;
 
@@ -52,19 +53,19 @@ public final class CborCodec implements Codec {
 
     private static byte[] write(JsonNode tree, Map<String, byte[]> byteStrings) throws BodyFault {
         ByteArrayOutputStream out = new ByteArrayOutputStream(512);
-        try (JsonGenerator cbor = FACTORY.createGenerator(out)) {
+        try (JsonGenerator cbor = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
             write(cbor, tree, byteStrings);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw BodyFault.unconvertible("The body cannot be represented in CBOR");
         }
         return out.toByteArray();
     }
 
-    private static void write(JsonGenerator cbor, JsonNode node, Map<String, byte[]> byteStrings) throws IOException {
+    private static void write(JsonGenerator cbor, JsonNode node, Map<String, byte[]> byteStrings) {
         if (node instanceof ObjectNode object) {
             cbor.writeStartObject(object, object.size());
             for (Map.Entry<String, JsonNode> member : object.properties()) {
-                cbor.writeFieldName(member.getKey());
+                cbor.writeName(member.getKey());
                 write(cbor, member.getValue(), byteStrings);
             }
             cbor.writeEndObject();
@@ -74,10 +75,10 @@ public final class CborCodec implements Codec {
                 write(cbor, item, byteStrings);
             }
             cbor.writeEndArray();
-        } else if (node.isTextual() && byteStrings.containsKey(node.textValue())) {
-            cbor.writeBinary(byteStrings.get(node.textValue()));
-        } else if (node.isTextual()) {
-            cbor.writeString(node.textValue());
+        } else if (node.isString() && byteStrings.containsKey(node.stringValue())) {
+            cbor.writeBinary(byteStrings.get(node.stringValue()));
+        } else if (node.isString()) {
+            cbor.writeString(node.stringValue());
         } else if (node.isNumber()) {
             number(cbor, PlainNumber.of(node));
         } else if (node.isBoolean()) {
@@ -87,7 +88,7 @@ public final class CborCodec implements Codec {
         }
     }
 
-    private static void number(JsonGenerator cbor, Number number) throws IOException {
+    private static void number(JsonGenerator cbor, Number number) {
         if (number instanceof Long integer) {
             cbor.writeNumber(integer);
         } else if (number instanceof Double real) {

@@ -1,6 +1,6 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Parses and serializes one format. Trees contain only objects, arrays, strings, booleans, null, {@code IntNode},

@@ -1,10 +1,10 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.Transform.Types;
 import io.weir.policy.transform.format.RecordSplitter.ItemReader;
@@ -101,7 +101,7 @@ public final class CsvCodec implements Codec {
         byte[] write(JsonNode tree) throws BodyFault {
             List<ObjectNode> records = records(tree);
             Set<String> names = new LinkedHashSet<>();
-            records.forEach(record -> record.fieldNames().forEachRemaining(names::add));
+            records.forEach(record -> record.propertyNames().iterator().forEachRemaining(names::add));
             if (names.size() > MAX_COLUMNS || (long) names.size() * records.size() > MAX_FIELDS) {
                 throw BodyFault.unconvertible("The body has too many columns for CSV");
             }
@@ -151,17 +151,17 @@ public final class CsvCodec implements Codec {
             if (value == null || value.isNull()) {
                 return;
             }
-            if (value.isContainerNode()) {
+            if (value.isContainer()) {
                 String shown = name.length() <= 40 ? name : name.substring(0, 40) + "...";
                 throw BodyFault.unconvertible("\"" + shown + "\" is a list or an object, which CSV cannot represent");
             }
             String spelling = spellings.of(name, value);
             if (spelling != null) {
                 out.append(spelling);
-            } else if (value.isTextual()) {
-                text(value.textValue());
+            } else if (value.isString()) {
+                text(value.stringValue());
             } else {
-                out.append(value.isNumber() ? PlainNumber.text(value) : value.asText());
+                out.append(value.isNumber() ? PlainNumber.text(value) : value.asString(""));
             }
         }
 
@@ -295,7 +295,7 @@ public final class CsvCodec implements Codec {
             for (int i = 0; i < names.size(); i++) {
                 String text = values.get(i);
                 String name = names.get(i);
-                JsonNode value = form.types() == Types.INFERRED ? TypeInference.value(text) : TextNode.valueOf(text);
+                JsonNode value = form.types() == Types.INFERRED ? TypeInference.value(text) : StringNode.valueOf(text);
                 object.set(name, spellings == null ? value : spellings.add(name, value, records.spelling(i, text)));
             }
             return object;

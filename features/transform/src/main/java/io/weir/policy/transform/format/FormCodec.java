@@ -1,10 +1,10 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.config.json.JsonEncoding;
 import io.weir.policy.transform.Transform.Types;
 import io.weir.protocol.http.value.Charsets;
@@ -175,7 +175,7 @@ public final class FormCodec implements Codec {
         }
 
         static String scalar(JsonNode value) {
-            return encode(value.isNumber() ? PlainNumber.text(value) : value.asText());
+            return encode(value.isNumber() ? PlainNumber.text(value) : value.asString("null"));
         }
 
         private void value(String name, JsonNode value) throws BodyFault {
@@ -211,7 +211,7 @@ public final class FormCodec implements Codec {
 
         private static boolean isFlat(ArrayNode array) {
             for (JsonNode item : array) {
-                if (item.isContainerNode()) {
+                if (item.isContainer()) {
                     return false;
                 }
             }
@@ -317,7 +317,7 @@ public final class FormCodec implements Codec {
             }
             node.items |= append;
             node.positions.add(fields.size());
-            node.values.add(types == Types.INFERRED ? TypeInference.value(text) : TextNode.valueOf(text));
+            node.values.add(types == Types.INFERRED ? TypeInference.value(text) : StringNode.valueOf(text));
         }
 
         private static BodyFault mixed() {

@@ -1,18 +1,19 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.config.json.BoundedJsonParser;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.util.Map;
 
 /** Strict JSON (RFC 8259): UTF-8, a single value, no duplicate names. */
@@ -45,39 +46,37 @@ public final class JsonCodec implements Codec {
             throw BodyFault.malformed("The body is not UTF-8");
         }
         TreeBuilder tree = new TreeBuilder(depth);
-        try (JsonParser parser = BoundedJsonParser.FACTORY.createParser(body)) {
+        try (JsonParser parser = BoundedJsonParser.FACTORY.createParser(ObjectReadContext.empty(), body)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (staysJson && token == JsonToken.VALUE_STRING) {
-                    tree.put(TextNode.valueOf(parser.getText()));
+                    tree.put(StringNode.valueOf(parser.getString()));
                 } else if (staysJson && token.isNumeric()) {
-                    tree.numberAsWritten(parser.getText());
+                    tree.numberAsWritten(parser.getString());
                 } else {
                     take(tree, parser, token);
                 }
             }
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw malformed(e.getLocation());
-        } catch (IOException e) {
-            throw BodyFault.malformed("The body is not valid JSON");
-        }
+        } 
         return tree.tree();
     }
 
-    private static void take(TreeBuilder tree, JsonParser parser, JsonToken token) throws IOException, BodyFault {
+    private static void take(TreeBuilder tree, JsonParser parser, JsonToken token) throws BodyFault {
         switch (token) {
             case START_OBJECT -> tree.object();
             case START_ARRAY -> tree.array();
             case END_OBJECT, END_ARRAY -> tree.close();
-            case FIELD_NAME -> tree.name(parser.currentName());
-            case VALUE_STRING -> tree.text(parser.getText());
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> tree.number(parser.getText());
+            case PROPERTY_NAME -> tree.name(parser.currentName());
+            case VALUE_STRING -> tree.text(parser.getString());
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> tree.number(parser.getString());
             case VALUE_TRUE, VALUE_FALSE -> tree.put(BooleanNode.valueOf(token == JsonToken.VALUE_TRUE));
             default -> tree.nullValue();
         }
     }
 
     /** Omits the parser's message, which quotes the input. */
-    private static BodyFault malformed(JsonLocation at) {
+    private static BodyFault malformed(TokenStreamLocation at) {
         return BodyFault.malformed(
                 at == null
                         ? "The body is not valid JSON"
@@ -92,19 +91,19 @@ public final class JsonCodec implements Codec {
     /** Serializes the tree as JSON. */
     public static byte[] text(JsonNode tree) throws BodyFault {
         ByteArrayOutputStream out = new ByteArrayOutputStream(512);
-        try (JsonGenerator json = BoundedJsonParser.FACTORY.createGenerator(out)) {
+        try (JsonGenerator json = BoundedJsonParser.FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
             write(json, tree);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw BodyFault.unconvertible("The body cannot be represented in JSON");
         }
         return out.toByteArray();
     }
 
-    private static void write(JsonGenerator json, JsonNode node) throws IOException {
+    private static void write(JsonGenerator json, JsonNode node) {
         if (node instanceof ObjectNode object) {
             json.writeStartObject();
             for (Map.Entry<String, JsonNode> member : object.properties()) {
-                json.writeFieldName(member.getKey());
+                json.writeName(member.getKey());
                 write(json, member.getValue());
             }
             json.writeEndObject();
@@ -114,10 +113,10 @@ public final class JsonCodec implements Codec {
                 write(json, item);
             }
             json.writeEndArray();
-        } else if (node.isTextual()) {
-            json.writeString(node.textValue());
+        } else if (node.isString()) {
+            json.writeString(node.stringValue());
         } else if (node.isNumber()) {
-            json.writeNumber(node.asText());
+            json.writeNumber(node.asString(""));
         } else if (node.isBoolean()) {
             json.writeBoolean(node.booleanValue());
         } else {

@@ -1,6 +1,6 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.core.JsonToken;
+import tools.jackson.core.JsonToken;
 import io.weir.config.json.JsonTokens;
 import io.weir.config.json.JsonTokens.MalformedException;
 import io.weir.config.json.MemberNames;

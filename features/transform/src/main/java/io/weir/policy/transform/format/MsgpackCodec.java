@@ -1,9 +1,9 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.protocol.http.value.Utf8;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
@@ -68,8 +68,8 @@ public final class MsgpackCodec implements Codec {
                 for (JsonNode item : array) {
                     value(item);
                 }
-            } else if (node.isTextual()) {
-                text(node.textValue());
+            } else if (node.isString()) {
+                text(node.stringValue());
             } else if (node.isNumber()) {
                 number(PlainNumber.of(node));
             } else {

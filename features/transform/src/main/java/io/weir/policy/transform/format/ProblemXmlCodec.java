@@ -1,8 +1,8 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.format.TextBytes.XmlCharsets;
 import io.weir.policy.transform.format.XmlCodec.XmlReader;

@@ -1,9 +1,9 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.Transform.SoapVersion;
 import io.weir.policy.transform.format.TextBytes.XmlCharsets;
@@ -60,7 +60,7 @@ public record SoapMessage(String namespace, String name, JsonNode value, boolean
     }
 
     private static JsonNode orObject(JsonNode value) {
-        return value.isTextual() && value.textValue().isBlank() ? JsonNodeFactory.instance.objectNode() : value;
+        return value.isString() && value.stringValue().isBlank() ? JsonNodeFactory.instance.objectNode() : value;
     }
 
     /** Whether the body is a SOAP fault. */
@@ -154,6 +154,6 @@ public record SoapMessage(String namespace, String name, JsonNode value, boolean
 
     private static String textOf(JsonNode node) {
         JsonNode text = node.isObject() ? node.path("#text") : node;
-        return text.asText("").strip();
+        return text.asString("").strip();
     }
 }

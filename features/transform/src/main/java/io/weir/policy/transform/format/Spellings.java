@@ -1,9 +1,9 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
-import com.fasterxml.jackson.databind.node.IntNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.IntNode;
+import tools.jackson.databind.node.StringNode;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -43,8 +43,8 @@ final class Spellings {
                             Optional.of(spelling),
                             (one, other) -> one.equals(other) ? one : Optional.empty());
         }
-        if (value.isTextual()) {
-            return new TextNode(add(value.textValue(), spelling));
+        if (value.isString()) {
+            return new StringNode(add(value.stringValue(), spelling));
         } else if (!value.isNumber()) {
             return value;
         }
@@ -65,7 +65,7 @@ final class Spellings {
     /** Null if the value is not from the body. */
     @Nullable
     String of(String member, JsonNode value) {
-        String known = byIdentity.get(value.isTextual() ? value.textValue() : value);
+        String known = byIdentity.get(value.isString() ? value.stringValue() : value);
         Map<String, Optional<String>> values = known == null && mayLoseIdentity(value) ? byValue.get(member) : null;
         return values == null
                 ? known
@@ -73,10 +73,10 @@ final class Spellings {
     }
 
     private static boolean mayLoseIdentity(JsonNode value) {
-        return value.isValueNode() && (!value.isTextual() || value.textValue().isEmpty());
+        return value.isValueNode() && (!value.isString() || value.stringValue().isEmpty());
     }
 
     private static String key(JsonNode value) {
-        return value.isNumber() ? value.decimalValue().stripTrailingZeros().toString() : value.asText();
+        return value.isNumber() ? value.decimalValue().stripTrailingZeros().toString() : value.asString("null");
     }
 }

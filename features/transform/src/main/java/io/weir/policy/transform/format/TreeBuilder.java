@@ -1,12 +1,12 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ContainerNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ContainerNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.config.json.BoundedJsonParser.JsonNumber;
 import io.weir.protocol.http.value.Utf8;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +73,7 @@ final class TreeBuilder {
     }
 
     void text(String text) throws BodyFault {
-        put(TextNode.valueOf(wellFormed(text)));
+        put(StringNode.valueOf(wellFormed(text)));
     }
 
     /** A byte string, as a text in base64url. */
@@ -83,7 +83,7 @@ final class TreeBuilder {
             byteStrings = new IdentityHashMap<>();
         }
         byteStrings.put(text, bytes);
-        put(new TextNode(text));
+        put(new StringNode(text));
     }
 
     /** The bytes of the texts that {@link #bytes} has made. An equal text from elsewhere is not among them. */

@@ -1,8 +1,8 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.config.json.BoundedJsonParser.JsonNumber;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ final class TypeInference {
 
     static JsonNode value(String text) {
         JsonNode other = other(text);
-        return other == null ? TextNode.valueOf(text) : other;
+        return other == null ? StringNode.valueOf(text) : other;
     }
 
     /** Null if it is only a string. */

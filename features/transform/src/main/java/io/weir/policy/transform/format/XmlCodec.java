@@ -2,8 +2,8 @@ package io.weir.policy.transform.format;
 
 import com.ctc.wstx.api.WstxInputProperties;
 import com.ctc.wstx.stax.WstxInputFactory;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.format.TextBytes.XmlCharsets;
 import io.weir.policy.transform.format.XmlElement.XmlNames;

@@ -1,12 +1,12 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.policy.transform.Transform;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -78,7 +78,7 @@ final class XmlElement {
     /** Whether the attribute is present and true. */
     boolean isTrue(String attribute) {
         ObjectNode known = attributes;
-        String value = known == null ? "" : known.path(attribute).asText("").strip();
+        String value = known == null ? "" : known.path(attribute).asString("").strip();
         return value.equals("1") || value.equals("true");
     }
 
@@ -247,7 +247,7 @@ final class XmlElement {
         }
         return switch (type) {
             case "" -> plain(content);
-            case "string" -> TextNode.valueOf(TreeBuilder.wellFormed(content));
+            case "string" -> StringNode.valueOf(TreeBuilder.wellFormed(content));
             case "number", "boolean", "json" -> literal(content);
             default -> throw BodyFault.malformed("An element has an unknown type");
         };
@@ -256,7 +256,7 @@ final class XmlElement {
     private JsonNode plain(String content) throws BodyFault {
         boolean texts = form.types() == Transform.Types.TEXT || form.texts().contains(name);
         return texts
-                ? TextNode.valueOf(TreeBuilder.wellFormed(content))
+                ? StringNode.valueOf(TreeBuilder.wellFormed(content))
                 : TypeInference.value(TreeBuilder.wellFormed(content));
     }
 
@@ -265,7 +265,7 @@ final class XmlElement {
         boolean good = switch (type) {
             case "number" -> value.isNumber();
             case "boolean" -> value instanceof BooleanNode;
-            default -> value.isTextual();
+            default -> value.isString();
         };
         if (!good) {
             throw BodyFault.malformed("An element does not match its declared type");

@@ -1,8 +1,8 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.format.XmlElement.XmlNames;
 import java.nio.charset.StandardCharsets;
@@ -100,7 +100,7 @@ final class XmlWriter {
         boolean interleaved = false;
         for (Map.Entry<String, JsonNode> member : object.properties()) {
             if (prefixes.isAttribute(member.getKey(), member.getValue())) {
-                attribute(member.getKey().substring(1), member.getValue().textValue());
+                attribute(member.getKey().substring(1), member.getValue().stringValue(null));
                 attributes = true;
             } else if (!member.getKey().equals("#text")) {
                 elements = true;
@@ -206,8 +206,8 @@ final class XmlWriter {
             out.append(" xsi:nil=\"true\"/>");
             return;
         }
-        String text = value.isNumber() ? PlainNumber.text(value) : value.asText();
-        if (value.isTextual() && !XmlNames.isText(text)) {
+        String text = value.isNumber() ? PlainNumber.text(value) : value.asString("");
+        if (value.isString() && !XmlNames.isText(text)) {
             literal(value);
         } else {
             out.append(typeOf(name, value, text, besides)).append('>');
@@ -227,7 +227,7 @@ final class XmlWriter {
     private String typeOf(String name, JsonNode value, String text, boolean besides) {
         boolean texts = form.types() == Transform.Types.TEXT || form.texts().contains(name);
         boolean inferred = !texts && TypeInference.other(text) != null;
-        if (value.isTextual()) {
+        if (value.isString()) {
             return inferred || besides && text.isEmpty() ? type("string") : "";
         }
         return inferred ? "" : type(value.isNumber() ? "number" : "boolean");
@@ -291,7 +291,7 @@ final class XmlWriter {
         private static boolean isDeclaration(String name, JsonNode value) {
             if (!name.startsWith(DECLARATION)
                     || !isUri(value)
-                    || value.textValue().isEmpty()) {
+                    || value.stringValue(null).isEmpty()) {
                 return false;
             }
             String prefix = name.substring(DECLARATION.length());
@@ -300,22 +300,22 @@ final class XmlWriter {
         }
 
         private static boolean isUri(JsonNode value) {
-            return value.isTextual()
-                    && XmlNames.isText(value.textValue())
+            return value.isString()
+                    && XmlNames.isText(value.stringValue())
                     && !Set.of(
                                     XmlNames.WEIR,
                                     XmlNames.XSI,
                                     "http://www.w3.org/XML/1998/namespace",
                                     "http://www.w3.org/2000/xmlns/")
-                            .contains(value.textValue());
+                            .contains(value.stringValue());
         }
 
         /** Whether the member is written as an attribute. */
         boolean isAttribute(String name, JsonNode value) {
             if (name.length() < 2
                     || name.charAt(0) != '@'
-                    || !value.isTextual()
-                    || !XmlNames.isText(value.textValue())) {
+                    || !value.isString()
+                    || !XmlNames.isText(value.stringValue())) {
                 return false;
             }
             if (name.equals("@xmlns")) {

@@ -1,11 +1,11 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 import java.io.StringReader;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -208,7 +208,7 @@ public final class YamlCodec implements Codec {
         }
 
         static JsonNode text(String text) throws BodyFault {
-            return TextNode.valueOf(TreeBuilder.wellFormed(text));
+            return StringNode.valueOf(TreeBuilder.wellFormed(text));
         }
 
         private static JsonNode other(String text) throws BodyFault {
@@ -332,7 +332,7 @@ public final class YamlCodec implements Codec {
         }
 
         private static boolean isBlock(JsonNode node) {
-            return node.isContainerNode() && !node.isEmpty();
+            return node.isContainer() && !node.isEmpty();
         }
 
         private void block(String name, JsonNode node, int indent) {
@@ -381,14 +381,14 @@ public final class YamlCodec implements Codec {
         }
 
         private void scalar(JsonNode value) {
-            if (value.isContainerNode()) {
+            if (value.isContainer()) {
                 out.append(value.isArray() ? "[]" : "{}");
-            } else if (value.isTextual()) {
-                out.append(text(value.textValue()));
+            } else if (value.isString()) {
+                out.append(text(value.stringValue()));
             } else if (value.isNumber()) {
                 number(PlainNumber.text(value));
             } else {
-                out.append(value.asText());
+                out.append(value.asString("null"));
             }
         }
 

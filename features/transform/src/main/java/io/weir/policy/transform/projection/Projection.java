@@ -2,16 +2,16 @@ package io.weir.policy.transform.projection;
 
 import com.dashjoin.jsonata.JException;
 import com.dashjoin.jsonata.Jsonata;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
-import com.fasterxml.jackson.databind.node.IntNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.IntNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -347,7 +347,7 @@ public final class Projection {
                 return list;
             }
             return switch (node.getNodeType()) {
-                case STRING -> node.textValue();
+                case STRING -> node.stringValue();
                 case BOOLEAN -> node.booleanValue();
                 case NUMBER -> number(node);
                 default -> Jsonata.NULL_VALUE;
@@ -431,7 +431,7 @@ public final class Projection {
 
         private static JsonNode scalar(Object value) throws ProjectionException {
             if (value instanceof String text) {
-                return TextNode.valueOf(text);
+                return StringNode.valueOf(text);
             } else if (value instanceof Boolean truth) {
                 return BooleanNode.valueOf(truth);
             } else if (value instanceof Integer whole) {

@@ -1,8 +1,8 @@
 package io.weir.policy.transform.projection;
 
 import com.dashjoin.jsonata.Jsonata;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
 import io.weir.config.json.BoundedJsonParser.JsonNumber;
 import io.weir.config.json.JsonTokens;
 import io.weir.config.json.JsonTokens.MalformedException;

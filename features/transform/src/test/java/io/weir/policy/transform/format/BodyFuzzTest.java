@@ -1,14 +1,16 @@
 package io.weir.policy.transform.format;
 
+import io.weir.protocol.json.JsonFactories;
+import tools.jackson.databind.json.JsonMapper;
 import static io.weir.policy.api.testkit.Fuzzing.allocatingAtMost;
 import static io.weir.policy.api.testkit.Fuzzing.check;
 import static io.weir.policy.api.testkit.Fuzzing.checkEqual;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.policy.api.testkit.Fuzzing;
@@ -55,8 +57,7 @@ public final class BodyFuzzTest {
             new YamlCodec(4 * DEPTH),
             new XmlCodec(Transform.Xml.DEFAULT, 4 * DEPTH));
 
-    private static final ObjectMapper JACKSON = new ObjectMapper()
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectMapper JACKSON = JsonMapper.builder(JsonFactories.PLAIN).enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).build();
 
     private interface Parser<T> {
         T parse() throws BodyFault;
@@ -110,11 +111,7 @@ public final class BodyFuzzTest {
             return;
         }
         checkSame(tree, Optional.ofNullable(guarded), "the parser of the JSON limits");
-        try {
             checkSame(tree, Optional.of(JACKSON.readTree(body)), "Jackson's tree");
-        } catch (IOException e) {
-            throw new AssertionError("only Jackson rejects it", e);
-        }
         if (tree.get().isArray()) {
             checkSame(tree, attempt(() -> inPieces(body, Form.ARRAY, BodyFuzzTest::item)), "in pieces");
         }
@@ -176,7 +173,7 @@ public final class BodyFuzzTest {
         for (JsonNode child : node) {
             inner = Math.max(inner, depth(child));
         }
-        return node.isContainerNode() ? inner + 1 : 0;
+        return node.isContainer() ? inner + 1 : 0;
     }
 
     private static void checkSame(Optional<JsonNode> expected, Optional<JsonNode> actual, String what) {

@@ -2,10 +2,9 @@ package io.weir.policy.transform.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.dataformat.cbor.CBORFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Random;
@@ -75,8 +74,7 @@ final class CborExamplesTest {
         ObjectMapper other = new ObjectMapper(new CBORFactory());
         for (long seed = 0; seed < 300; seed++) {
             JsonNode tree = new RandomTrees(new Random(seed)).form(4);
-            byte[] bytes = other.writer()
-                    .without(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
+            byte[] bytes = other
                     .writeValueAsBytes(tree);
             assertThat(new CborCodec(64).read(bytes, "")).as("seed %d", seed).isEqualTo(tree);
         }

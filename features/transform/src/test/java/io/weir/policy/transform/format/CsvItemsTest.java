@@ -3,9 +3,9 @@ package io.weir.policy.transform.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.format.RecordSplitter.ItemReader;
 import java.nio.charset.StandardCharsets;

@@ -2,9 +2,9 @@ package io.weir.policy.transform.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.StringNode;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.Transform.Types;
 import java.nio.charset.StandardCharsets;
@@ -199,10 +199,10 @@ final class FormatTreesTest {
                     new YamlCodec(DEPTH),
                     new CborCodec(DEPTH),
                     new MsgpackCodec(DEPTH))) {
-                byte[] written = codec.write(TextNode.valueOf(text));
+                byte[] written = codec.write(StringNode.valueOf(text));
                 assertThat(codec.read(written, ""))
                         .as("%s of %s", codec.getClass().getSimpleName(), text)
-                        .isEqualTo(TextNode.valueOf(text));
+                        .isEqualTo(StringNode.valueOf(text));
             }
         }
     }

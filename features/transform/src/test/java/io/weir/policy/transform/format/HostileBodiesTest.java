@@ -3,7 +3,7 @@ package io.weir.policy.transform.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.sun.management.ThreadMXBean;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.Transform.Types;
@@ -314,7 +314,7 @@ final class HostileBodiesTest {
     void xmlIsReadInTheEncodingThatItHas(String xml, String encoding, String charset, String reason) throws Exception {
         assertThat(XML.read(xml.getBytes(Charset.forName(encoding)), charset)
                         .get("a")
-                        .textValue())
+                        .stringValue(null))
                 .as(reason)
                 .isEqualTo("\u00fc");
     }

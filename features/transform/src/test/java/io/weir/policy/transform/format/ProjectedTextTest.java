@@ -2,7 +2,7 @@ package io.weir.policy.transform.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.transform.projection.Projection;
 import io.weir.policy.transform.projection.Projection.Budget;

@@ -1,12 +1,12 @@
 package io.weir.policy.transform.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 import io.weir.config.json.BoundedJsonParser.JsonNumber;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -125,7 +125,7 @@ final class RandomTrees {
 
     JsonNode next(int levels) {
         return switch (random.nextInt(levels == 0 ? 4 : 8)) {
-            case 0 -> TextNode.valueOf(pick(TEXTS));
+            case 0 -> StringNode.valueOf(pick(TEXTS));
             case 1 -> Objects.requireNonNull(JsonNumber.of(pick(NUMBERS)));
             case 2 -> BooleanNode.valueOf(random.nextBoolean());
             case 3 -> NullNode.instance;
@@ -165,14 +165,14 @@ final class RandomTrees {
     private JsonNode formValue(int levels) {
         int kind = levels == 0 ? 0 : random.nextInt(3);
         if (kind == 0) {
-            return TextNode.valueOf(pick(TEXTS));
+            return StringNode.valueOf(pick(TEXTS));
         } else if (kind == 1) {
             return form(levels);
         }
         ArrayNode array = JsonNodeFactory.instance.arrayNode();
         boolean flat = random.nextBoolean();
         for (int i = 1 + random.nextInt(3); i > 0; i--) {
-            array.add(flat ? TextNode.valueOf(pick(TEXTS)) : form(levels));
+            array.add(flat ? StringNode.valueOf(pick(TEXTS)) : form(levels));
         }
         return array;
     }
@@ -197,12 +197,12 @@ final class RandomTrees {
         if (records.isEmpty()) {
             return "a" + delimiter + "b" + end;
         }
-        for (Iterator<String> names = records.get(0).fieldNames(); names.hasNext(); ) {
+        for (Iterator<String> names = records.get(0).propertyNames().iterator(); names.hasNext(); ) {
             text.append(quoted(names.next())).append(names.hasNext() ? String.valueOf(delimiter) : end);
         }
         for (JsonNode record : records) {
-            for (Iterator<JsonNode> values = record.elements(); values.hasNext(); ) {
-                String value = values.next().textValue();
+            for (Iterator<JsonNode> values = record.values().iterator(); values.hasNext(); ) {
+                String value = values.next().stringValue(null);
                 boolean plain = value.chars().noneMatch(c -> c == '"' || c == '\r' || c == '\n' || c == delimiter);
                 text.append(plain && random.nextBoolean() ? value : quoted(value));
                 text.append(values.hasNext() ? String.valueOf(delimiter) : end);
