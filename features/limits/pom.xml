@@ -9,7 +9,6 @@
     <dependency><groupId>io.weir</groupId><artifactId>weir-core-control</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.scalatest</groupId><artifactId>scalatest_${scala.binary}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>co.helmethair</groupId><artifactId>scalatest-junit-runner</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_${scala.binary}</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

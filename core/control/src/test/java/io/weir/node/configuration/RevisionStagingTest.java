@@ -1,5 +1,8 @@
 package io.weir.node.configuration;
 
+import com.typesafe.config.ConfigFactory;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.ActorSystem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +12,6 @@ import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RevisionStagingTest {
-    private static ActorTestKit kit;
+    private static ActorSystem<Void> system;
     private static final String TEXT = "weir: 1 # no more\n";
     private static final ConfigMark MARK = new ConfigMark(5, Sha256.hex(TEXT), 4, "d", 0, "test");
 
@@ -30,18 +32,19 @@ class RevisionStagingTest {
 
     @BeforeAll
     static void start() {
-        kit = ActorTestKit.create();
+        system = ActorSystem.create(Behaviors.empty(), "staging", ConfigFactory.defaultReference());
     }
 
     @AfterAll
     static void stop() {
-        kit.shutdownTestKit();
+        system.terminate();
+system.getWhenTerminated().toCompletableFuture().join();
     }
 
     @BeforeEach
     void open() throws IOException {
         work = new RevisionStaging(
-                kit.system(), RevisionStore.open(directory), stager, liveState, (text, occasion) -> {}, Long.MAX_VALUE);
+                system, RevisionStore.open(directory), stager, liveState, (text, occasion) -> {}, Long.MAX_VALUE);
     }
 
     @Test
@@ -59,7 +62,7 @@ class RevisionStagingTest {
     @Test
     void aConfigurationThatNeedsMoreThanTheHeapIsRefusedBeforeItIsStaged() throws IOException {
         RevisionStaging small = new RevisionStaging(
-                kit.system(), RevisionStore.open(directory), stager, liveState, (text, occasion) -> {}, 1 << 20);
+                system, RevisionStore.open(directory), stager, liveState, (text, occasion) -> {}, 1 << 20);
         assertThatThrownBy(() -> small.stage(MARK, TEXT, Occasion.CHANGE, new Compilation())
                         .toCompletableFuture()
                         .join())

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /** A library whose internals Weir uses, and the lookup of its members by their full signatures. */
 public enum Library {
     NETTY("Netty", "4.2.22.Final"),
-    PEKKO("Pekko", "1.7.0");
+    PEKKO("Pekko", "2.1.0");
 
     private final String title;
     private final String testedVersion;

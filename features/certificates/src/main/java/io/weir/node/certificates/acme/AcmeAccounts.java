@@ -65,8 +65,9 @@ final class AcmeAccounts {
 
     /** Replaces an account that the server no longer recognizes, reusing its key. */
     Login renew(Login lost, Acme terms) throws AcmeException, OrderFailure, InterruptedException {
-        LOG.warn("{} no longer recognises {}; creating a new account", terms.directory(), lost.getAccountLocation());
-        return create(lost.getSession(), terms, lost.getKeyPair());
+        LOG.warn("{} no longer recognises {}; creating a new account", terms.directory(), lost.getAccount().getLocation());
+        Optional<byte[]> kept = OrderAttempt.await(clock, vault.fetch(id(terms)));
+return create(lost.getSession(), terms, kept.isPresent() ? AccountRecord.parse(kept.get()).keys() : AcmeKeys.ec());
     }
 
     private Login create(Session session, Acme terms, KeyPair keys)
@@ -82,8 +83,8 @@ final class AcmeAccounts {
                 terms.directory(),
                 session.getMetadata().getTermsOfService().map(Object::toString).orElse("(none given)"));
         Login login = builder.createLogin(session);
-        OrderAttempt.await(clock, vault.put(id(terms), new AccountRecord(keys, login.getAccountLocation()).bytes()));
-        LOG.info("ACME account {} was created", login.getAccountLocation());
+        OrderAttempt.await(clock, vault.put(id(terms), new AccountRecord(keys, login.getAccount().getLocation()).bytes()));
+        LOG.info("ACME account {} was created", login.getAccount().getLocation());
         return login;
     }
 

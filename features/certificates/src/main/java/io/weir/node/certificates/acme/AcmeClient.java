@@ -235,7 +235,7 @@ final class AcmeClient {
     private static String persistentRecord(Challenge challenge, Login login, String host, Acme terms) {
         String issuer =
                 challenge.getJSON().get("issuer-domain-names").asArray().get(0).asString();
-        return "_validation-persist." + host + ". TXT \"" + issuer + "; accounturi=" + login.getAccountLocation()
+        return "_validation-persist." + host + ". TXT \"" + issuer + "; accounturi=" + login.getAccount().getLocation()
                 + (terms.hosts().contains("*." + host) ? "; policy=wildcard" : "") + "\"";
     }
 
