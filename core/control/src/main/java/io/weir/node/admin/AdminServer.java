@@ -111,6 +111,8 @@ public final class AdminServer {
         // Malformed requests get an error response but are not logged.
         ParserSettings parser = settings.getParserSettings().withIllegalHeaderWarnings(false);
         return settings.withParserSettings(parser)
+// The checks of Host and of malformed requests are those of HTTP/1.
+.withEnableHttp2(false)
                 // Health checks in HTTP/1.0 have no Host. Everything else still requires one of the API's own.
                 .withDefaultHostHeader(Host.create("localhost"))
                 .withParsingErrorHandler(MalformedRequests.class.getName())
