@@ -75,15 +75,6 @@
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId><version>0.10.0</version></dependency>
       <dependency><groupId>com.datadoghq</groupId><artifactId>sketches-java</artifactId><version>0.8.3</version></dependency>
-      <!-- Only the scripts in these five are used. DashboardFiles has the versions of the first four in its paths. -->
-      <dependency><groupId>org.mvnpm</groupId><artifactId>htm</artifactId><version>3.1.1</version></dependency>
-      <!-- 10.26.5 to 10.28.1 have CVE-2026-22028. -->
-      <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>10.26.4</version></dependency>
-      <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><version>5.65.21</version></dependency>
-      <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></dependency>
-      <!-- Only its script is used. That of 0.6.60 does not start in the portal's frame. -->
-      <dependency><groupId>com.scalar.maven</groupId><artifactId>scalar-core</artifactId><version>0.5.55</version>
-        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><version>4.14.1</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <!-- The version of fabric8. Jackson asks for an older one. -->

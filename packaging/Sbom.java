@@ -40,11 +40,10 @@ public final class Sbom {
     private static final List<Rule> RULES = List.of(
             new Rule("AmazonCorrettoCryptoProvider-.*",
                     read("aws-lc", "pkg:github/aws/aws-lc@v", ".*/version.properties", "AWS-LC v([0-9.]+)")),
+            // Its native code is its own.
+            new Rule("agrona-.*"),
             // The libraries have no version of libffi, and were built at different times.
             new Rule("jffi-.*-native", unversioned("libffi", "pkg:github/libffi/libffi")),
-            new Rule("lz4-java-1\\.11\\.2",
-                    constant("lz4", "pkg:github/lz4/lz4@v", "1.10.0", "LZ4_versionNumber() on linux/amd64"),
-                    constant("xxhash", "pkg:github/cyan4973/xxhash@v", "0.6.5", "XXH_versionNumber() on linux/amd64")),
             new Rule("native-[0-9].*", read("lmdb", "pkg:github/lmdb/lmdb@LMDB_", LINUX, "LMDB ([0-9.]+): ")),
             new Rule("native-(linux|osx)-.*-1\\.24\\.0",
                     constant("brotli", "pkg:github/google/brotli@v", "1.2.1", "BrotliEncoderVersion() on linux-x86_64")),
@@ -67,13 +66,7 @@ public final class Sbom {
                     unversioned("snappy", "pkg:github/google/snappy"),
                     unversioned("zlib", "pkg:github/madler/zlib"),
                     unversioned("zstd", "pkg:github/facebook/zstd")),
-            new Rule("zstd-jni-.*", read("zstd", "pkg:github/facebook/zstd@v", "win/amd64/.*", "(?<![\\d.])(1\\.\\d+\\.\\d+)\0")),
-            new Rule("scalar-core-.*",
-                    read("@scalar/api-reference", "pkg:npm/%40scalar/api-reference@", ".*/scalar\\.js", "@scalar/api-reference ([0-9.]+)")),
-            npm("codemirror"),
-            npm("htm"),
-            npm("preact"),
-            npm("uplot"));
+            new Rule("zstd-jni-.*", read("zstd", "pkg:github/facebook/zstd@v", "win/amd64/.*", "(?<![\\d.])(1\\.\\d+\\.\\d+)\0")));
 
     /** The build leaves out the native libraries of other platforms, so this jar is not the published one. */
     private static final String TRIMMED = "rocksdbjni";
@@ -196,6 +189,7 @@ public final class Sbom {
             foreign.addAll(jar.names(".*\\.[cm]?js"));
         }
         List<Part> parts = shaded(jar, component.path("name").asString(""));
+        parts.addAll(npmPackages(jar));
         if (!foreign.isEmpty()) {
             Rule rule = RULES.stream()
                     .filter(each -> jar.name().matches(each.jar() + "\\.jar"))
@@ -260,10 +254,15 @@ public final class Sbom {
         return unversioned("netty-jni-util", "pkg:maven/io.netty/netty-jni-util");
     }
 
-    /** Scanners know scripts by their names in npm, and not by those of the jars. */
-    private static Rule npm(String name) {
-        return new Rule(name + "-[0-9.]+",
-                read(name, "pkg:npm/" + name + "@", ".*/" + name + "/[0-9.]+/package\\.json", "\"version\"\\s*:\\s*\"([^\"]+)\""));
+    /** The build of the pages lists what it has bundled, as NAME@VERSION. */
+    private static List<Part> npmPackages(Jar jar) {
+        return jar.names(".*/vendor/packages\\.txt").stream()
+                .flatMap(entry -> jar.entries().get(entry).lines().map(id -> new Part(
+                        id.substring(0, id.lastIndexOf('@')),
+                        id.substring(id.lastIndexOf('@') + 1),
+                        "pkg:npm/" + id.replaceFirst("^@", "%40"),
+                        entry)))
+                .toList();
     }
 
     /** @param version a pattern whose group is the version, in an entry whose name matches {@code entries} */

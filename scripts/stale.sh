@@ -9,10 +9,10 @@ discard_stale_output() {
     done
 }
 
-# discard_deleted_resources MODULE: Maven only ever copies them.
+# discard_deleted_resources MODULE: Maven only ever copies them. The libraries of the pages are built.
 discard_deleted_resources() {
     find "$1"/target/classes "$1"/target/test-classes "$1"/target/lint/classes "$1"/target/lint/test-classes \
-        -type f ! -name '*.class' 2>/dev/null | while IFS= read -r copied; do
+        -type f ! -name '*.class' ! -path '*/ui/vendor/*' 2>/dev/null | while IFS= read -r copied; do
         name=${copied#"$1"/target/}
         name=${name#lint/}
         case $name in classes/*) original=$1/src/main/resources ;; *) original=$1/src/test/resources ;; esac

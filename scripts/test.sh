@@ -233,8 +233,6 @@ run_soak() {
 
 # Libraries and the files of the nodes lie beside a copy of the scripts.
 enter_invoice_folder() {
-    command -v npm >/dev/null && node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' ||
-        fail "this test needs Node.js 26 or newer, with npm."
     "$root/weir" build
     rm -rf "$root/target/invoice/run"
     mkdir -p "$root/target/invoice/run"

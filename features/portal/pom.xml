@@ -8,7 +8,6 @@
   <dependencies>
     <dependency><groupId>io.weir</groupId><artifactId>weir-feature-models</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.weir</groupId><artifactId>weir-feature-telemetry</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>com.scalar.maven</groupId><artifactId>scalar-core</artifactId><scope>runtime</scope></dependency>
   </dependencies>
   <profiles>
     <profile>

@@ -123,8 +123,8 @@ public final class AdaptationVerifier {
 
     private static Optional<String> memberDifference(String at, JsonNode expected, JsonNode got) {
         TreeSet<String> names = new TreeSet<>();
-        expected.propertyNames().iterator().forEachRemaining(names::add);
-        got.propertyNames().iterator().forEachRemaining(names::add);
+        expected.propertyNames().forEach(names::add);
+        got.propertyNames().forEach(names::add);
         for (String name : names) {
             String place = at + "/" + JsonPointer.escaped(name);
             Optional<String> inner = difference(place, expected.get(name), got.get(name));

@@ -27,7 +27,7 @@ final class ClientKeys {
     /** Returns the reference for the configuration. Only the nodes get the hashes, from which short keys can be guessed. */
     static String reference(Inputs inputs, ObjectKey secret, Fragment target) {
         TreeSet<String> clients = new TreeSet<>();
-        Secrets.find(inputs, secret).node().path("data").propertyNames().iterator().forEachRemaining(clients::add);
+        Secrets.find(inputs, secret).node().path("data").propertyNames().forEach(clients::add);
         Map<String, String> owners = new HashMap<>();
         StringBuilder list = new StringBuilder();
         for (String client : clients) {

@@ -43,7 +43,7 @@ final class DashboardEndToEndTest {
     /** {@code -Dweir.pictures} saves each page in {@code target/dashboard}. */
     private static final boolean PICTURES = Boolean.getBoolean("weir.pictures");
 
-    private static final int OWN_SCRIPTS = 3;
+    private static final int OWN_SCRIPTS = 1;
     private static final String SELECT_ALL = "\uE009a\uE000";
     private static final String CONFIGURATION = """
     weir: 1
@@ -719,16 +719,16 @@ final class DashboardEndToEndTest {
     private void editsAppliesAndRestores() throws IOException {
         press("Configuration");
         browser.awaitText("Revision 3 is live", "listeners");
-        String editor = "const editor = document.querySelector('.CodeMirror').CodeMirror; editor.focus();";
-        browser.run(editor + "editor.setCursor(editor.posFromIndex(editor.getValue().indexOf('routes: [') + 9))");
-        browser.type("//textarea", "{ name: ping, respon");
+        select("routes: [", 9, 9);
+ browser.keys("{ name: ping, respon");
         browser.click("//li[starts-with(., 'respond')]");
-        browser.type("//textarea", "{ status: 2011 } }, ");
+        browser.keys("{ status: 2011 } }, ");
         press("Check and review…");
         browser.click("//p[contains(@class, 'mistake')][contains(., 'routes[0].respond.status')]");
         assertThat(browser.consoleErrors()).singleElement().asString().contains("422");
         inspect("editor");
-        browser.run(editor + "editor.setValue(editor.getValue().replace('status: 2011', 'status: 201'))");
+        select("status: 2011", 8, 12);
+browser.keys("201");
         press("Check and review…");
         browser.awaitText("recent requests would change");
         browser.click("//option[@value='30m']");
@@ -755,6 +755,17 @@ final class DashboardEndToEndTest {
         browser.click("//input[@name='access']");
         press("Roll back on all nodes");
         browser.awaitText("Revision 8 is live");
+    }
+
+    /** Selects a part of this text in the editor. */
+    private void select(String text, int from, int to) {
+        browser.run("""
+                return import('./vendor/codemirror.js').then(({ EditorView }) => {
+                  const editor = EditorView.findFromDOM(document.querySelector('.cm-editor'));
+                  const at = editor.state.doc.toString().indexOf('%s');
+                  editor.focus();
+                  editor.dispatch({ selection: { anchor: at + %d, head: at + %d } });
+                })""".formatted(text, from, to));
     }
 
     private void uploadsACertificateAndFindsItAudited() throws IOException {

@@ -1,5 +1,7 @@
 package io.weir.node.app;
 
+import io.weir.node.admin.AdminServer;
+import io.weir.node.testkit.Jars;
 import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -67,7 +69,9 @@ class SbomTest {
             }
         }
 
-        assertThat(complete()).isEqualTo(new Outcome(0, ""));
+        list(Jars.pack(Jars.sourceOf(AdminServer.class), home.resolve("lib/weir-core-control-0.jar")));
+
+assertThat(complete()).isEqualTo(new Outcome(0, ""));
 
         JsonNode sbom = JSON.readTree(home.resolve("sbom.cdx.json").toFile());
         assertThat(natives).isNotEmpty();
@@ -75,7 +79,7 @@ class SbomTest {
         List<String> purls = sbom.findValuesAsString("purl");
         assertThat(purls).contains("pkg:github/libffi/libffi");
         for (String name :
-                "boringssl apr quiche aws-lc lmdb zstd brotli lz4 slab preact htm codemirror uplot api-reference jctools-core"
+                "boringssl apr quiche aws-lc lmdb zstd brotli slab preact htm view uplot api-reference jctools-core"
                         .split(" ")) {
             assertThat(purls).as(name).anyMatch(purl -> purl.matches("pkg:.*/" + name + "@.*\\d.*"));
         }
@@ -88,7 +92,7 @@ class SbomTest {
         list(jar("library-1.jar", "linux/libnew.so", ""));
         list(jar("program-1.jar", "bin/tool", "\u007fELF"));
         list(jar("script-1.jar", "new.js", ""));
-        list(jar("lz4-java-99.jar", "liblz4-java.so", ""));
+        list(jar("native-linux-x86_64-99.jar", "libbrotli.so", ""));
         list(jar("native-99.jar", "lmdb.so", "no version"));
 
         Outcome outcome = complete();
@@ -100,7 +104,7 @@ class SbomTest {
                         "lib/library-1.jar: contains linux/libnew.so",
                         "lib/program-1.jar: contains bin/tool",
                         "lib/script-1.jar: contains new.js",
-                        "lib/lz4-java-99.jar: contains liblz4-java.so",
+                        "lib/native-linux-x86_64-99.jar: contains libbrotli.so",
                         "lib/native-99.jar: the version of lmdb")
                 .doesNotContain("plain-1.jar");
         assertThat(home.resolve("sbom.cdx.json")).doesNotExist();

@@ -132,7 +132,7 @@ class FilterOrderTest {
                         "RequestIdFilter ErrorPagesFilter ModelErrors ModelErrors AddHeadersFilter CorsFilter WebCallFilter HttpsRedirectFilter HstsFilter MaintenanceFilter BanFilter StripIdentityHeadersFilter RefererFilter NginxHeadersFilter"
                                 + " AddressFilter RequestLimitsFilter WebSocketFilter UpgradeFilter CsrfFilter McpOriginFilter AuthenticateFilter DecompressFilter McpFilter AuthorizeFilter ExtAuthzFilter GrantFilter"
                                 + " ConcurrencyFilter RateLimitFilter RateLimitFilter WafFilter FingerprintFilter JsonValidationFilter GraphqlFilter CacheFilter"
-                                + " CompressFilter WebBodyFilter EntityTagFilter WafResponseFilter TransformFilter RewriteFilter TranscodeFilter"
+                                + " CompressFilter WebBodyFilter UnmarkingFilter WafResponseFilter TransformFilter RewriteFilter TranscodeFilter"
                                 + " UpgradeBodyFilter AccelRedirectFilter FaultFilter IdempotencyFilter ModelsFilter ModelListFilter BudgetFilter QuestionFilter ToolListFilter StickyFilter");
         assertThat(filters(document, "GET /other"))
                 .as("beside it")
@@ -143,10 +143,9 @@ class FilterOrderTest {
     @Test
     void aVersionThatIsAdaptedToAnotherOne() {
         assertThat(filters(read(VERSIONS), "GET /a/x HTTP/1.1\r\nX-Version: v1"))
-                .isEqualTo("VersionNameFilter CorsFilter DenyFilter CompressFilter EntityTagFilter AdaptFilter"
-                        + " TransformFilter RewriteFilter");
-        assertThat(filters(read(VERSIONS), "GET /a/x HTTP/1.1\r\nX-Version: v2"))
-                .isEqualTo("VersionNameFilter CorsFilter DenyFilter CompressFilter EntityTagFilter TransformFilter"
+                .isEqualTo("VersionNameFilter CorsFilter DenyFilter CompressFilter UnmarkingFilter AdaptFilter"
+ + " TransformFilter RewriteFilter"); assertThat(filters(read(VERSIONS), "GET /a/x HTTP/1.1\r\nX-Version: v2"))
+                .isEqualTo("VersionNameFilter CorsFilter DenyFilter CompressFilter UnmarkingFilter TransformFilter"
                         + " RewriteFilter");
     }
 

@@ -55,8 +55,9 @@ public final class DataFormat {
         return mapper;
     }
 
-    public byte[] bytes(@Nullable Object value) {
-        return mapper.writeValueAsBytes(value);
+    /** @throws UncheckedIOException if the format cannot have the value, as CBOR cannot have a lone surrogate */
+public byte[] bytes(@Nullable Object value) {
+        return trusted(() -> mapper.writeValueAsBytes(value));
     }
 
     public String text(@Nullable Object value) {
@@ -84,7 +85,7 @@ public final class DataFormat {
         return checked(() -> mapper.readTree(text));
     }
 
-    /** @throws UncheckedIOException if the bytes are damaged; so do the other methods of this name */
+    /** @throws UncheckedIOException if the bytes are damaged */
     public <T> T decode(byte[] bytes, Class<T> type) {
         return trusted(() -> mapper.readValue(bytes, type));
     }

@@ -27,28 +27,6 @@ final class DashboardFiles {
             "text/css; charset=UTF-8",
             "svg",
             "image/svg+xml");
-    private static final String PREACT = "/META-INF/resources/webjars/preact/10.26.4/";
-    private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
-    private static final String CODEMIRROR = "/META-INF/resources/webjars/codemirror/5.65.21/";
-    private static final Map<String, String> LIBRARIES = Map.of(
-            "vendor/codemirror.js",
-            CODEMIRROR + "lib/codemirror.js",
-            "vendor/codemirror.css",
-            CODEMIRROR + "lib/codemirror.css",
-            "vendor/codemirror-hint.js",
-            CODEMIRROR + "addon/hint/show-hint.js",
-            "vendor/codemirror-yaml.js",
-            CODEMIRROR + "mode/yaml/yaml.js",
-            "vendor/htm.js",
-            "/META-INF/resources/_static/htm/3.1.1/dist/htm.module.js",
-            "vendor/preact-core.js",
-            PREACT + "dist/preact.umd.js",
-            "vendor/preact-hooks.js",
-            PREACT + "hooks/dist/hooks.umd.js",
-            "vendor/uplot.js",
-            UPLOT + "uPlot.esm.js",
-            "vendor/uplot.css",
-            UPLOT + "uPlot.min.css");
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
             + " require-trusted-types-for 'script'";
@@ -74,7 +52,7 @@ final class DashboardFiles {
     }
 
     private static @Nullable HttpResponse load(String name, String extension) {
-        try (InputStream file = DashboardFiles.class.getResourceAsStream(LIBRARIES.getOrDefault(name, "ui/" + name))) {
+        try (InputStream file = DashboardFiles.class.getResourceAsStream("ui/" + name)) {
             if (file == null) {
                 return null;
             }

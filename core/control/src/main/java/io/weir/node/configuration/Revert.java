@@ -156,7 +156,7 @@ record Revert(String id, Parts before, Parts after) {
         if (from.isObject() && to.isObject() && now instanceof ObjectNode object) {
             ObjectNode merged = object.deepCopy();
             Set<String> fields = new LinkedHashSet<>();
-            List.of(from, to).forEach(one -> one.propertyNames().iterator().forEachRemaining(fields::add));
+            List.of(from, to).forEach(one -> one.propertyNames().forEach(fields::add));
             for (String field : fields) {
                 merged.set(field, merge(from.path(field), to.path(field), now.path(field), place + "." + field));
             }

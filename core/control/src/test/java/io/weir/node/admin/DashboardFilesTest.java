@@ -17,9 +17,7 @@ class DashboardFilesTest {
             for (String file : List.of(
                     "",
                     "pages/usage.js",
-                    "vendor/htm.js",
-                    "vendor/preact-core.js",
-                    "vendor/preact-hooks.js",
+                    "vendor/preact.js", "vendor/codemirror.js",
                     "vendor/uplot.js",
                     "vendor/uplot.css")) {
                 HttpResponse<String> response = admin.send(admin.anonymous("/ui/" + file));

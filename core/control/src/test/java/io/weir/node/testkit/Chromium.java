@@ -130,6 +130,14 @@ public final class Chromium implements AutoCloseable {
         act(xpath, "/value", Map.of("text", keys));
     }
 
+    /** Types where the focus and the cursor are. */
+    public void keys(String text) {
+        List<Map<String, String>> strokes = text.chars().mapToObj(Character::toString)
+                .flatMap(key -> Stream.of("keyDown", "keyUp").map(type -> Map.of("type", type, "value", key)))
+                .toList();
+        command("/actions", Map.of("actions", List.of(Map.of("type", "key", "id", "keyboard", "actions", strokes))));
+    }
+
     /** Drags with the mouse from the middle of an element to the right. */
     public void drag(String xpath, int pixels) {
         JsonNode element = command("/element", Map.of("using", "xpath", "value", xpath));

@@ -22,9 +22,8 @@ final class PageFiles {
             + " trusted-types vue; style-src 'self' 'unsafe-inline'; img-src data: blob:; media-src blob:;"
             + " frame-ancestors 'self'; connect-src ";
 
-    private static final String WEBJARS = "/META-INF/resources/webjars/";
-    private static final String UPLOT = WEBJARS + "uplot/1.6.30/dist/";
-    private static final Map<String, String> TYPES =
+    private static final String VENDOR = "/io/weir/node/admin/ui/vendor/";
+private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "js", "text/javascript", "css", "text/css");
     private static final Set<String> OWN = Set.of(
             "/portal.css",
@@ -40,9 +39,9 @@ final class PageFiles {
             "/frame.css");
     private static final Map<String, String> OTHERS = Map.of(
             "/", "index.html",
-            "/vendor/scalar.js", WEBJARS + "scalar/scalar.js",
-            "/vendor/uplot.js", UPLOT + "uPlot.esm.js",
-            "/vendor/uplot.css", UPLOT + "uPlot.min.css");
+            "/vendor/scalar.js", VENDOR + "scalar.js",
+            "/vendor/uplot.js", VENDOR + "uplot.js",
+            "/vendor/uplot.css", VENDOR + "uplot.css");
     private static final Map<String, Reply> LOADED = new ConcurrentHashMap<>();
 
     private PageFiles() {}

@@ -85,7 +85,8 @@ function authentication(description, key) {
 }
 
 async function start({ description, key, onSection, onBlocked }) {
-  const content = await description;
+  // Scalar rejects the objects of another window.
+  const content = structuredClone(await description);
   sendWithoutCookies(onBlocked);
   reportSections(onSection);
   group(content);

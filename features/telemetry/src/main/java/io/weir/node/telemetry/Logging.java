@@ -127,6 +127,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
         limit(loggers, Level.ERROR, "cluster.Cluster", "cluster.JoinSeedNodeProcess", "remote.artery.Association");
         // A removed node is told so a hundred times by each of the others. It joins again by itself.
         limit(loggers, Level.ERROR, "remote.artery.ArteryTransport");
+        // It warns of plain text even on loopback. Weir warns where other machines can connect.
+        limit(loggers, Level.ERROR, "remote.RemoteActorRefProvider", "cluster.ClusterActorRefProvider");
         // Late heartbeats on a busy machine. Weir reports pauses itself.
         limit(loggers, Level.ERROR, "remote.PhiAccrualFailureDetector", "cluster.ClusterHeartbeat");
         // Sharding retries while nodes start or are missing. Weir counts what waits for a shard.

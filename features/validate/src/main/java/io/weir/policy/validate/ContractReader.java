@@ -88,8 +88,7 @@ final class ContractReader {
         String others = Pointers.child(item.pointer(), "additionalOperations");
         item.node()
                 .path("additionalOperations")
-                .propertyNames().iterator()
-                .forEachRemaining(method -> operations.putIfAbsent(method, Pointers.child(others, method)));
+                .propertyNames().forEach(method -> operations.putIfAbsent(method, Pointers.child(others, method)));
         operations.forEach((method, at) -> {
             if (!faults.tolerate(() -> operation(path, method, item, tree.follow(at)))) {
                 addUnchecked(at, path, method);

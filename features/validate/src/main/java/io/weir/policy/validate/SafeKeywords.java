@@ -1,5 +1,6 @@
 package io.weir.policy.validate;
 
+import java.util.function.IntPredicate;
 import tools.jackson.databind.JsonNode;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.Schema;
@@ -25,7 +26,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -63,6 +63,11 @@ final class SafeKeywords {
                 (location, node, parent, context) -> new OneOf(constOrEnum, location, node, parent, context));
     }
 
+    /** The library compares integers in 64 bits, and fails with a larger one. */
+    static Keyword bound(KeywordType type, IntPredicate order) {
+        return new Named(type, (location, node, parent, context) -> new Bound(type, order, location, node, parent, context));
+    }
+
     private interface Maker {
         KeywordValidator make(SchemaLocation location, JsonNode node, Schema parent, SchemaContext context);
     }
@@ -80,7 +85,20 @@ final class SafeKeywords {
         }
     }
 
-    private static final class Format extends BaseKeywordValidator {
+    private abstract static class Rule extends BaseKeywordValidator {
+        Rule(KeywordType type, JsonNode node, SchemaLocation location, Schema parent, SchemaContext context) {
+            super(type, node, location, parent, context);
+        }
+
+        void reject(ExecutionContext execution, JsonNode node, NodePath location) {
+            execution.addError(error().instanceNode(node)
+                    .instanceLocation(location)
+                    .evaluationPath(execution.getEvaluationPath())
+                    .build());
+        }
+    }
+
+    private static final class Format extends Rule {
         private final String format;
 
         Format(SchemaLocation location, JsonNode node, Schema parent, SchemaContext context) {
@@ -91,15 +109,28 @@ final class SafeKeywords {
         @Override
         public void validate(ExecutionContext execution, JsonNode node, JsonNode root, NodePath location) {
             if (!ValueFormat.matches(format, node)) {
-                execution.addError(error().instanceNode(node)
-                        .instanceLocation(location)
-                        .evaluationPath(execution.getEvaluationPath())
-                        .build());
+                reject(execution, node, location);
             }
         }
     }
 
-    private static final class UniqueItems extends BaseKeywordValidator {
+    private static final class Bound extends Rule {
+        private final IntPredicate order;
+
+        Bound(KeywordType type, IntPredicate order, SchemaLocation location, JsonNode node, Schema parent, SchemaContext context) {
+            super(type, node, location, parent, context);
+            this.order = order;
+        }
+
+        @Override
+        public void validate(ExecutionContext execution, JsonNode node, JsonNode root, NodePath location) {
+            if (node.isNumber() && !order.test(node.decimalValue().compareTo(schemaNode.decimalValue()))) {
+                reject(execution, node, location);
+            }
+        }
+    }
+
+    private static final class UniqueItems extends Rule {
         private final boolean unique;
 
         UniqueItems(SchemaLocation location, JsonNode node, Schema parent, SchemaContext context) {
@@ -115,17 +146,14 @@ final class SafeKeywords {
             TreeSet<JsonNode> seen = new TreeSet<>(JsonOrder.INSTANCE);
             for (JsonNode item : node) {
                 if (!seen.add(item)) {
-                    execution.addError(error().instanceNode(node)
-                            .instanceLocation(location)
-                            .evaluationPath(execution.getEvaluationPath())
-                            .build());
+                    reject(execution, node, location);
                     return;
                 }
             }
         }
     }
 
-    private static final class OneOf extends BaseKeywordValidator {
+    private static final class OneOf extends Rule {
         private final TreeSet<JsonNode> values = new TreeSet<>(JsonOrder.INSTANCE);
 
         OneOf(KeywordType type, SchemaLocation location, JsonNode node, Schema parent, SchemaContext context) {
@@ -140,10 +168,7 @@ final class SafeKeywords {
         @Override
         public void validate(ExecutionContext execution, JsonNode node, JsonNode root, NodePath location) {
             if (!values.contains(node)) {
-                execution.addError(error().instanceNode(node)
-                        .instanceLocation(location)
-                        .evaluationPath(execution.getEvaluationPath())
-                        .build());
+                reject(execution, node, location);
             }
         }
     }
@@ -194,10 +219,7 @@ final class SafeKeywords {
         }
 
         private static List<String> names(JsonNode object) {
-            List<String> names = new ArrayList<>(object.size());
-            for (Iterator<String> all = object.propertyNames().iterator(); all.hasNext(); ) {
-                names.add(all.next());
-            }
+            List<String> names = new ArrayList<>(object.propertyNames());
             Collections.sort(names);
             return names;
         }

@@ -6,7 +6,6 @@ import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
-import com.networknt.schema.SpecificationVersion;
 import io.weir.policy.validate.BodySchema.SchemaFaults;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.policy.validate.SchemaCompiler.SafePattern;
@@ -143,7 +142,7 @@ final class SchemaChecker {
             throw new SchemaException(pointer, "there are more than " + MAX_SCHEMAS + " schemas");
         }
         outdated(schema, pointer);
-        schema.propertyNames().iterator().forEachRemaining(keyword -> {
+        schema.propertyNames().forEach(keyword -> {
             if (isUnknown(keyword)) {
                 faults.ignored(Pointers.child(pointer, keyword), UNKNOWN);
             }
@@ -241,8 +240,7 @@ final class SchemaChecker {
         private MetaSchema() {}
 
         private static final class Loaded {
-            static final Schema SCHEMA = SchemaRegistry.withDefaultDialect(
-                            SpecificationVersion.DRAFT_2020_12,
+            static final Schema SCHEMA = SchemaRegistry.withDialect(SchemaCompiler.DIALECT,
                             builder -> builder.schemaRegistryConfig(SchemaCompiler.CONFIG))
                     .getSchema(SchemaLocation.of(ID));
         }

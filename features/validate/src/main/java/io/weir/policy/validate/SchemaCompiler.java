@@ -31,7 +31,7 @@ final class SchemaCompiler {
 
     private static final String NAME = "urn:weir:contract";
 
-    private static final Dialect DIALECT = dialect().build();
+    static final Dialect DIALECT = dialect().build();
     private static final Dialect WITH_FORMATS =
             dialect().formatKeywordFactory(SafeKeywords.FormatRule::new).build();
 
@@ -43,6 +43,10 @@ final class SchemaCompiler {
         return Dialect.builder(Dialects.getDraft202012())
                 .keywords(List.of(
                         SafeKeywords.uniqueItems(),
+SafeKeywords.bound(KeywordType.MINIMUM, order -> order >= 0),
+SafeKeywords.bound(KeywordType.MAXIMUM, order -> order <= 0),
+SafeKeywords.bound(KeywordType.EXCLUSIVE_MINIMUM, order -> order > 0),
+SafeKeywords.bound(KeywordType.EXCLUSIVE_MAXIMUM, order -> order < 0),
                         SafeKeywords.oneOf(KeywordType.CONST),
                         SafeKeywords.oneOf(KeywordType.ENUM)))
                 .unknownKeywordFactory((keyword, context) -> null);

@@ -20,7 +20,7 @@ final class TokenCheck {
     /** The library would need a deep stack for more. */
     private static final int MAX_DEPTH = 64;
 
-    /** The library compares some bounds in 64 bits. */
+    /** Longer numbers are rare, and are left to the tree. */
     private static final int MAX_COMPARED_LENGTH = 18;
 
     /** Patterns and comparisons get one part in so many of the budget, because the library may have to repeat them. */

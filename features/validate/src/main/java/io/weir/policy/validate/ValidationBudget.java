@@ -1,5 +1,7 @@
 package io.weir.policy.validate;
 
+import tools.jackson.databind.node.JsonNodeFactory;
+import java.util.Objects;
 import com.networknt.schema.Error;
 import com.networknt.schema.ExecutionConfig;
 import com.networknt.schema.ExecutionContext;
@@ -35,6 +37,11 @@ final class ValidationBudget extends ExecutionContext {
             .locale(Locale.ROOT)
             .formatAssertionsEnabled(false)
             .build();
+
+    static {
+        // Errors write nodes as text. A class whose first use overflows the stack would stay unusable in this process.
+        Objects.requireNonNull(JsonNodeFactory.instance.objectNode().toString());
+    }
 
     private final int maxErrors;
     private final List<Error> found = new ArrayList<>();

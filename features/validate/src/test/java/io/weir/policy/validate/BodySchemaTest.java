@@ -56,6 +56,9 @@ final class BodySchemaTest {
             {"maximum":10}                                      | 10              | 10.0000000000000000001 | ``
             {"exclusiveMaximum":9007199254740993}               | 9007199254740992 | 9007199254740993 | ``
             {"minimum":-1e400}                                  | -1e400          | -1e401          | ``
+            {"type":"integer","maximum":10}                     | -18446744073709551596 | 18446744073709551617 | ``
+            {"type":"integer","exclusiveMinimum":0}             | 1e999           | -18446744073709551615 | ``
+            {"multipleOf":3}                                    | 3e999           | 1e999           | ``
             {"maxLength":2}                                     | "é😀"           | "abc"           | ``
             {"pattern":"^\\\\d+$"}                              | "12"            | "12\\n"         | ``
             {"pattern":"b"}                                     | "abc"           | "ac"            | ``

@@ -1,5 +1,6 @@
 package io.weir.node.internals.pekko;
 
+import org.apache.pekko.actor.ActorIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -64,9 +65,10 @@ class OutboundStreamsTest {
         }
     }
 
-    private static boolean replies(ActorSelection actor) {
+    /** A message that is dropped gets a reply too, without an actor. */
+private static boolean replies(ActorSelection actor) {
         CompletionStage<Object> reply = Patterns.ask(actor, new Identify(1), Duration.ofSeconds(2));
-        return reply.handle((identity, failure) -> failure == null)
+        return reply.handle((identity, _) -> identity instanceof ActorIdentity found && found.getActorRef().isPresent())
                 .toCompletableFuture()
                 .join();
     }

@@ -101,7 +101,7 @@ public final class CsvCodec implements Codec {
         byte[] write(JsonNode tree) throws BodyFault {
             List<ObjectNode> records = records(tree);
             Set<String> names = new LinkedHashSet<>();
-            records.forEach(record -> record.propertyNames().iterator().forEachRemaining(names::add));
+            records.forEach(record -> record.propertyNames().forEach(names::add));
             if (names.size() > MAX_COLUMNS || (long) names.size() * records.size() > MAX_FIELDS) {
                 throw BodyFault.unconvertible("The body has too many columns for CSV");
             }

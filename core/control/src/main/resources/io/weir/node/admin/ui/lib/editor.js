@@ -1,45 +1,64 @@
-// The text editor. CodeMirror 5 needs neither a bundler nor inline styles; it defines a global.
-import '../vendor/codemirror.js';
-import '../vendor/codemirror-hint.js';
-import '../vendor/codemirror-yaml.js';
+// The text editor.
+import {
+  Decoration, EditorState, EditorView, StateEffect, StateField, WidgetType,
+  autocompletion, classHighlighter, defaultKeymap, history, historyKeymap, keymap, lineNumbers, syntaxHighlighting, yaml,
+} from '../vendor/codemirror.js';
 import { html, useLayoutEffect, useRef } from '../vendor/preact.js';
 import { completions } from './completion.js';
 
-const element = (name, properties) => Object.assign(document.createElement(name), properties);
-
-function hints(editor, schema) {
-  const to = editor.getCursor();
-  const [, quote, word] = editor.getLine(to.line).slice(0, to.ch).match(/("?)([\w-]*)$/);
-  const from = { line: to.line, ch: to.ch - word.length };
-  const list = completions(schema, editor.getRange({ line: 0, ch: 0 }, from, '\n'), word).map(({ name, description }) => ({
-    text: `${name}${quote}: `,
-    render: (item) => item.append(name, element('small', { textContent: description })),
-  }));
-  return { list, from, to };
+function hints(context, schema) {
+  const [, quote, word] = context.matchBefore(/"?[\w-]*/).text.match(/("?)(.*)/);
+  if (!context.explicit && !/[a-z]$/.test(word)) return null;
+  const from = context.pos - word.length;
+  const options = completions(schema, context.state.sliceDoc(0, from), word)
+    .map(({ name, description }) => ({ label: name, detail: description, apply: `${name}${quote}: ` }));
+  return { from, options, filter: false };
 }
 
-/** Starts with `text`. `mistakes` are shown below their lines. */
+class Mistake extends WidgetType {
+  constructor(text) {
+    super();
+    this.text = text;
+  }
+
+  toDOM() {
+    return Object.assign(document.createElement('p'), { className: 'mistake critical', textContent: this.text });
+  }
+}
+
+const showMistakes = StateEffect.define();
+const shownMistakes = StateField.define({
+  create: () => Decoration.none,
+  update: (shown, change) => change.effects.find((effect) => effect.is(showMistakes))?.value ?? shown.map(change.changes),
+  provide: (field) => EditorView.decorations.from(field),
+});
+
+/** Starts with `text`. `mistakes` are shown below their lines. Tab leaves the editor, as on the rest of the page. */
 export function Editor({ text, schema, mistakes, readOnly, onChange }) {
   const box = useRef();
   const editor = useRef();
   useLayoutEffect(() => {
     const lineEnd = text.includes('\r\n') ? '\r\n' : '\n';
-    editor.current = window.CodeMirror(box.current, {
-      value: text, mode: 'yaml', theme: 'weir', lineNumbers: true, lineWrapping: true, readOnly, screenReaderLabel: 'Text of the configuration',
-      // Tab leaves the editor, as on the rest of the page.
-      extraKeys: { Tab: false, 'Shift-Tab': false, 'Ctrl-Space': 'autocomplete' },
-      hintOptions: { hint: (self) => hints(self, schema), completeSingle: false },
+    editor.current = new EditorView({
+      parent: box.current,
+      doc: text,
+      extensions: [
+        lineNumbers(), history(), keymap.of([...defaultKeymap, ...historyKeymap]), yaml(), syntaxHighlighting(classHighlighter), shownMistakes,
+        autocompletion({ override: [(context) => hints(context, schema)], icons: false }),
+        EditorState.readOnly.of(Boolean(readOnly)),
+        EditorView.lineWrapping,
+        EditorView.contentAttributes.of({ 'aria-label': 'Text of the configuration', tabindex: 0 }),
+        EditorView.updateListener.of(({ docChanged, state: { doc } }) => docChanged && onChange(doc.sliceString(0, doc.length, lineEnd))),
+      ],
     });
-    editor.current.getScrollerElement().tabIndex = 0;
-    editor.current.on('changes', (self) => onChange(self.getValue(lineEnd)));
-    editor.current.on('inputRead', (self, change) => /^[a-z]+$/.test(change.text.at(-1)) && self.showHint());
-    return () => editor.current.closeHint();
+    return () => editor.current.destroy();
   }, []);
   useLayoutEffect(() => {
-    const line = (mistake) => Math.max(0, Math.min(mistake.line - 1, editor.current.lastLine()));
-    const widgets = mistakes.map((mistake) => editor.current.addLineWidget(line(mistake), element('p', { className: 'mistake critical', textContent: mistake.text })));
-    if (mistakes.length) editor.current.scrollIntoView({ line: line(mistakes[0]), ch: 0 }, 120);
-    return () => widgets.forEach((widget) => widget.clear());
+    const { doc } = editor.current.state;
+    const end = (mistake) => doc.line(Math.max(1, Math.min(mistake.line, doc.lines))).to;
+    const widgets = mistakes.map((mistake) => Decoration.widget({ widget: new Mistake(mistake.text), block: true, side: 1 }).range(end(mistake)));
+    const scroll = mistakes.slice(0, 1).map((first) => EditorView.scrollIntoView(end(first), { yMargin: 120 }));
+    editor.current.dispatch({ effects: [showMistakes.of(Decoration.set(widgets, true)), ...scroll] });
   }, [mistakes]);
   return html`<div ref=${box} />`;
 }
