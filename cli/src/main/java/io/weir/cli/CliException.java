@@ -28,20 +28,14 @@ final class CliException extends RuntimeException {
     }
 
     private static String reason(Exception cause) {
-        if (cause instanceof NoSuchFileException) {
-            return "no such file or folder";
-        }
-        if (cause instanceof AccessDeniedException) {
-            return "permission denied";
-        }
-        if (cause instanceof FileAlreadyExistsException) {
-            return "the file exists";
-        }
-        if (cause instanceof UnknownHostException) {
-            return "unknown host";
-        }
-        return Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
-    }
+        return switch (cause) {
+case NoSuchFileException _ -> "no such file or folder";
+case AccessDeniedException _ -> "permission denied";
+case FileAlreadyExistsException _ -> "the file exists";
+case UnknownHostException _ -> "unknown host";
+default -> Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
+};
+}
 
     /** 0 if there was no response. */
     int httpStatus() {

@@ -225,26 +225,22 @@ final class Reconciler {
             pods.follow(translation.servicePorts());
         }
         Result result = host.apply(translation.part(), translation.secrets(), message());
-        if (result instanceof Result.Invalid invalid) {
-            return rejections.blame(invalid.mistakes(), translation, translator::object)
+        return switch (result) {
+case Result.Invalid invalid -> rejections.blame(invalid.mistakes(), translation, translator::object)
                     || failed(invalid.mistakes().get(0).toString());
-        }
-        if (result instanceof Result.Rejected rejected) {
-            return rejections.blame(rejected.reason(), host.part(), translation, translator::object)
+case Result.Rejected rejected -> rejections.blame(rejected.reason(), host.part(), translation, translator::object)
                     || failed(rejected.node() + ": " + rejected.reason());
-        }
-        if (result instanceof Result.TooLarge refused) {
-            tooLarge = Optional.of(new TooLarge(length, System.nanoTime(), !hasRoom));
+case Result.TooLarge refused -> {
+tooLarge = Optional.of(new TooLarge(length, System.nanoTime(), !hasRoom));
             if (!hasRoom) {
                 forgetChanged();
                 report(Problems.refused(refused.reason()));
             }
-            return hasRoom;
-        }
-        if (result instanceof Result.Failed failed) {
-            return failed(failed.reason());
-        }
-        applied = translation.part();
+            yield hasRoom;
+}
+case Result.Failed failed -> failed(failed.reason());
+case Result.Applied _ -> {
+applied = translation.part();
         changed.clear();
         tooLarge = tooLarge.filter(any -> !hasRoom);
         problems.succeeded(APPLYING);
@@ -253,12 +249,14 @@ final class Reconciler {
         backoff.reset();
         pods.retain(translation.servicePorts());
         if (rejections.accepted()) {
-            return true;
+            yield true;
         }
         writer.submit(translation, translator::object);
         // What this revision has deleted makes room.
-        return isFull && !applied.equals(live) || !store.withRoom().isEmpty();
-    }
+        yield isFull && !applied.equals(live) || !store.withRoom().isEmpty();
+}
+};
+}
 
     /** Returns whether routes are left out. */
     private boolean reportRoom(Translation translation) {

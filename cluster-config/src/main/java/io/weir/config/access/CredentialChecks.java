@@ -40,8 +40,8 @@ final class CredentialChecks {
     }
 
     private static boolean isWithin(Credential credential, Credential former) {
-        if (credential instanceof Credential.Jwt now && former instanceof Credential.Jwt old) {
-            return isAtMost(now.leeway(), old.leeway())
+        return switch (credential) {
+case Credential.Jwt now when former instanceof Credential.Jwt old -> isAtMost(now.leeway(), old.leeway())
                     && old.maxAge().stream()
                             .allMatch(most -> now.maxAge()
                                     .filter(age -> isAtMost(age, most))
@@ -49,8 +49,7 @@ final class CredentialChecks {
                     && keeps(now.type(), old.type())
                     && (old.keys().getClass() != now.keys().getClass()
                             || RoutePaths.hasAll(old.algorithms(), now.algorithms()));
-        } else if (credential instanceof Credential.Signature now && former instanceof Credential.Signature old) {
-            return now.components().containsAll(old.components())
+case Credential.Signature now when former instanceof Credential.Signature old -> now.components().containsAll(old.components())
                     && old.algorithms().containsAll(now.algorithms())
                     && isAtMost(now.maxAge(), old.maxAge())
                     && isAtMost(now.leeway(), old.leeway())
@@ -58,16 +57,17 @@ final class CredentialChecks {
                     && keeps(now.label(), old.label())
                     && (now.needsNonce() || !old.needsNonce())
                     && now.replay().compareTo(old.replay()) >= 0;
-        } else if (credential instanceof Credential.Hmac now && former instanceof Credential.Hmac old) {
-            return now.headers().containsAll(old.headers())
+case Credential.Hmac now when former instanceof Credential.Hmac old -> now.headers().containsAll(old.headers())
                     && old.algorithms().containsAll(now.algorithms())
                     && isAtMost(now.clockSkew(), old.clockSkew())
                     && now.replay().compareTo(old.replay()) >= 0;
-        }
-        // Without the name, a disabled or revoked consumer gets in.
-        return !(credential instanceof Credential.ForwardAuth now && former instanceof Credential.ForwardAuth old)
+default -> {
+// Without the name, a disabled or revoked consumer gets in.
+        yield !(credential instanceof Credential.ForwardAuth now && former instanceof Credential.ForwardAuth old)
                 || keeps(now.consumerField(), old.consumerField());
-    }
+}
+};
+}
 
     /** A rule may admit a user for a claim that arrives now, or for one that no longer does. */
     private static boolean hasOtherClaims(Credential credential, Credential former) {

@@ -59,10 +59,10 @@ final class LoginGrants {
     }
 
     private static List<Entry> of(Policy.Requirement requirement) {
-        if (requirement instanceof Policy.Requirement.AnyOf any) {
-            return any.items().stream().flatMap(item -> of(item).stream()).toList();
-        } else if (requirement instanceof Policy.Requirement.AllOf all) {
-            List<Entry> known = List.of(Entry.ANONYMOUS);
+        return switch (requirement) {
+case Policy.Requirement.AnyOf any -> any.items().stream().flatMap(item -> of(item).stream()).toList();
+case Policy.Requirement.AllOf all -> {
+List<Entry> known = List.of(Entry.ANONYMOUS);
             for (Policy.Requirement item : all.items()) {
                 known = known.stream()
                         .flatMap(one -> of(item).stream()
@@ -74,10 +74,11 @@ final class LoginGrants {
                                         .stream()))
                         .toList();
             }
-            return known;
-        }
-        Credential credential = ((Policy.Requirement.One) requirement).credential();
-        return credential instanceof Credential.Anonymous anonymous
+            yield known;
+}
+case Policy.Requirement.One one -> {
+Credential credential = one.credential();
+        yield credential instanceof Credential.Anonymous anonymous
                 ? List.of(new Entry(Grant.ANYONE, anonymous.consumer(), false))
                 : of(credential).stream()
                         .map(grant -> new Entry(
@@ -85,14 +86,15 @@ final class LoginGrants {
                                 Optional.empty(),
                                 credential instanceof Credential.Jwt || credential instanceof Credential.Introspection))
                         .toList();
-    }
+}
+};
+}
 
     private static List<Grant> of(Credential credential) {
-        if (credential instanceof Credential.ApiKey key) {
-            return List.of(
+        return switch (credential) {
+case Credential.ApiKey key -> List.of(
                     key.keys().map(LoginGrants::listed).orElseGet(() -> own("an API key", CredentialType.API_KEY)));
-        } else if (credential instanceof Credential.Basic basic) {
-            return Stream.concat(
+case Credential.Basic basic -> Stream.concat(
                             Stream.of(own("a password", CredentialType.PASSWORD)),
                             basic
                                     .users()
@@ -102,14 +104,11 @@ final class LoginGrants {
                                             Login.of(CredentialType.NAME, file))))
                                     .stream())
                     .toList();
-        } else if (credential instanceof Credential.Mtls mtls) {
-            return List.of(own(
+case Credential.Mtls mtls -> List.of(own(
                     "a client certificate",
                     mtls.by() == Credential.By.SUBJECT_CN ? CredentialType.COMMON_NAME : CredentialType.CERTIFICATE));
-        } else if (credential instanceof Credential.Signature || credential instanceof Credential.Hmac) {
-            return List.of(own("a signature", CredentialType.SIGNATURE));
-        } else if (credential instanceof Credential.Jwt jwt) {
-            return jwt.issuers().stream()
+case Credential.Signature _, Credential.Hmac _ -> List.of(own("a signature", CredentialType.SIGNATURE));
+case Credential.Jwt jwt -> jwt.issuers().stream()
                     .map(issuer -> token(
                             "a token of ",
                             issuer,
@@ -118,19 +117,17 @@ final class LoginGrants {
                             jwt.audience(),
                             jwt.requiredClaims()))
                     .toList();
-        } else if (credential instanceof Credential.Introspection asked) {
-            return List.of(token(
+case Credential.Introspection asked -> List.of(token(
                     "a token of ",
                     asked.issuer().orElse(server(asked.endpoint())),
                     asked.endpoint().toString(),
                     asked.mapping(),
                     asked.audience(),
                     asked.requiredClaims()));
-        } else if (credential instanceof Credential.Oidc oidc) {
-            return List.of(token("a login at ", oidc.issuer(), "", oidc.mapping(), List.of(oidc.clientId()), Map.of()));
-        }
-        return of((Credential.ForwardAuth) credential);
-    }
+case Credential.Oidc oidc -> List.of(token("a login at ", oidc.issuer(), "", oidc.mapping(), List.of(oidc.clientId()), Map.of()));
+case Credential.ForwardAuth _, Credential.Anonymous _ -> of((Credential.ForwardAuth) credential);
+};
+}
 
     private static List<Grant> of(Credential.ForwardAuth forward) {
         String server = server(forward.url());

@@ -65,57 +65,51 @@ final class RuleGrants {
 
     /** @param names false below {@code not} */
     private List<Alternative> of(AccessRule rule, boolean negated, boolean names) {
-        if (rule instanceof AccessRule.Not not) {
-            return of(not.item(), !negated, false);
-        } else if (rule instanceof AccessRule.AllOf all) {
-            return negated ? any(all.items(), true, names) : all(rule, all.items(), false, names);
-        } else if (rule instanceof AccessRule.AnyOf any) {
-            return negated ? all(rule, any.items(), true, names) : any(any.items(), false, names);
-        } else if (rule instanceof AccessRule.Anyone) {
-            return negated ? List.of() : List.of(new Alternative(Grant.ANYONE, names, false));
-        } else if (rule instanceof AccessRule.Authenticated) {
-            return negated ? List.of() : List.of(new Alternative(Grant.ANYONE, false, true));
-        } else if (rule instanceof AccessRule.Cel cel) {
-            boolean ofCaller = cel.variables().stream()
+        return switch (rule) {
+case AccessRule.Not not -> of(not.item(), !negated, false);
+case AccessRule.AllOf all -> negated ? any(all.items(), true, names) : all(rule, all.items(), false, names);
+case AccessRule.AnyOf any -> negated ? all(rule, any.items(), true, names) : any(any.items(), false, names);
+case AccessRule.Anyone _ -> negated ? List.of() : List.of(new Alternative(Grant.ANYONE, names, false));
+case AccessRule.Authenticated _ -> negated ? List.of() : List.of(new Alternative(Grant.ANYONE, false, true));
+case AccessRule.Cel cel -> {
+boolean ofCaller = cel.variables().stream()
                     .anyMatch(variable -> Variables.isOfConsumer(variable)
                             && !variable.equals(Variables.CLAIMS)
                             && !variable.equals(Variables.CREDENTIAL));
             Map<String, Object> read = new HashMap<>(context);
             read.keySet().retainAll(cel.variables());
-            return single(
+            yield single(
                     Condition.of(Kind.EXPRESSION, "an expression is true", new Expression(cel, read)),
                     negated,
                     names && ofCaller);
-        }
-        Condition condition = conditionOf(rule);
-        return single(
+}
+case AccessRule.Group _, AccessRule.Scope _, AccessRule.Claim _, AccessRule.ConsumerNamed _, AccessRule.Plan _, AccessRule.Method _, AccessRule.Certificate _ -> {
+Condition condition = conditionOf(rule);
+        yield single(
                 condition,
                 negated,
                 names
                         && List.of(Kind.CONSUMER, Kind.GROUP, Kind.PLAN, Kind.SCOPE)
                                 .contains(condition.kind()));
-    }
+}
+};
+}
 
     private static List<Alternative> single(Condition condition, boolean negated, boolean names) {
         return List.of(new Alternative(Grant.of(negated ? condition.not() : condition), names, false));
     }
 
     private static Condition conditionOf(AccessRule rule) {
-        if (rule instanceof AccessRule.Group group) {
-            return Condition.of(Kind.GROUP, List.of(group.name()));
-        } else if (rule instanceof AccessRule.Plan plan) {
-            return Condition.of(Kind.PLAN, List.of(plan.name()));
-        } else if (rule instanceof AccessRule.ConsumerNamed consumer) {
-            return Condition.of(Kind.CONSUMER, List.of(Unicode.normalize(consumer.name())));
-        } else if (rule instanceof AccessRule.Scope scope) {
-            return Condition.of(Kind.SCOPE, List.of(scope.name()));
-        } else if (rule instanceof AccessRule.Claim claim) {
-            return claim(claim.name(), claim.value());
-        } else if (rule instanceof AccessRule.Method method) {
-            return methods(method.names(), false);
-        }
-        AccessRule.Certificate certificate = (AccessRule.Certificate) rule;
-        return Condition.of(
+        return switch (rule) {
+case AccessRule.Group group -> Condition.of(Kind.GROUP, List.of(group.name()));
+case AccessRule.Plan plan -> Condition.of(Kind.PLAN, List.of(plan.name()));
+case AccessRule.ConsumerNamed consumer -> Condition.of(Kind.CONSUMER, List.of(Unicode.normalize(consumer.name())));
+case AccessRule.Scope scope -> Condition.of(Kind.SCOPE, List.of(scope.name()));
+case AccessRule.Claim claim -> claim(claim.name(), claim.value());
+case AccessRule.Method method -> methods(method.names(), false);
+case AccessRule.AllOf _, AccessRule.AnyOf _, AccessRule.Not _, AccessRule.Anyone _, AccessRule.Authenticated _, AccessRule.Certificate _, AccessRule.Cel _ -> {
+AccessRule.Certificate certificate = (AccessRule.Certificate) rule;
+        yield Condition.of(
                 Kind.CERTIFICATE,
                 Stream.of(
                                 certificate.san(),
@@ -124,7 +118,9 @@ final class RuleGrants {
                         .flatMap(Optional::stream)
                         .collect(Collectors.joining(" and ", "a client certificate of ", "")),
                 certificate);
-    }
+}
+};
+}
 
     static Condition claim(String name, String value) {
         return Condition.of(Kind.CLAIM, List.of(name + "=" + value));

@@ -70,23 +70,17 @@ final class RuleCompiler {
     }
 
     private static CompiledRule rule(AdaptationRule rule) {
-        if (rule instanceof AdaptationRule.Move move) {
-            return move(move);
-        } else if (rule instanceof AdaptationRule.Default by) {
-            return put(by.at(), by.json(), true);
-        } else if (rule instanceof AdaptationRule.SetValue set) {
-            return put(set.at(), set.json(), false);
-        } else if (rule instanceof AdaptationRule.Compute compute) {
-            return new ComputeRule(compute.at(), compute.template());
-        } else if (rule instanceof AdaptationRule.Convert convert) {
-            return replace(convert.at(), new CompiledRule.Conversion(convert.to(), convert.at()));
-        } else if (rule instanceof AdaptationRule.MapValues map) {
-            return replace(map.at(), table(map));
-        } else if (rule instanceof AdaptationRule.Status status) {
-            return new CompiledRule.Statuses(status.statuses());
-        }
-        throw new IllegalStateException("unsupported rule " + rule);
-    }
+        return switch (rule) {
+case AdaptationRule.Move move -> move(move);
+case AdaptationRule.Default by -> put(by.at(), by.json(), true);
+case AdaptationRule.SetValue set -> put(set.at(), set.json(), false);
+case AdaptationRule.Compute compute -> new ComputeRule(compute.at(), compute.template());
+case AdaptationRule.Convert convert -> replace(convert.at(), new CompiledRule.Conversion(convert.to(), convert.at()));
+case AdaptationRule.MapValues map -> replace(map.at(), table(map));
+case AdaptationRule.Status status -> new CompiledRule.Statuses(status.statuses());
+case AdaptationRule.Conditional _, AdaptationRule.Drop _, AdaptationRule.Path _ -> throw new IllegalStateException("unsupported rule " + rule);
+};
+}
 
     private static CompiledRule move(AdaptationRule.Move move) {
         boolean stays = move.word() == AdaptationRule.Word.COPY;

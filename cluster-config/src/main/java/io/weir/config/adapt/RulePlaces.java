@@ -12,23 +12,21 @@ public final class RulePlaces {
 
     public static List<ValuePlace> of(AdaptationRule conditional) {
         AdaptationRule rule = conditional.action();
-        if (rule instanceof AdaptationRule.Move move) {
-            return List.of(move.from(), move.to());
-        } else if (rule instanceof AdaptationRule.Default by) {
-            return List.of(by.at());
-        } else if (rule instanceof AdaptationRule.SetValue set) {
-            return List.of(set.at());
-        } else if (rule instanceof AdaptationRule.Compute compute) {
-            List<ValuePlace> places = new ArrayList<>(read(compute.template()));
+        return switch (rule) {
+case AdaptationRule.Move move -> List.of(move.from(), move.to());
+case AdaptationRule.Default by -> List.of(by.at());
+case AdaptationRule.SetValue set -> List.of(set.at());
+case AdaptationRule.Compute compute -> {
+List<ValuePlace> places = new ArrayList<>(read(compute.template()));
             places.add(compute.at());
-            return places;
-        } else if (rule instanceof AdaptationRule.Drop drop) {
-            return drop.places();
-        } else if (rule instanceof AdaptationRule.Convert convert) {
-            return List.of(convert.at());
-        }
-        return rule instanceof AdaptationRule.MapValues map ? List.of(map.at()) : List.of();
-    }
+            yield places;
+}
+case AdaptationRule.Drop drop -> drop.places();
+case AdaptationRule.Convert convert -> List.of(convert.at());
+case AdaptationRule.MapValues map -> List.of(map.at());
+case AdaptationRule.Conditional _, AdaptationRule.Status _, AdaptationRule.Path _ -> List.of();
+};
+}
 
     /** The location that a rule fills with a value from elsewhere. A default leaves the client's value alone. */
     public static Optional<ValuePlace> filled(AdaptationRule conditional) {

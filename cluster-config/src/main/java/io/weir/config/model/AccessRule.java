@@ -87,15 +87,13 @@ public sealed interface AccessRule {
 
     /** Whether any of its conditions matches {@code wanted}. */
     default boolean has(Predicate<AccessRule> wanted) {
-        if (this instanceof AllOf all) {
-            return all.items().stream().anyMatch(item -> item.has(wanted));
-        } else if (this instanceof AnyOf any) {
-            return any.items().stream().anyMatch(item -> item.has(wanted));
-        } else if (this instanceof Not not) {
-            return not.item().has(wanted);
-        }
-        return wanted.test(this);
-    }
+        return switch (this) {
+case AllOf all -> all.items().stream().anyMatch(item -> item.has(wanted));
+case AnyOf any -> any.items().stream().anyMatch(item -> item.has(wanted));
+case Not not -> not.item().has(wanted);
+default -> wanted.test(this);
+};
+}
 
     /** Whether any condition requires an authenticated client. */
     default boolean requiresIdentity() {

@@ -104,21 +104,18 @@ public record CertificateUses(
     }
 
     private static Optional<SecretRef> trustOf(Credential credential) {
-        if (credential instanceof Credential.Introspection introspection) {
-            return introspection.trust();
-        }
-        if (credential instanceof Credential.ForwardAuth forward) {
-            return forward.trust();
-        }
-        if (credential instanceof Credential.Oidc oidc) {
-            return oidc.keys().trust();
-        }
-        Credential.TokenKeys keys = credential instanceof Credential.Jwt jwt ? jwt.keys() : null;
-        if (keys instanceof Credential.TokenKeys.Discovered discovered) {
-            return discovered.trust();
-        }
-        return keys instanceof Credential.TokenKeys.Published published ? published.trust() : Optional.empty();
-    }
+        return switch (credential) {
+case Credential.Introspection introspection -> introspection.trust();
+case Credential.ForwardAuth forward -> forward.trust();
+case Credential.Oidc oidc -> oidc.keys().trust();
+case Credential.Jwt jwt -> switch (jwt.keys()) {
+case Credential.TokenKeys.Discovered discovered -> discovered.trust();
+case Credential.TokenKeys.Published published -> published.trust();
+case Credential.TokenKeys.Kept _, Credential.TokenKeys.Shared _ -> Optional.empty();
+};
+case Credential.ApiKey _, Credential.Basic _, Credential.Mtls _, Credential.Signature _, Credential.Hmac _, Credential.Anonymous _ -> Optional.empty();
+};
+}
 
     private void trust(Optional<SecretRef> ref, String user) {
         ref.ifPresent(file -> put(trusted, file, user));

@@ -90,15 +90,13 @@ public record IdentityTemplate(List<Part> parts) {
     public String toString() {
         StringBuilder text = new StringBuilder();
         for (Part part : parts) {
-            if (part instanceof Part.Text plain) {
-                text.append(plain.text);
-            } else if (part instanceof Part.Known known) {
-                text.append('{').append(known.source.word).append('}');
-            } else if (part instanceof Part.Metadata field) {
-                text.append('{').append(METADATA).append(field.name).append('}');
-            } else if (part instanceof Part.Claim claim) {
-                text.append("{claim.").append(claim.name).append('}');
-            }
+            switch (part) {
+case Part.Text plain -> text.append(plain.text);
+case Part.Known known -> text.append('{').append(known.source.word).append('}');
+case Part.Metadata field -> text.append('{').append(METADATA).append(field.name).append('}');
+case Part.Claim claim -> text.append("{claim.").append(claim.name).append('}');
+
+}
         }
         return text.toString();
     }

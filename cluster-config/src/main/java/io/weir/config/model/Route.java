@@ -123,22 +123,17 @@ public record Route(
 
         /** Where requests go, for people: one line for each upstream or branch. */
         default List<String> describe() {
-            if (this instanceof Forward forward) {
-                return forward.targets.stream()
+            return switch (this) {
+case Forward forward -> forward.targets.stream()
                         .map(target -> target.upstream
                                 + (forward.targets.size() == 1 ? "" : " (weight " + target.weight + ")"))
                         .toList();
-            }
-            if (this instanceof Split split) {
-                return split.branches.stream()
-                        .map(branch -> branch.route.action.describe().get(0) + " (weight " + branch.weight + ")")
-                        .toList();
-            }
-            return List.of(
-                    this instanceof Redirect redirect
-                            ? "redirect " + redirect.status + " " + redirect.location
-                            : "respond " + ((Respond) this).status);
-        }
+case Split split -> split.branches.stream()
+                        .map(branch -> branch.route.action.describe().get(0) + " (weight " + branch.weight + ")") .toList();
+case Redirect redirect -> List.of("redirect " + redirect.status + " " + redirect.location);
+case Respond respond -> List.of("respond " + respond.status);
+};
+}
 
         /**
          * An upstream that gets copies of requests.

@@ -53,13 +53,15 @@ public record Template(List<Part> parts) {
     public String toString() {
         StringBuilder text = new StringBuilder();
         for (Part part : parts) {
-            if (part instanceof Text plain) {
-                text.append(plain.text.replace("{", "{{").replace("}", "}}"));
-            } else if (part instanceof Filled filled) {
+            switch (part) {
+case Text plain -> text.append(plain.text.replace("{", "{{").replace("}", "}}"));
+case Filled filled -> {
                 text.append('{').append(filled.variable);
                 filled.otherwise.ifPresent(value -> text.append('|').append(value));
                 text.append('}');
             }
+
+}
         }
         return text.toString();
     }

@@ -224,7 +224,8 @@ public final class ConfigText {
         }
 
         private static void write(StringBuilder text, SyntaxNode tree) {
-            if (tree instanceof SyntaxNode.Mapping mapping) {
+            switch (tree) {
+case SyntaxNode.Mapping mapping -> {
                 String comma = "";
                 text.append('{');
                 for (Map.Entry<String, SyntaxNode.Entry> entry :
@@ -234,7 +235,8 @@ public final class ConfigText {
                     comma = ",";
                 }
                 text.append('}');
-            } else if (tree instanceof SyntaxNode.Sequence sequence) {
+            }
+case SyntaxNode.Sequence sequence -> {
                 String comma = "";
                 text.append('[');
                 for (SyntaxNode item : sequence.items()) {
@@ -242,9 +244,10 @@ public final class ConfigText {
                     comma = ",";
                 }
                 text.append(']');
-            } else if (tree instanceof SyntaxNode.Scalar scalar) {
-                write(text, scalar);
             }
+case SyntaxNode.Scalar scalar -> write(text, scalar);
+
+}
         }
 
         /** Numbers and booleans that exist only in YAML ({@code 0x10}, {@code yes}) are strings wherever they are valid. */
@@ -328,22 +331,23 @@ public final class ConfigText {
         }
 
         private static Node node(SyntaxNode tree) {
-            if (tree instanceof SyntaxNode.Mapping mapping) {
-                List<NodeTuple> entries = new ArrayList<>();
+            return switch (tree) {
+case SyntaxNode.Mapping mapping -> {
+List<NodeTuple> entries = new ArrayList<>();
                 mapping.entries()
                         .forEach((key, entry) -> entries.add(new NodeTuple(scalar(key, Tag.STR), node(entry.value()))));
-                return new MappingNode(Tag.MAP, entries, DumperOptions.FlowStyle.BLOCK);
-            }
-            if (tree instanceof SyntaxNode.Sequence sequence) {
-                return new SequenceNode(
+                yield new MappingNode(Tag.MAP, entries, DumperOptions.FlowStyle.BLOCK);
+}
+case SyntaxNode.Sequence sequence -> new SequenceNode(
                         Tag.SEQ, sequence.items().stream().map(Block::node).toList(), DumperOptions.FlowStyle.BLOCK);
-            }
-            SyntaxNode.Scalar scalar = (SyntaxNode.Scalar) tree;
-            boolean isText = scalar.form() == SyntaxNode.Scalar.Form.TEXT;
-            return scalar(
+case SyntaxNode.Scalar scalar -> {
+boolean isText = scalar.form() == SyntaxNode.Scalar.Form.TEXT;
+            yield scalar(
                     scalar.absent() ? "null" : scalar.text(),
                     isText ? Tag.STR : RESOLVER.resolve(NodeId.scalar, scalar.text(), true));
-        }
+}
+};
+}
 
         private static Node scalar(String text, Tag tag) {
             DumperOptions.ScalarStyle style =

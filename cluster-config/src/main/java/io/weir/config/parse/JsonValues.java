@@ -58,20 +58,22 @@ public final class JsonValues {
     }
 
     private JsonNode value(SyntaxNode tree, ConfigPath path) {
-        if (tree instanceof SyntaxNode.Mapping mapping) {
-            ObjectNode object = NODES.objectNode();
+        return switch (tree) {
+case SyntaxNode.Mapping mapping -> {
+ObjectNode object = NODES.objectNode();
             mapping.entries().forEach((name, entry) -> object.set(name, value(entry.value(), path.field(name))));
-            return object;
-        }
-        if (tree instanceof SyntaxNode.Sequence sequence) {
-            ArrayNode array = NODES.arrayNode(sequence.items().size());
+            yield object;
+}
+case SyntaxNode.Sequence sequence -> {
+ArrayNode array = NODES.arrayNode(sequence.items().size());
             for (SyntaxNode item : sequence.items()) {
                 array.add(value(item, path.item(array.size())));
             }
-            return array;
-        }
-        return value((SyntaxNode.Scalar) tree, path);
-    }
+            yield array;
+}
+case SyntaxNode.Scalar scalar -> value(scalar, path);
+};
+}
 
     private JsonNode value(SyntaxNode.Scalar scalar, ConfigPath path) {
         return switch (scalar.form()) {

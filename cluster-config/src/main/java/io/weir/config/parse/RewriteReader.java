@@ -400,12 +400,14 @@ public final class RewriteReader {
         static String filled(Template template, UnaryOperator<String> otherwise) {
             StringBuilder text = new StringBuilder();
             for (Template.Part part : template.parts()) {
-                if (part instanceof Template.Text plain) {
-                    text.append(plain.text());
-                } else if (part instanceof Template.Filled filled) {
+                switch (part) {
+case Template.Text plain -> text.append(plain.text());
+case Template.Filled filled -> {
                     text.append('x');
                     filled.otherwise().map(otherwise).ifPresent(text::append);
                 }
+
+}
             }
             return text.toString();
         }

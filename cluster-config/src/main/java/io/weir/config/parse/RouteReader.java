@@ -293,11 +293,9 @@ final class RouteReader {
                 .json("hosts");
         Set<String> hosts = new LinkedHashSet<>();
         List<Pattern> regexes = new ArrayList<>();
-        if (tree instanceof SyntaxNode.Mapping) {
-            fields.child("hosts", ValueParsers.HOST).flatMap(RegexReader::only).ifPresent(regexes::add);
-        } else if (tree instanceof SyntaxNode.Sequence list
-                && list.items().stream().anyMatch(SyntaxNode.Mapping.class::isInstance)) {
-            fields.items("hosts", ValueParsers.HOST, (item, at) -> {
+        switch (tree) {
+case SyntaxNode.Mapping _ -> fields.child("hosts", ValueParsers.HOST).flatMap(RegexReader::only).ifPresent(regexes::add);
+case SyntaxNode.Sequence list when list.items().stream().anyMatch(SyntaxNode.Mapping.class::isInstance) -> fields.items("hosts", ValueParsers.HOST, (item, at) -> {
                 Optional<String> host = item instanceof SyntaxNode.Scalar scalar
                         ? ValueParsers.hostPattern(scalar.text())
                         : Optional.empty();
@@ -307,9 +305,10 @@ final class RouteReader {
                                 .ifPresent(regexes::add));
                 return host;
             });
-        } else {
+case SyntaxNode.Sequence _, SyntaxNode.Scalar _ -> {
             return hosts(fields);
         }
+}
         if (regexes.size() > 1) {
             fields.mistake("hosts", "has more than one regex", "one, with alternatives separated by |");
         }

@@ -42,25 +42,26 @@ final class ScalarSchema {
     }
 
     private void add(Syntax one) {
-        if (one instanceof Syntax.Words choice) {
-            choice.words().stream().filter(word -> !words.contains(word)).forEach(this::addWord);
-        } else if (one instanceof Syntax.WholeNumber range) {
+        switch (one) {
+case Syntax.Words choice -> choice.words().stream().filter(word -> !words.contains(word)).forEach(this::addWord);
+case Syntax.WholeNumber range -> {
             wholeNumbers.accept(range.from());
             wholeNumbers.accept(range.to());
             patterns.add("[+-]?\\d+");
-        } else if (one instanceof Syntax.DurationRange range) {
-            addQuantity(Units.NANOS, range.from().toNanos(), range.to().toNanos(), Units.MAX_DURATION.toNanos());
-        } else if (one instanceof Syntax.SizeRange range) {
-            addQuantity(Units.BYTES, range.from(), range.to(), Units.MAX_SIZE);
-        } else if (one instanceof Syntax.Text text && !text.pattern().isEmpty()) {
+        }
+case Syntax.DurationRange range -> addQuantity(Units.NANOS, range.from().toNanos(), range.to().toNanos(), Units.MAX_DURATION.toNanos());
+case Syntax.SizeRange range -> addQuantity(Units.BYTES, range.from(), range.to(), Units.MAX_SIZE);
+case Syntax.Text text when !text.pattern().isEmpty() -> {
             patterns.add(text.pattern());
             anyNumber |= NUMBERS.stream().anyMatch(number -> number.matches(text.pattern()));
             booleans |= "true".matches(text.pattern());
-        } else {
+        }
+case Syntax.Text _, Syntax.Undeclared _ -> {
             anyText = true;
             anyNumber = true;
             booleans = true;
         }
+}
     }
 
     private void addWord(String word) {

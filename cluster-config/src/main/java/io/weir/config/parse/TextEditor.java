@@ -352,15 +352,15 @@ final class TextEditor {
     }
 
     private String flow(SyntaxNode value) {
-        if (value instanceof Scalar scalar) {
-            return scalar.form() == Scalar.Form.TEXT ? string(scalar.text()) : ConfigText.json(scalar);
-        }
-        if (value instanceof Sequence list) {
-            return list.items().stream().map(this::flow).collect(Collectors.joining(", ", "[", "]"));
-        }
-        String fields = fields(value, ", ");
-        return fields.isEmpty() ? "{}" : "{ " + fields + " }";
-    }
+        return switch (value) {
+case Scalar scalar -> scalar.form() == Scalar.Form.TEXT ? string(scalar.text()) : ConfigText.json(scalar);
+case Sequence list -> list.items().stream().map(this::flow).collect(Collectors.joining(", ", "[", "]"));
+case Mapping _ -> {
+String fields = fields(value, ", ");
+        yield fields.isEmpty() ? "{}" : "{ " + fields + " }";
+}
+};
+}
 
     private String fields(SyntaxNode mapping, String separator) {
         return SyntaxNodes.fields(mapping).entrySet().stream()

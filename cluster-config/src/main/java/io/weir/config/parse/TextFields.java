@@ -53,22 +53,21 @@ public final class TextFields {
         if (!hasUnquoted(value) || field.isAny()) {
             return value;
         }
-        if (value instanceof Mapping mapping) {
-            Map<String, SyntaxNode.Entry> entries = new LinkedHashMap<>(mapping.entries());
+        return switch (value) {
+case Mapping mapping -> {
+Map<String, SyntaxNode.Entry> entries = new LinkedHashMap<>(mapping.entries());
             entries.replaceAll(
                     (name, entry) -> new SyntaxNode.Entry(entry.keyAt(), member(field, name, entry.value())));
-            return new Mapping(mapping.at(), entries);
-        }
-        if (value instanceof Sequence list) {
-            return field.item()
+            yield new Mapping(mapping.at(), entries);
+}
+case Sequence list -> field.item()
                     .<SyntaxNode>map(item -> new Sequence(
                             list.at(),
                             list.items().stream().map(one -> typed(item, one)).toList()))
                     .orElse(value);
-        }
-        Scalar scalar = (Scalar) value;
-        return isText(field.scalars()) ? new Scalar(scalar.at(), scalar.text(), Scalar.Form.TEXT) : value;
-    }
+case Scalar scalar -> isText(field.scalars()) ? new Scalar(scalar.at(), scalar.text(), Scalar.Form.TEXT) : value;
+};
+}
 
     private static boolean hasUnquoted(SyntaxNode value) {
         if (value instanceof Mapping mapping) {

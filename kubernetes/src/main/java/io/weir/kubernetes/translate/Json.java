@@ -45,23 +45,23 @@ final class Json {
 
     static JsonNode node(Object value) {
         JsonNodeFactory nodes = JsonNodeFactory.instance;
-        if (value instanceof JsonNode tree) {
-            return tree;
-        } else if (value instanceof Collection<?> list) {
-            ArrayNode array = nodes.arrayNode();
+        return switch (value) {
+case JsonNode tree -> tree;
+case Collection<?> list -> {
+ArrayNode array = nodes.arrayNode();
             list.forEach(item -> array.add(node(item)));
-            return array;
-        } else if (value instanceof Map<?, ?> map) {
-            ObjectNode object = nodes.objectNode();
+            yield array;
+}
+case Map<?, ?> map -> {
+ObjectNode object = nodes.objectNode();
             map.forEach((name, item) -> object.set(name.toString(), node(item)));
-            return object;
-        } else if (value instanceof Integer number) {
-            return nodes.numberNode(number);
-        } else if (value instanceof Long number) {
-            return nodes.numberNode(number);
-        }
-        return value instanceof Boolean flag ? nodes.booleanNode(flag) : nodes.stringNode(value.toString());
-    }
+            yield object;
+}
+case Integer number -> nodes.numberNode(number);
+case Long number -> nodes.numberNode(number);
+default -> value instanceof Boolean flag ? nodes.booleanNode(flag) : nodes.stringNode(value.toString());
+};
+}
 
     /** The items of a list; none if it is missing. */
     static List<JsonNode> items(JsonNode list) {

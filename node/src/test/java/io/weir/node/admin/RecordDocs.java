@@ -100,15 +100,12 @@ final class RecordDocs {
     }
 
     private static String markdown(DocTree part) {
-        if (part instanceof TextTree text) {
-            return text.getBody();
-        } else if (part instanceof LiteralTree code) {
-            return "`" + code.getBody().getBody() + "`";
-        } else if (part instanceof LinkTree link) {
-            return "`" + link.getReference().getSignature().replaceFirst("^#", "") + "`";
-        } else if (part instanceof EntityTree entity) {
-            return entity.toString();
-        }
-        return " ";
-    }
+        return switch (part) {
+case TextTree text -> text.getBody();
+case LiteralTree code -> "`" + code.getBody().getBody() + "`";
+case LinkTree link -> "`" + link.getReference().getSignature().replaceFirst("^#", "") + "`";
+case EntityTree entity -> entity.toString();
+case null, default -> " ";
+};
+}
 }

@@ -62,16 +62,16 @@ final class ReplicaServer {
     private void onMessage(ReplicaMessage message) {
         // Outside of a cluster, the replicator would take this node for a majority.
         boolean serving = Members.of(system).isServing();
-        if (message instanceof ReplicaMessage.Read read) {
-            reply(read.replyTo(), serving ? read(read) : failed());
-        } else if (message instanceof ReplicaMessage.Write write) {
-            reply(write.replyTo(), serving ? write(write) : failed());
-        } else if (message instanceof ReplicaMessage.Refresh refresh) {
-            reply(refresh.replyTo(), refresh(refresh));
-        } else if (message instanceof ReplicaMessage.Follow follow) {
+        switch (message) {
+case ReplicaMessage.Read read -> reply(read.replyTo(), serving ? read(read) : failed());
+case ReplicaMessage.Write write -> reply(write.replyTo(), serving ? write(write) : failed());
+case ReplicaMessage.Refresh refresh -> reply(refresh.replyTo(), refresh(refresh));
+case ReplicaMessage.Follow follow -> {
             Address edge = AddressFromURIString.parse(follow.edge());
             follow.keys().forEach(key -> follow(edge, decode(system, key.key()), key.digest()));
         }
+case ReplicaMessage.Changed _ -> {}
+}
     }
 
     private static CompletionStage<Result> failed() {

@@ -137,19 +137,17 @@ final class AdminAuthenticator {
     }
 
     private AdminCaller issued(AdminIssuer.Result response, String key, String address, AuditEventBuilder attempt) {
-        if (response instanceof AdminIssuer.Result.Holder holder) {
-            return new AdminCaller(OIDC_PREFIX + holder.name(), holder.role(), address);
-        }
-        if (response instanceof AdminIssuer.Result.Unknown) {
-            throw Errors.issuerUnavailable();
-        }
-        if (response instanceof AdminIssuer.Result.NoRole holder) {
-            attempt.from(OIDC_PREFIX + holder.name());
+        return switch (response) {
+case AdminIssuer.Result.Holder holder -> new AdminCaller(OIDC_PREFIX + holder.name(), holder.role(), address);
+case AdminIssuer.Result.Unknown _ -> throw Errors.issuerUnavailable();
+case AdminIssuer.Result.NoRole holder -> {
+attempt.from(OIDC_PREFIX + holder.name());
             attempt.markAudited();
             throw Errors.noRole(OIDC_PREFIX + holder.name());
-        }
-        throw wrong(key, attempt, true);
-    }
+}
+case AdminIssuer.Result.Invalid _ -> throw wrong(key, attempt, true);
+};
+}
 
     private AdminException wrong(String key, AuditEventBuilder attempt, boolean bearer) {
         countFailure(key, attempt);

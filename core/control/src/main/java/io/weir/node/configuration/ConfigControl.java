@@ -141,9 +141,9 @@ public final class ConfigControl implements ConfigService {
                                     new Outcome.Refused(calls.self(), reason)))
                             .orElseGet(() -> put(document, OptionalLong.of(0), false, "weir.node.document")))
                     .whenComplete((outcome, failure) -> {
-                        if (outcome instanceof Outcome.Accepted) {
-                            blocking.execute(() -> appliedParts.rememberFirst(initialHashes));
-                        } else if (outcome instanceof Outcome.Refused refused) {
+                        switch (outcome) {
+case Outcome.Accepted _ -> blocking.execute(() -> appliedParts.rememberFirst(initialHashes));
+case Outcome.Refused refused -> {
                             String reason =
                                     "weir.node.document cannot be used on " + refused.node() + ": " + refused.reason();
                             LOG.error(reason);
@@ -152,11 +152,13 @@ public final class ConfigControl implements ConfigService {
                             if (!refused.reason().contains(NamedSecrets.NOT_SET)) {
                                 initialRefusal.complete(refused.reason());
                             }
-                        } else if (outcome instanceof Outcome.Unavailable unavailable
-                                && !unavailable.reason().equals(initialObstacle)) {
+                        }
+case Outcome.Unavailable unavailable when !unavailable.reason().equals(initialObstacle) -> {
                             initialObstacle = unavailable.reason();
                             LOG.info("weir.node.document is not live yet, and is proposed again: {}", initialObstacle);
                         }
+case ConfigService.Outcome.Stale _, ConfigService.Outcome.Unavailable _, ConfigService.Outcome.Cancelled _, ConfigService.Outcome.Unknown _ -> {}
+}
                         proposingInitial.set(false);
                     });
         }

@@ -230,7 +230,8 @@ final class FileFollower {
                         new ConfigService.Origin(StartFile.SETTING, file.name(), true))
                 .toCompletableFuture()
                 .join();
-        if (outcome instanceof Outcome.Accepted) {
+        switch (outcome) {
+case Outcome.Accepted _ -> {
             file.applied.remember(reading.comparison().hashes());
             awaited = Map.of();
             warning = "";
@@ -242,19 +243,19 @@ final class FileFollower {
                         String.join(", ", deleted.subList(0, Math.min(deleted.size(), MAX_NAMED))),
                         deleted.size() > MAX_NAMED ? " and " + (deleted.size() - MAX_NAMED) + " more" : "");
             }
-        } else if (outcome instanceof Outcome.Refused refused) {
+        }
+case Outcome.Refused refused -> {
             notApplied("on " + refused.node() + ": " + refused.reason(), live.revision());
             retryLater();
-        } else if (outcome instanceof Outcome.Cancelled) {
+        }
+case Outcome.Cancelled _ -> {
             file.applied.remember(reading.comparison().hashes());
             notApplied(Outcome.Cancelled.REASON + ". Change the file to apply it again", live.revision());
-        } else {
-            nextAttemptPoll = polls;
-            wasStale = outcome instanceof Outcome.Stale;
-            if (!wasStale) {
-                log(Level.WARN, path + ": the cluster has not confirmed the change; it is tried again");
-            }
         }
+case Outcome.Stale _ -> { nextAttemptPoll = polls; wasStale = true; }
+ case Outcome.Unavailable _, Outcome.Unknown _ -> { nextAttemptPoll = polls; wasStale = false;
+ log(Level.WARN, path + ": the cluster has not confirmed the change; it is tried again"); }
+}
     }
 
     /** For {@code weir status}, which viewers can read. So it quotes nothing of the file. Any thread. */

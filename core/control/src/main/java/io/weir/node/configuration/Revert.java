@@ -132,18 +132,20 @@ record Revert(String id, Parts before, Parts after) {
 
     /** Scalars keep their spelling, because {@code 1.10} in a field for text is not {@code 1.1}. */
     private static JsonNode tree(SyntaxNode value) {
-        if (value instanceof SyntaxNode.Mapping) {
-            ObjectNode object = JsonNodeFactory.instance.objectNode();
+        return switch (value) {
+case SyntaxNode.Mapping _ -> {
+ObjectNode object = JsonNodeFactory.instance.objectNode();
             SyntaxNodes.fields(value).forEach((name, field) -> object.set(name, tree(field)));
-            return object;
-        }
-        if (value instanceof SyntaxNode.Sequence list) {
-            ArrayNode array = JsonNodeFactory.instance.arrayNode();
+            yield object;
+}
+case SyntaxNode.Sequence list -> {
+ArrayNode array = JsonNodeFactory.instance.arrayNode();
             list.items().forEach(item -> array.add(tree(item)));
-            return array;
-        }
-        return JsonNodeFactory.instance.rawValueNode(new RawValue(ConfigText.json(value)));
-    }
+            yield array;
+}
+case SyntaxNode.Scalar _ -> JsonNodeFactory.instance.rawValueNode(new RawValue(ConfigText.json(value)));
+};
+}
 
     /** Makes the change from {@code from} to {@code to} in {@code now}. */
     private JsonNode merge(JsonNode from, JsonNode to, JsonNode now, String place) {

@@ -311,14 +311,15 @@ final class ConsumerImport {
     private void count(ConsumerStore.Changed<List<Result>> batch) {
         missing.addAll(batch.missing());
         for (Result result : batch.result()) {
-            if (result instanceof Result.Stored stored) {
-                counts.merge(stored.effect, 1L, Long::sum);
-            } else if (result instanceof Result.Deferred deferred) {
-                moves.add(deferred.waiting);
-            } else if (result instanceof Result.Rejected line) {
+            switch (result) {
+case Result.Stored stored -> counts.merge(stored.effect, 1L, Long::sum);
+case Result.Deferred deferred -> moves.add(deferred.waiting);
+case Result.Rejected line -> {
                 line.values.forEach(value -> moves.protect(value, line.name));
                 noteError(line);
             }
+case Result.Parsed _ -> {}
+}
         }
     }
 

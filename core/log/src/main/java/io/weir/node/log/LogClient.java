@@ -387,25 +387,21 @@ public final class LogClient {
     /** Any thread. */
     public void receive(Frame.ToClient frame) {
         loop.execute(() -> {
-            if (frame instanceof Frame.Update update) {
-                onUpdate(update);
-            } else if (frame instanceof Frame.Done done) {
-                onDone(done);
-            } else if (frame instanceof Frame.Found found) {
-                onReply(found.id(), found);
-            } else if (frame instanceof Frame.Selected selected) {
-                onReply(selected.id(), selected);
-            } else if (frame instanceof Frame.Watched watched) {
-                onReply(watched.id(), watched);
-            } else if (frame instanceof Frame.ClientBlock block) {
-                tables.download.receive(block.source(), block.block());
-            } else if (frame instanceof Frame.Applied applied) {
-                onReply(applied.id(), applied);
-            } else if (frame instanceof Frame.Await await) {
+            switch (frame) {
+case Frame.Update update -> onUpdate(update);
+case Frame.Done done -> onDone(done);
+case Frame.Found found -> onReply(found.id(), found);
+case Frame.Selected selected -> onReply(selected.id(), selected);
+case Frame.Watched watched -> onReply(watched.id(), watched);
+case Frame.ClientBlock block -> tables.download.receive(block.source(), block.block());
+case Frame.Applied applied -> onReply(applied.id(), applied);
+case Frame.Await await -> {
                 Runnable confirm = () -> network.send(await.origin(), new Frame.Applied(await.id()));
                 addWaiter(await.position(), MAX_SYNC_PAUSE_MILLIS, new CompletableFuture<>())
                         .thenRun(await.onArrival() ? confirm : () -> host.whenVisible(confirm));
             }
+
+}
         });
     }
 

@@ -272,21 +272,19 @@ public final class LogServer {
     }
 
     public void receive(Frame.ToServer frame) {
-        if (frame instanceof Frame.Request request) {
-            serve(request);
-        } else if (frame instanceof Frame.Relay relay) {
+        switch (frame) {
+case Frame.Request request -> serve(request);
+case Frame.Relay relay -> {
             if (relay.reply() instanceof Frame.ToClient reply) {
                 network.send(relay.origin(), reply);
             }
-        } else if (frame instanceof Frame.Hello hello) {
-            onHello(hello);
-        } else if (frame instanceof Frame.Raft raft) {
-            onRaft(raft);
-        } else if (frame instanceof Frame.Fetch fetch) {
-            store.voter().flatMap(voter -> voter.lend(fetch.table())).ifPresent(base -> upload.send(base, fetch));
-        } else if (frame instanceof Frame.ServerBlock block) {
-            download.receive(block.source(), block.block());
         }
+case Frame.Hello hello -> onHello(hello);
+case Frame.Raft raft -> onRaft(raft);
+case Frame.Fetch fetch -> store.voter().flatMap(voter -> voter.lend(fetch.table())).ifPresent(base -> upload.send(base, fetch));
+case Frame.ServerBlock block -> download.receive(block.source(), block.block());
+
+}
     }
 
     /** All that this voter has applied; empty if that is nothing, or is known to be wrong. */
@@ -579,13 +577,12 @@ public final class LogServer {
     }
 
     private void lead(Voter voter, Frame.Call call, Consumer<Frame> reply) {
-        if (call instanceof Frame.Propose batch) {
-            voter.propose(batch, reply);
-        } else if (call instanceof Frame.Read || call instanceof Frame.Select) {
-            voter.read(call, reply);
-        } else if (call instanceof Frame.Remove remove && !stepping) {
-            voter.finalGroup().ifPresent(group -> remove(voter, group, remove, reply));
-        }
+        switch (call) {
+case Frame.Propose batch -> voter.propose(batch, reply);
+case Frame.Read _, Frame.Select _ -> voter.read(call, reply);
+case Frame.Remove remove when !stepping -> voter.finalGroup().ifPresent(group -> remove(voter, group, remove, reply));
+case Frame.Watch _, Frame.Sync _, Frame.Remove _ -> {}
+}
     }
 
     private void remove(Voter voter, Group group, Frame.Remove remove, Consumer<Frame> reply) {

@@ -143,8 +143,8 @@ final class RaftWire {
     static Message of(RaftMessage model) {
         VoterId sender = (VoterId) model.getSender();
         int term = model.getTerm();
-        if (model instanceof AppendEntriesRequest it) {
-            return new Message(
+        return switch (model) {
+case AppendEntriesRequest it -> new Message(
                     Kind.APPEND,
                     sender,
                     term,
@@ -152,8 +152,7 @@ final class RaftWire {
                     it.getCommitIndex(),
                     new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
                     new Load(first(it.getLogEntries()), null, null));
-        } else if (model instanceof AppendEntriesSuccessResponse it) {
-            return new Message(
+case AppendEntriesSuccessResponse it -> new Message(
                     Kind.APPENDED,
                     sender,
                     term,
@@ -161,8 +160,7 @@ final class RaftWire {
                     0,
                     new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
                     Load.NONE);
-        } else if (model instanceof AppendEntriesFailureResponse it) {
-            return new Message(
+case AppendEntriesFailureResponse it -> new Message(
                     Kind.NOT_APPENDED,
                     sender,
                     term,
@@ -170,9 +168,9 @@ final class RaftWire {
                     0,
                     new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
                     Load.NONE);
-        } else if (model instanceof InstallSnapshotRequest it) {
-            SnapshotChunk chunk = it.getSnapshotChunk();
-            return new Message(
+case InstallSnapshotRequest it -> {
+SnapshotChunk chunk = it.getSnapshotChunk();
+            yield new Message(
                     Kind.SNAPSHOT,
                     sender,
                     term,
@@ -180,8 +178,8 @@ final class RaftWire {
                     it.getTotalSnapshotChunkCount(),
                     new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
                     new Load(List.of(), group(it.getGroupMembersView()), chunk == null ? null : Chunk.of(chunk)));
-        } else if (model instanceof InstallSnapshotResponse it) {
-            return new Message(
+}
+case InstallSnapshotResponse it -> new Message(
                     Kind.WANT_CHUNK,
                     sender,
                     term,
@@ -189,9 +187,9 @@ final class RaftWire {
                     it.getRequestedSnapshotChunkIndex(),
                     new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
                     Load.NONE);
-        }
-        return ofElection(model);
-    }
+default -> ofElection(model);
+};
+}
 
     /** As many as fit in a message. The reply names the last one, and the leader goes on from there. */
     private static List<Entry> first(List<LogEntry> entries) {
@@ -205,18 +203,17 @@ final class RaftWire {
     }
 
     private static Message ofElection(RaftMessage model) {
-        if (model instanceof PreVoteRequest it) {
-            return election(Kind.PRE_VOTE, it, new At(it.getLastLogIndex(), it.getLastLogTerm()), false);
-        } else if (model instanceof PreVoteResponse it) {
-            return election(Kind.PRE_VOTED, it, At.NONE, it.isGranted());
-        } else if (model instanceof VoteRequest it) {
-            return election(Kind.VOTE, it, new At(it.getLastLogIndex(), it.getLastLogTerm()), it.isSticky());
-        } else if (model instanceof VoteResponse it) {
-            return election(Kind.VOTED, it, At.NONE, it.isGranted());
-        }
-        TriggerLeaderElectionRequest it = (TriggerLeaderElectionRequest) model;
-        return election(Kind.CAMPAIGN, it, new At(it.getLastLogIndex(), it.getLastLogTerm()), false);
-    }
+        return switch (model) {
+case PreVoteRequest it -> election(Kind.PRE_VOTE, it, new At(it.getLastLogIndex(), it.getLastLogTerm()), false);
+case PreVoteResponse it -> election(Kind.PRE_VOTED, it, At.NONE, it.isGranted());
+case VoteRequest it -> election(Kind.VOTE, it, new At(it.getLastLogIndex(), it.getLastLogTerm()), it.isSticky());
+case VoteResponse it -> election(Kind.VOTED, it, At.NONE, it.isGranted());
+default -> {
+TriggerLeaderElectionRequest it = (TriggerLeaderElectionRequest) model;
+        yield election(Kind.CAMPAIGN, it, new At(it.getLastLogIndex(), it.getLastLogTerm()), false);
+}
+};
+}
 
     private static Message election(Kind kind, RaftMessage model, At at, boolean yes) {
         return new Message(kind, (VoterId) model.getSender(), model.getTerm(), at, yes ? 1 : 0, Round.NONE, Load.NONE);

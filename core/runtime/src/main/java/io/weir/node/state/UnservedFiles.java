@@ -138,17 +138,15 @@ public final class UnservedFiles {
         Set<Path> paths = new HashSet<>(ofNode);
         RecordValues.forEach(config, value -> {
             try {
-                if (value instanceof SecretRef secret && secret.kind() == SecretRef.Kind.FILE) {
-                    paths.add(folder.resolve(secret.name()));
-                } else if (value instanceof SecretRef secret && Bundle.isResolved(secret.name())) {
-                    paths.add(folder.resolve(Bundle.path(secret.name())));
-                } else if (value instanceof Credential.Basic basic) {
-                    basic.users()
+                switch (value) {
+case SecretRef secret when secret.kind() == SecretRef.Kind.FILE -> paths.add(folder.resolve(secret.name()));
+case SecretRef secret when Bundle.isResolved(secret.name()) -> paths.add(folder.resolve(Bundle.path(secret.name())));
+case Credential.Basic basic -> basic.users()
                             .flatMap(ValueParsers::secretRef)
                             .ifPresent(users -> paths.add(folder.resolve(users.name())));
-                } else if (value instanceof PrivateFolder kept) {
-                    paths.add(dataDir.resolve(kept.path()));
-                }
+case PrivateFolder kept -> paths.add(dataDir.resolve(kept.path()));
+default -> {}
+}
             } catch (InvalidPathException e) {
                 // No file has such a name.
             }

@@ -41,17 +41,12 @@ public final class Failures {
     }
 
     private static Optional<String> ofNetwork(Throwable cause) {
-        if (cause instanceof CertificateException) {
-            return Optional.of("the server's certificate is not trusted, or is for another name");
-        } else if (cause instanceof SSLException) {
-            return Optional.of("the TLS handshake failed");
-        } else if (cause instanceof UnknownHostException || cause instanceof UnresolvedAddressException) {
-            return Optional.of("the server's name cannot be resolved");
-        } else if (cause instanceof TimeoutException
-                || cause instanceof SocketTimeoutException
-                || cause instanceof HttpTimeoutException) {
-            return Optional.of("the server did not respond in time");
-        }
-        return cause instanceof ConnectException ? Optional.of("the connection failed") : Optional.empty();
-    }
+        return switch (cause) {
+case CertificateException _ -> Optional.of("the server's certificate is not trusted, or is for another name");
+case SSLException _ -> Optional.of("the TLS handshake failed");
+case UnknownHostException _, UnresolvedAddressException _ -> Optional.of("the server's name cannot be resolved");
+case TimeoutException _, SocketTimeoutException _, HttpTimeoutException _ -> Optional.of("the server did not respond in time");
+default -> cause instanceof ConnectException ? Optional.of("the connection failed") : Optional.empty();
+};
+}
 }

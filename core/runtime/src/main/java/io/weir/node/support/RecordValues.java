@@ -32,15 +32,13 @@ public final class RecordValues {
             return;
         }
         visitor.accept(value);
-        if (value instanceof Record) {
-            ACCESSORS.get(value.getClass()).forEach(accessor -> forEach(read(accessor, value), visitor));
-        } else if (value instanceof Collection<?> items) {
-            items.forEach(item -> forEach(item, visitor));
-        } else if (value instanceof Map<?, ?> map) {
-            forEach(map.values(), visitor);
-        } else if (value instanceof Optional<?> optional) {
-            forEach(optional.orElse(null), visitor);
-        }
+        switch (value) {
+case Record _ -> ACCESSORS.get(value.getClass()).forEach(accessor -> forEach(read(accessor, value), visitor));
+case Collection<?> items -> items.forEach(item -> forEach(item, visitor));
+case Map<?, ?> map -> forEach(map.values(), visitor);
+case Optional<?> optional -> forEach(optional.orElse(null), visitor);
+default -> {}
+}
     }
 
     private static @Nullable Object read(Method accessor, Object record) {

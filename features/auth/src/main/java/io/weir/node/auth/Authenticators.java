@@ -20,38 +20,20 @@ final class Authenticators {
     private Authenticators() {}
 
     static Authenticator of(Credential credential, AuthenticatorContext parts) {
-        if (credential instanceof Credential.ApiKey key) {
-            return new ApiKeyAuthenticator(key, parts);
-        }
-        if (credential instanceof Credential.Basic basic) {
-            return new BasicAuthenticator(basic, parts);
-        }
-        if (credential instanceof Credential.Jwt jwt) {
-            return TokenAuthenticator.of(jwt, parts);
-        }
-        if (credential instanceof Credential.Introspection introspection) {
-            return TokenAuthenticator.of(introspection, parts);
-        }
-        if (credential instanceof Credential.Oidc oidc) {
-            return new OidcAuthenticator(oidc, parts);
-        }
-        if (credential instanceof Credential.ForwardAuth forward) {
-            return new ForwardAuthenticator(forward, parts);
-        }
-        if (credential instanceof Credential.Signature signature) {
-            return new SignatureAuthenticator(signature, parts);
-        }
-        if (credential instanceof Credential.Hmac hmac) {
-            return new HmacAuthenticator(hmac, parts);
-        }
-        if (credential instanceof Credential.Mtls mtls) {
-            return new MtlsAuthenticator(mtls, parts.consumers());
-        }
-        if (credential instanceof Credential.Anonymous anonymous) {
-            return new AnonymousAuthenticator(anonymous, parts.consumers());
-        }
-        throw new IllegalStateException("no authenticator for " + credential);
-    }
+        return switch (credential) {
+case Credential.ApiKey key -> new ApiKeyAuthenticator(key, parts);
+case Credential.Basic basic -> new BasicAuthenticator(basic, parts);
+case Credential.Jwt jwt -> TokenAuthenticator.of(jwt, parts);
+case Credential.Introspection introspection -> TokenAuthenticator.of(introspection, parts);
+case Credential.Oidc oidc -> new OidcAuthenticator(oidc, parts);
+case Credential.ForwardAuth forward -> new ForwardAuthenticator(forward, parts);
+case Credential.Signature signature -> new SignatureAuthenticator(signature, parts);
+case Credential.Hmac hmac -> new HmacAuthenticator(hmac, parts);
+case Credential.Mtls mtls -> new MtlsAuthenticator(mtls, parts.consumers());
+case Credential.Anonymous anonymous -> new AnonymousAuthenticator(anonymous, parts.consumers());
+
+};
+}
 
     /**
      * Authenticates by the client certificate that the listener verified. A certificate that matches several consumers

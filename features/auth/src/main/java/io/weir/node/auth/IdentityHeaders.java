@@ -127,23 +127,19 @@ public final class IdentityHeaders {
         }
 
         private static String text(Part part, Identity identity) {
-            if (part instanceof Part.Text plain) {
-                return plain.text();
-            }
-            if (part instanceof Part.Claim claim) {
-                return claim(Claims.at(identity.claims(), claim.name()));
-            }
-            if (part instanceof Part.Metadata field) {
-                return claim(identity.consumer().metadata().get(field.name()));
-            }
-            return switch (((Part.Known) part).source()) {
+            return switch (part) {
+case Part.Text plain -> plain.text();
+case Part.Claim claim -> claim(Claims.at(identity.claims(), claim.name()));
+case Part.Metadata field -> claim(identity.consumer().metadata().get(field.name()));
+case Part.Known known -> switch (known.source()) {
                 case NAME -> HeaderValueEncoder.value(identity.consumer().name());
                 case GROUPS -> HeaderValueEncoder.list(identity.consumer().groups());
                 case PLAN -> HeaderValueEncoder.value(identity.consumer().plan());
                 case EXTERNAL_ID -> HeaderValueEncoder.value(identity.consumer().externalId());
                 case SCOPE -> HeaderValueEncoder.value(String.join(" ", identity.scopes()));
             };
-        }
+};
+}
 
         /** Nested objects are not rendered. */
         private static String claim(@Nullable Object value) {

@@ -28,18 +28,17 @@ public final class CredentialsCompiler {
         Secrets secrets = gateway.secrets();
         BackendCredentials model = upstream.credentials().orElseThrow();
         try {
-            if (model instanceof BackendCredentials.Fixed fixed) {
-                return new FixedHeader(
+            return switch (model) {
+case BackendCredentials.Fixed fixed -> new FixedHeader(
                         fixed, fixed.value().prefix() + line(fixed.value().from(), secrets));
-            } else if (model instanceof BackendCredentials.OAuth2 oauth2) {
-                TokenClient client = new TokenClient(oauth2, secrets, gateway.service(HttpCalls.class));
+case BackendCredentials.OAuth2 oauth2 -> {
+TokenClient client = new TokenClient(oauth2, secrets, gateway.service(HttpCalls.class));
                 SharedTokens shared = gateway.service(SharedTokens.class);
-                return oauth2.isOfCaller()
+                yield oauth2.isOfCaller()
                         ? new ExchangedTokens(client, shared.workers, shared.clock)
                         : new BearerToken(shared.of(oauth2), client);
-            }
-            BackendCredentials.Aws aws = (BackendCredentials.Aws) model;
-            return new AwsSigner(
+}
+case BackendCredentials.Aws aws -> new AwsSigner(
                     aws,
                     aws.key().isPresent()
                             ? AwsIdentity.of(aws.key().get(), secrets, gateway.clock())
@@ -48,7 +47,8 @@ public final class CredentialsCompiler {
                                             aws.role().orElseThrow(),
                                             gateway.service(SharedTokens.class).workers,
                                             gateway.clock()));
-        } catch (IOException | StagingException e) {
+};
+} catch (IOException | StagingException e) {
             throw new StagingException("upstream " + upstream.name() + ": credentials: " + e.getMessage());
         }
     }

@@ -259,15 +259,13 @@ final class TokenClient {
     }
 
     private static String describe(Throwable failure) {
-        if (failure instanceof TimeoutException || failure instanceof HttpTimeoutException) {
-            return "did not respond in time";
-        } else if (failure instanceof ConnectException) {
-            return "cannot be reached";
-        } else if (failure instanceof SSLException) {
-            return "failed in the TLS handshake: " + failure.getMessage();
-        }
-        return "sent no complete response of up to 256 KiB";
-    }
+        return switch (failure) {
+case TimeoutException _, HttpTimeoutException _ -> "did not respond in time";
+case ConnectException _ -> "cannot be reached";
+case SSLException _ -> "failed in the TLS handshake: " + failure.getMessage();
+default -> "sent no complete response of up to 256 KiB";
+};
+}
 
     private CompletionException failed(String what) {
         return new CompletionException(new IOException(url() + " " + what));

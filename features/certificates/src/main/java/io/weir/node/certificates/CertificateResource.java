@@ -130,30 +130,24 @@ public final class CertificateResource implements AdminExtension {
     }
 
     private static HttpResponse response(AdminRequest call, String name, String change, Outcome outcome) {
-        if (outcome instanceof Outcome.Done done) {
-            call.attempt().changed(List.of(change));
-            return AdminResponses.json(
+        return switch (outcome) {
+case Outcome.Done done -> {
+call.attempt().changed(List.of(change));
+            yield AdminResponses.json(
                     done.everywhere() ? 200 : 202, new CertificatesReport.Changed(name, done.everywhere()));
-        }
-        if (outcome instanceof Outcome.Refused refused) {
-            throw AdminException.of(
+}
+case Outcome.Refused refused -> throw AdminException.of(
                     422,
                     "unusable-certificate",
                     "The certificate cannot be used",
                     "Certificate " + name + ": " + refused.reason() + ".");
-        }
-        if (outcome instanceof Outcome.InUse used) {
-            throw AdminException.of(
+case Outcome.InUse used -> throw AdminException.of(
                     409, "certificate-in-use", "Conflict with the live configuration", used.reason() + ".");
-        }
-        if (outcome instanceof Outcome.NoSecret none) {
-            throw AdminException.of(409, "no-cluster-secret", "Secrets cannot be stored", none.what());
-        }
-        if (outcome instanceof Outcome.Unavailable unavailable) {
-            throw AdminException.of(503, "not-stored", "The cluster did not store the change", unavailable.reason());
-        }
-        throw unknown(name);
-    }
+case Outcome.NoSecret none -> throw AdminException.of(409, "no-cluster-secret", "Secrets cannot be stored", none.what());
+case Outcome.Unavailable unavailable -> throw AdminException.of(503, "not-stored", "The cluster did not store the change", unavailable.reason());
+case Outcome.Unknown _ -> throw unknown(name);
+};
+}
 
     private static AdminException unknown(String name) {
         return AdminException.notFound(

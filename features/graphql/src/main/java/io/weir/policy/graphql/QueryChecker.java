@@ -101,15 +101,18 @@ final class QueryChecker {
 
     private void reject(Verdict verdict) throws GraphqlRejection {
         Problem limit = GraphqlProblems.LIMITS;
-        if (verdict instanceof QueryLimits.Introspection) {
-            throw new GraphqlRejection(GraphqlProblems.INTROSPECTION);
-        } else if (verdict instanceof TooDeep deep) {
+        switch (verdict) {
+case QueryLimits.Introspection _ -> throw new GraphqlRejection(GraphqlProblems.INTROSPECTION);
+case TooDeep deep -> {
             String why = "The query has depth " + deep.depth() + "; the limit is " + limits.depth() + " levels";
             throw new GraphqlRejection(GraphqlProblems.because(limit, why));
-        } else if (verdict instanceof TooCostly costly) {
+        }
+case TooCostly costly -> {
             String why = "The query costs " + costly.cost() + "; at most " + limits.cost() + " is allowed";
             throw new GraphqlRejection(GraphqlProblems.because(limit, why));
         }
+case QueryLimits.Good _ -> {}
+}
     }
 
     /** The variables of one request. Each is scanned once, however often the query uses it. */

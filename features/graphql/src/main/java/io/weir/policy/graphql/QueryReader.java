@@ -175,13 +175,12 @@ final class QueryReader {
         private void collect(SelectionSet set, List<GraphqlSelection.Field> fields, List<Fragment> spread)
                 throws GraphqlRejection {
             for (graphql.language.Selection<?> one : set.getSelections()) {
-                if (one instanceof graphql.language.Field field) {
-                    fields.add(costs.field(field, selection(field.getSelectionSet())));
-                } else if (one instanceof InlineFragment inline) {
-                    collect(inline.getSelectionSet(), fields, spread);
-                } else if (one instanceof FragmentSpread named) {
-                    spread.add(fragment(named.getName()));
-                }
+                switch (one) {
+case graphql.language.Field field -> fields.add(costs.field(field, selection(field.getSelectionSet())));
+case InlineFragment inline -> collect(inline.getSelectionSet(), fields, spread);
+case FragmentSpread named -> spread.add(fragment(named.getName()));
+case null, default -> {}
+}
             }
         }
 

@@ -60,15 +60,13 @@ final class CallReader {
     private void body(DynamicMessage.Builder message, MethodBinding binding, Body body) throws InvalidFieldException {
         Optional<FieldDescriptor> field = binding.body();
         Descriptor type = message.getDescriptorForType();
-        if (body instanceof Json json && binding.bodyIsAll()) {
-            message.mergeFrom(messages.read(type, json.tree(), InputLocation.BODY));
-        } else if (body instanceof Json json && field.isPresent()) {
-            messages.set(message, field.get(), json.tree(), InputLocation.BODY);
-        } else if (body instanceof Raw raw && binding.bodyIsAll()) {
-            message.mergeFrom(httpBody(type, raw));
-        } else if (body instanceof Raw raw && field.isPresent()) {
-            message.setField(field.get(), httpBody(field.get().getMessageType(), raw));
-        }
+        switch (body) {
+case Json json when binding.bodyIsAll() -> message.mergeFrom(messages.read(type, json.tree(), InputLocation.BODY));
+case Json json when field.isPresent() -> messages.set(message, field.get(), json.tree(), InputLocation.BODY);
+case Raw raw when binding.bodyIsAll() -> message.mergeFrom(httpBody(type, raw));
+case Raw raw when field.isPresent() -> message.setField(field.get(), httpBody(field.get().getMessageType(), raw));
+case NoBody _, Json _, Raw _ -> {}
+}
     }
 
     /** {@code content_type} is 1, {@code data} 2. */

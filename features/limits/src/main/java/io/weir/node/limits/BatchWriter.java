@@ -89,36 +89,28 @@ final class BatchWriter {
     }
 
     void add(MemberMessage message) {
-        if (message instanceof LeaseMessage.Ask ask) {
+        switch (message) {
+case LeaseMessage.Ask ask -> {
             kind(Kind.ASK).key(ask.key()).number(ask.wanted()).number(ask.waiting());
             number(ask.leaseId()).number(ask.left()).number(ask.askSent()).number(ask.charge());
-        } else if (message instanceof LeaseMessage.Return back) {
-            kind(Kind.RETURN).key(back.key()).number(back.leaseId()).number(back.tokens());
-        } else if (message instanceof LeaseMessage.Grant grant) {
+        }
+case LeaseMessage.Return back -> kind(Kind.RETURN).key(back.key()).number(back.leaseId()).number(back.tokens());
+case LeaseMessage.Grant grant -> {
             kind(Kind.GRANT).key(grant.key()).number(grant.incarnation()).number(grant.leaseId());
             number(grant.tokens()).number(grant.lifeNanos()).number(grant.pauseNanos());
             number(grant.askSent()).number(grant.rest());
-        } else if (message instanceof MemberMessage.Pings pings) {
-            kind(Kind.PINGS).pings(pings);
-        } else if (message instanceof MemberMessage.Pongs pongs) {
-            kind(Kind.PONGS).pongs(pongs);
-        } else if (message instanceof CopyMessage.Store store) {
-            kind(Kind.STORE).owner(store).flag(store.whole()).copy(store.copy());
-        } else if (message instanceof CopyMessage.Stored stored) {
-            kind(Kind.STORED).owner(stored).number(stored.version());
-        } else if (message instanceof CopyMessage.Fetch fetch) {
-            kind(Kind.FETCH).owner(fetch);
-        } else if (message instanceof CopyMessage.Fetched fetched) {
-            kind(Kind.FETCHED).owner(fetched).copy(fetched.copy());
-        } else if (message instanceof TakeoverMessage.Takeover) {
-            kind(Kind.TAKEOVER);
-        } else if (message instanceof TakeoverMessage.Handover handover) {
-            kind(Kind.HANDOVER).number(handover.state().debtors()).state(handover.state());
-        } else if (message instanceof TakeoverMessage.Yielded yielded) {
-            kind(Kind.YIELDED).number(yielded.incarnation()).flag(yielded.resigned());
-        } else {
-            throw new IllegalArgumentException("not sent on its own: " + message);
         }
+case MemberMessage.Pings pings -> kind(Kind.PINGS).pings(pings);
+case MemberMessage.Pongs pongs -> kind(Kind.PONGS).pongs(pongs);
+case CopyMessage.Store store -> kind(Kind.STORE).owner(store).flag(store.whole()).copy(store.copy());
+case CopyMessage.Stored stored -> kind(Kind.STORED).owner(stored).number(stored.version());
+case CopyMessage.Fetch fetch -> kind(Kind.FETCH).owner(fetch);
+case CopyMessage.Fetched fetched -> kind(Kind.FETCHED).owner(fetched).copy(fetched.copy());
+case TakeoverMessage.Takeover _ -> kind(Kind.TAKEOVER);
+case TakeoverMessage.Handover handover -> kind(Kind.HANDOVER).number(handover.state().debtors()).state(handover.state());
+case TakeoverMessage.Yielded yielded -> kind(Kind.YIELDED).number(yielded.incarnation()).flag(yielded.resigned());
+case LeaseMessage.Ping _, LeaseMessage.Pong _ -> throw new IllegalArgumentException("not sent on its own: " + message);
+}
     }
 
     @SuppressWarnings("EnumOrdinal")

@@ -194,26 +194,21 @@ final class LimitAgent {
     }
 
     private void handle(Object message) {
-        if (message instanceof byte[] batch) {
+        switch (message) {
+case byte[] batch -> {
             if (!removed) {
                 onBatch(batch);
             }
-        } else if (message instanceof LimitAgentCommand.Placed placed) {
-            onPlaced(placed);
-        } else if (message instanceof Own own) {
-            onOwn(own);
-
-        } else if (message instanceof LimitAgentCommand.Routed routed) {
-            onRouted(routed.message());
-        } else if (message instanceof LimitMessage.Inspect inspect) {
-            onRouted(inspect);
-        } else if (message instanceof LimitAgentCommand.Begin one) {
-            own(one.partitions(), partition -> node.first(partition, one.incarnation(), now));
-        } else if (message instanceof LimitAgentCommand.Succeed one) {
-            own(one.last().partitions(), partition -> successor(partition, one));
-        } else if (message instanceof LimitAgentCommand.Release one) {
-            release(one);
         }
+case LimitAgentCommand.Placed placed -> onPlaced(placed);
+case Own own -> onOwn(own);
+case LimitAgentCommand.Routed routed -> onRouted(routed.message());
+case LimitMessage.Inspect inspect -> onRouted(inspect);
+case LimitAgentCommand.Begin one -> own(one.partitions(), partition -> node.first(partition, one.incarnation(), now));
+case LimitAgentCommand.Succeed one -> own(one.last().partitions(), partition -> successor(partition, one));
+case LimitAgentCommand.Release one -> release(one);
+default -> {}
+}
     }
 
     private void own(List<Integer> partitions, IntFunction<OwnerState> state) {
@@ -257,12 +252,14 @@ final class LimitAgent {
     }
 
     private void onRouted(LimitMessage message) {
-        if (message instanceof LimitMessage.Asks asks) {
-            RoutedMessages.read(asks, (member, routed) -> node.receiveRouted(member, routed, now));
-        } else if (message instanceof LimitMessage.Inspect inspect) {
+        switch (message) {
+case LimitMessage.Asks asks -> RoutedMessages.read(asks, (member, routed) -> node.receiveRouted(member, routed, now));
+case LimitMessage.Inspect inspect -> {
             BucketKey key = BucketKey.of(LimitWire.limit(inspect.terms()), inspect.key());
             node.inspect(key, inspect.reset(), view -> inspect.replyTo().tell(bucket(view)), now);
         }
+case LimitMessage.Rouse _ -> {}
+}
     }
 
     private void onBatch(byte[] message) {

@@ -390,17 +390,17 @@ public final class ClusterQuotas {
 
     /** Completes with the call that ends the step. */
     private CompletionStage<Runnable> take(QuotaLedger.Step step) {
-        if (step instanceof QuotaLedger.Write write) {
-            // The log repeats a command without applying it twice, for as long as its caller waits.
-            return log.writeRows(QuotaRows.command(write), ClusterLog.UNTIL_WRITTEN)
+        return switch (step) {
+case QuotaLedger.Write write -> {
+// The log repeats a command without applying it twice, for as long as its caller waits.
+            yield log.writeRows(QuotaRows.command(write), ClusterLog.UNTIL_WRITTEN)
                     .thenApply(result -> () -> result.ifPresentOrElse(
                             done -> ledger.onWritten(done.index(), done.refused(), done.counts()), ledger::onRejected));
-        }
-        if (step instanceof QuotaLedger.Peek peek) {
-            return counts(peek.keys()).thenApply(counts -> () -> ledger.onCounts(counts));
-        }
-        return grants().thenApply(grants -> () -> ledger.onGrants(grants, reachable(), System.nanoTime()));
-    }
+}
+case QuotaLedger.Peek peek -> counts(peek.keys()).thenApply(counts -> () -> ledger.onCounts(counts));
+case QuotaLedger.Read _ -> grants().thenApply(grants -> () -> ledger.onGrants(grants, reachable(), System.nanoTime()));
+};
+}
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Period(QuotaAccount account, byte[] prefix, long sinceMillis) {

@@ -480,19 +480,21 @@ final class QuotaSimulationTest {
             }
 
             Runnable take(QuotaLedger.Step step) {
-                if (step instanceof QuotaLedger.Write write) {
-                    return log.apply(ledger, QuotaRows.command(write));
-                }
-                if (step instanceof QuotaLedger.Peek peek) {
-                    keysRead += peek.keys().size();
+                return switch (step) {
+case QuotaLedger.Write write -> log.apply(ledger, QuotaRows.command(write));
+case QuotaLedger.Peek peek -> {
+keysRead += peek.keys().size();
                     List<Long> found = peek.keys().stream()
                             .map(key -> log.count(key.id(), log.index))
                             .toList();
-                    return () -> ledger.onCounts(found);
-                }
-                QuotaGrants read = QuotaGrants.decode(log.grants);
-                return () -> ledger.onGrants(read, Set.copyOf(running), scheduler.now());
-            }
+                    yield () -> ledger.onCounts(found);
+}
+case QuotaLedger.Read _ -> {
+QuotaGrants read = QuotaGrants.decode(log.grants);
+                yield () -> ledger.onGrants(read, Set.copyOf(running), scheduler.now());
+}
+};
+}
         }
     }
 }

@@ -95,11 +95,11 @@ public final class AlertSender {
 
     private void checkReceiver(Alert.Receiver receiver) {
         receiver.trust().ifPresent(this::certificates);
-        if (receiver instanceof Alert.Webhook webhook) {
-            url(webhook);
-        } else if (receiver instanceof Alert.Email email) {
-            email.smtp().password().ifPresent(this::secret);
-        }
+        switch (receiver) {
+case Alert.Webhook webhook -> url(webhook);
+case Alert.Email email -> email.smtp().password().ifPresent(this::secret);
+
+}
     }
 
     /** Completes with the reason of the failure, which has no secrets, or with the empty text. */
@@ -305,20 +305,15 @@ public final class AlertSender {
     }
 
     private static Optional<String> known(Throwable cause) {
-        if (cause instanceof StagingException) {
-            return Optional.ofNullable(cause.getMessage());
-        } else if (cause instanceof AuthenticationFailedException) {
-            return Optional.of("the mail server rejected the username or password");
-        } else if (cause instanceof SMTPAddressFailedException rejected) {
-            return Optional.of("the mail server rejected a recipient with code " + rejected.getReturnCode());
-        } else if (cause instanceof SMTPSendFailedException rejected) {
-            return Optional.of("the mail server rejected the mail with code " + rejected.getReturnCode());
-        } else if (cause instanceof MessagingException
-                && String.valueOf(cause.getMessage()).startsWith("STARTTLS is required")) {
-            return Optional.of("the mail server does not offer STARTTLS");
-        }
-        return Optional.empty();
-    }
+        return switch (cause) {
+case StagingException _ -> Optional.ofNullable(cause.getMessage());
+case AuthenticationFailedException _ -> Optional.of("the mail server rejected the username or password");
+case SMTPAddressFailedException rejected -> Optional.of("the mail server rejected a recipient with code " + rejected.getReturnCode());
+case SMTPSendFailedException rejected -> Optional.of("the mail server rejected the mail with code " + rejected.getReturnCode());
+case MessagingException _ when String.valueOf(cause.getMessage()).startsWith("STARTTLS is required") -> Optional.of("the mail server does not offer STARTTLS");
+default -> Optional.empty();
+};
+}
 
     private URI url(Alert.Webhook webhook) {
         return ServerUrls.any(secret(webhook.url()).strip())

@@ -68,20 +68,22 @@ final class EditSteps {
     }
 
     private UnboundStep compile(BodySteps.Edit edit) {
-        if (edit instanceof BodySteps.Patch patch) {
-            return patch(patch);
-        }
-        if (edit instanceof BodySteps.Merge merge) {
-            JsonTemplate template = JsonTemplate.of(merge.json());
-            return exchange -> {
+        return switch (edit) {
+case BodySteps.Patch patch -> patch(patch);
+case BodySteps.Merge merge -> {
+JsonTemplate template = JsonTemplate.of(merge.json());
+            yield exchange -> {
                 JsonNode filled = template.fill(exchange);
                 return filled == null ? null : new MergePatch(filled);
             };
-        }
-        Projection projection = Projection.of(((BodySteps.Project) edit).expression());
+}
+case BodySteps.Project project -> {
+Projection projection = Projection.of(project.expression());
         TreeEdit projected = new ProjectionEdit(projection, max, maxDepth);
-        return exchange -> projected;
-    }
+        yield exchange -> projected;
+}
+};
+}
 
     private record Draft(
             BodySteps.Operation operation,

@@ -34,9 +34,9 @@ final class RemovedMembers {
 
     static RemovedMembers of(BodySteps.Edit edit) {
         List<List<String>> paths = new ArrayList<>();
-        if (edit instanceof BodySteps.Merge merge) {
-            addNulls(JsonBody.constant(merge.json()), List.of(), paths);
-        } else if (edit instanceof BodySteps.Patch patch) {
+        switch (edit) {
+case BodySteps.Merge merge -> addNulls(JsonBody.constant(merge.json()), List.of(), paths);
+case BodySteps.Patch patch -> {
             for (BodySteps.Operation operation : patch.operations()) {
                 if (operation.op() == BodySteps.Op.TEST && patch.skipped()) {
                     return new RemovedMembers(List.of()); // it has a condition
@@ -45,6 +45,8 @@ final class RemovedMembers {
                 }
             }
         }
+case BodySteps.Project _ -> {}
+}
         return new RemovedMembers(paths);
     }
 

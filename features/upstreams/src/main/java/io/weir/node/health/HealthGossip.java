@@ -150,16 +150,18 @@ final class HealthGossip {
 
     /** Returns whether a health report has changed. */
     boolean onMessage(HealthMessage message) {
-        if (message instanceof NodeHealth health && isNew(health.node(), health.version())) {
+        switch (message) {
+case NodeHealth health when isNew(health.node(), health.version()) -> {
             reports.put(health.node(), health);
             return true;
-        } else if (message instanceof NodeHealthPart part && isNew(part.node(), part.version())) {
-            return parts.add(part).map(this::onMessage).orElse(false);
-        } else if (message instanceof NodeLoad load && !load.node().equals(self)) {
-            loads.merge(load.node(), load, (known, next) -> next.version() >= known.version() ? next : known);
-        } else if (message instanceof Digest digest && peers.containsKey(digest.node())) {
-            compare(digest);
         }
+case NodeHealthPart part when isNew(part.node(), part.version()) -> {
+            return parts.add(part).map(this::onMessage).orElse(false);
+        }
+case NodeLoad load when !load.node().equals(self) -> loads.merge(load.node(), load, (known, next) -> next.version() >= known.version() ? next : known);
+case Digest digest when peers.containsKey(digest.node()) -> compare(digest);
+case NodeHealth _, NodeHealthPart _, HealthMessage.Samples _, NodeLoad _, Digest _ -> {}
+}
         return false;
     }
 

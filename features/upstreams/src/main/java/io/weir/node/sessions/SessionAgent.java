@@ -90,16 +90,15 @@ final class SessionAgent {
     }
 
     private Behavior<Command> onMessage(SessionDeskMessage message) {
-        if (message instanceof SessionDeskMessage.Recall recall) {
-            recalled(recall, cache, wire.ref());
-        } else if (message instanceof SessionDeskMessage.Used used) {
-            passOn(used);
-        } else if (message instanceof SessionDeskMessage.Hosts hosts) {
-            reports.hostedBy(hosts.desk().path().address(), hosts.partitions());
-        } else if (message instanceof SessionDeskMessage.Remember remember) {
+        switch (message) {
+case SessionDeskMessage.Recall recall -> recalled(recall, cache, wire.ref());
+case SessionDeskMessage.Used used -> passOn(used);
+case SessionDeskMessage.Hosts hosts -> reports.hostedBy(hosts.desk().path().address(), hosts.partitions());
+case SessionDeskMessage.Remember remember -> {
             copies.keep(remember.session());
             remember.owner().tell(new SessionMessage.Remembered(remember.number()));
-        } else if (message instanceof SessionDeskMessage.Lookup lookup) {
+        }
+case SessionDeskMessage.Lookup lookup -> {
             SessionKey key = new SessionKey(lookup.upstream(), lookup.key());
             cache.use(key, System.nanoTime());
             SessionCopies.Copy copy = copies.local(key);
@@ -117,6 +116,8 @@ final class SessionAgent {
                 lookup.replyTo().tell(new SessionMessage.Assigned(endpoint));
             }
         }
+
+}
         return Behaviors.same();
     }
 

@@ -155,13 +155,11 @@ final class SessionPartition {
 
     private Behavior<SessionPartitionCommand> whileServing(SessionPartitionCommand.Wire wire) {
         SessionMessage message = wire.message();
-        if (message instanceof SessionMessage.Assign assign) {
-            propose(assign);
-        } else if (message instanceof SessionMessage.Refresh refresh) {
-            refresh.sessions().forEach(session -> refresh(session, refresh.desk()));
-        } else if (message instanceof SessionMessage.Recalled late) {
-            adopt(late);
-        } else if (message instanceof SessionMessage.Remembered remembered) {
+        switch (message) {
+case SessionMessage.Assign assign -> propose(assign);
+case SessionMessage.Refresh refresh -> refresh.sessions().forEach(session -> refresh(session, refresh.desk()));
+case SessionMessage.Recalled late -> adopt(late);
+case SessionMessage.Remembered remembered -> {
             PendingReply pending = pendingReplies.computeIfPresent(
                     remembered.number(),
                     (number, before) -> new PendingReply(before.send(), before.missing() - 1, before.cancelDeadline()));
@@ -169,6 +167,8 @@ final class SessionPartition {
                 return reply(remembered.number());
             }
         }
+
+}
         return Behaviors.same();
     }
 

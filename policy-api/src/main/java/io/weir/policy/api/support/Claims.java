@@ -93,8 +93,9 @@ public final class Claims {
 
     /** A value in the types of CEL, with normalized strings. Integers beyond 64 bits become strings, since different ones would be equal as doubles. Only what changes is copied. */
     public static @Nullable Object forExpression(@Nullable Object value) {
-        if (value instanceof Map<?, ?> map) {
-            Map<Object, @Nullable Object> copy = null;
+        return switch (value) {
+case Map<?, ?> map -> {
+Map<Object, @Nullable Object> copy = null;
             for (Map.Entry<?, ?> entry : map.entrySet()) {
                 Object converted = forExpression(entry.getValue());
                 if (!Objects.equals(converted, entry.getValue())) {
@@ -102,9 +103,10 @@ public final class Claims {
                     copy.put(entry.getKey(), converted);
                 }
             }
-            return copy == null ? map : copy;
-        } else if (value instanceof List<?> list) {
-            List<@Nullable Object> copy = null;
+            yield copy == null ? map : copy;
+}
+case List<?> list -> {
+List<@Nullable Object> copy = null;
             for (int i = 0; i < list.size(); i++) {
                 Object converted = forExpression(list.get(i));
                 if (!Objects.equals(converted, list.get(i))) {
@@ -112,16 +114,14 @@ public final class Claims {
                     copy.set(i, converted);
                 }
             }
-            return copy == null ? list : copy;
-        } else if (value instanceof Integer number) {
-            return number.longValue();
-        } else if (value instanceof BigDecimal number) {
-            return number.doubleValue();
-        } else if (value instanceof String || value instanceof BigInteger) {
-            return Unicode.normalize(value.toString());
-        }
-        return value;
-    }
+            yield copy == null ? list : copy;
+}
+case Integer number -> number.longValue();
+case BigDecimal number -> number.doubleValue();
+case String _, BigInteger _ -> Unicode.normalize(value.toString());
+case null, default -> value;
+};
+}
 
     /** The values of a list or string claim. Only {@code scope} and {@code scp} are split at spaces (RFC 8693 §4.2). */
     public static List<String> values(Map<String, Object> claims, String name) {

@@ -148,21 +148,22 @@ public final class RosterState {
     }
 
     public void onMessage(EdgeMessage message, long now) {
-        if (message instanceof EdgeMessage.Find find) {
-            effects.send(
+        switch (message) {
+case EdgeMessage.Find find -> effects.send(
                     find.edge(),
                     rejection(Objects.requireNonNullElse(find.roles(), List.of()))
                             .orElseGet(() -> new EdgeMessage.Offer(self, !cores.majority)));
-        } else if (message instanceof EdgeMessage.Heartbeat heartbeat) {
-            rejection(heartbeat.edge().roles())
+case EdgeMessage.Heartbeat heartbeat -> rejection(heartbeat.edge().roles())
                     .ifPresentOrElse(why -> effects.send(heartbeat.edge().address(), why), () -> heard(heartbeat, now));
-        } else if (message instanceof EdgeMessage.Leave leave) {
+case EdgeMessage.Leave leave -> {
             Node edge = leave.edge();
             effects.write(
                     edge.address(),
                     stored -> stored.filter(entry -> entry.edge.uid() != edge.uid()),
                     () -> effects.send(edge.address(), new EdgeMessage.Left(self)));
         }
+case EdgeMessage.Offer _, EdgeMessage.Rejected _, EdgeMessage.View _, EdgeMessage.Orphaned _, EdgeMessage.Left _ -> {}
+}
     }
 
     private Optional<EdgeMessage> rejection(List<String> roles) {

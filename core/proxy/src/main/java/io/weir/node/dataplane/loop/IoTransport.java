@@ -106,13 +106,12 @@ public record IoTransport(
      * when a third is gone, so a peer that reads slowly would time out. NIO can only limit the whole send buffer.
      */
     private static void limitUnsent(Channel channel) {
-        if (channel instanceof IoUringSocketChannel) {
-            channel.config().setOption(IoUringChannelOption.TCP_NOTSENT_LOWAT, (long) MAX_UNSENT_BYTES);
-        } else if (channel instanceof EpollSocketChannel) {
-            channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, (long) MAX_UNSENT_BYTES);
-        } else if (channel instanceof NioSocketChannel) {
-            channel.config().setOption(ChannelOption.SO_SNDBUF, NIO_SEND_BUFFER_BYTES);
-        }
+        switch (channel) {
+case IoUringSocketChannel _ -> channel.config().setOption(IoUringChannelOption.TCP_NOTSENT_LOWAT, (long) MAX_UNSENT_BYTES);
+case EpollSocketChannel _ -> channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, (long) MAX_UNSENT_BYTES);
+case NioSocketChannel _ -> channel.config().setOption(ChannelOption.SO_SNDBUF, NIO_SEND_BUFFER_BYTES);
+default -> {}
+}
     }
 
     /** The native transports have their own type for Unix addresses. */

@@ -326,10 +326,12 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     /** Handles close_notify. Without it, a close-delimited response counts as truncated. */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof SslCloseCompletionEvent end) {
+        switch (event) {
+case SslCloseCompletionEvent end -> {
             endedInOrder |= end.isSuccess();
             context.close();
-        } else if (event instanceof ChannelInputShutdownEvent && response.isTunnel() && !inputEnded) {
+        }
+case ChannelInputShutdownEvent _ when response.isTunnel() && !inputEnded -> {
             inputEnded = true;
             if (ssl == null) {
                 response.endTunnel();
@@ -337,9 +339,10 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
                 endedInOrder |= !cutOff; // a reset would discard what the client has yet to read
                 context.close();
             }
-        } else if (event instanceof ChannelOutputShutdownEvent && !response.isTunnel()) {
-            onOutputFailed();
         }
+case ChannelOutputShutdownEvent _ when !response.isTunnel() -> onOutputFailed();
+default -> {}
+}
     }
 
     @Override

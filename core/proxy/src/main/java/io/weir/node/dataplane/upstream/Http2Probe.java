@@ -126,17 +126,21 @@ final class Http2Probe extends Http2FrameAdapter {
         Http2Headers fields =
                 new DefaultHttp2Headers(false).scheme(secure ? "https" : "http").authority(host);
         requestHeaders.forEach((name, value) -> fields.add(name.toLowerCase(Locale.ROOT), value));
-        if (probe instanceof Health.Probe.Grpc grpc) {
+        switch (probe) {
+case Health.Probe.Grpc grpc -> {
             fields.method("POST").path(GrpcHealth.PATH);
             fields.add("te", "trailers");
             handler.encoder().writeHeaders(context, STREAM, fields, 0, false, context.newPromise());
             byte[] request = GrpcHealth.request(grpc.service());
             ByteBuf data = context.alloc().buffer(request.length).writeBytes(request);
             handler.encoder().writeData(context, STREAM, data, 0, true, context.newPromise());
-        } else if (probe instanceof Health.Probe.Http http) {
+        }
+case Health.Probe.Http http -> {
             fields.method(http.method()).path(http.path());
             handler.encoder().writeHeaders(context, STREAM, fields, 0, true, context.newPromise());
         }
+case Health.Probe.Tcp _ -> {}
+}
         handler.flush(context);
     }
 

@@ -163,17 +163,13 @@ public final class CertificateRules {
         private static final int MIN_EC = 256;
 
         public static KeyKind of(PublicKey key) {
-            if (key instanceof RSAPublicKey rsa) {
-                return new KeyKind("RSA", rsa.getModulus().bitLength());
-            }
-            if (key instanceof ECPublicKey ec) {
-                return new KeyKind("EC", ec.getParams().getCurve().getField().getFieldSize());
-            }
-            if (key instanceof EdECPublicKey ed && ed.getParams().getName().equals("Ed25519")) {
-                return new KeyKind("Ed25519", 256);
-            }
-            return new KeyKind(key.getAlgorithm(), 0);
-        }
+            return switch (key) {
+case RSAPublicKey rsa -> new KeyKind("RSA", rsa.getModulus().bitLength());
+case ECPublicKey ec -> new KeyKind("EC", ec.getParams().getCurve().getField().getFieldSize());
+case EdECPublicKey ed when ed.getParams().getName().equals("Ed25519") -> new KeyKind("Ed25519", 256);
+default -> new KeyKind(key.getAlgorithm(), 0);
+};
+}
 
         /** Why the key is too weak, if it is. */
         Optional<String> weakness() {

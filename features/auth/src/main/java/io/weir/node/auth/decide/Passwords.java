@@ -31,22 +31,21 @@ public final class Passwords {
     /** @param password UTF-8 */
     @SuppressWarnings("ReferenceEquality")
     public static boolean matches(PasswordHash hash, byte[] password) {
-        if (hash instanceof PasswordHash.Bcrypt bcrypt) {
-            byte[] counted = password.length > BCRYPT_MAX_BYTES ? new byte[0] : password;
-            return OpenBSDBCrypt.checkPassword(bcrypt.text(), counted) && counted == password;
-        }
-        if (hash instanceof PasswordHash.Argon2id argon2) {
-            return MessageDigest.isEqual(argon2(argon2, password), argon2.hash());
-        }
-        if (hash instanceof PasswordHash.Apr1 apr1) {
-            // The library overwrites its argument.
+        return switch (hash) {
+case PasswordHash.Bcrypt bcrypt -> {
+byte[] counted = password.length > BCRYPT_MAX_BYTES ? new byte[0] : password;
+            yield OpenBSDBCrypt.checkPassword(bcrypt.text(), counted) && counted == password;
+}
+case PasswordHash.Argon2id argon2 -> MessageDigest.isEqual(argon2(argon2, password), argon2.hash());
+case PasswordHash.Apr1 apr1 -> {
+// The library overwrites its argument.
             String computed = Md5Crypt.apr1Crypt(password.clone(), apr1.text());
-            return MessageDigest.isEqual(
+            yield MessageDigest.isEqual(
                     computed.getBytes(StandardCharsets.US_ASCII), apr1.text().getBytes(StandardCharsets.US_ASCII));
-        }
-        PasswordHash.Pbkdf2 pbkdf2 = (PasswordHash.Pbkdf2) hash;
-        return MessageDigest.isEqual(pbkdf2(pbkdf2, password), pbkdf2.hash());
-    }
+}
+case PasswordHash.Pbkdf2 pbkdf2 -> MessageDigest.isEqual(pbkdf2(pbkdf2, password), pbkdf2.hash());
+};
+}
 
     /** The argon2id hash string for the configuration. */
     public static String hash(byte[] password, byte[] salt) {

@@ -53,25 +53,27 @@ final class JwsKey {
      * @return null if the key is too weak or of an unsupported type
      */
     static @Nullable JwsKey of(PublicKey key, String kid, @Nullable String only) {
-        if (key instanceof RSAPublicKey rsa) {
-            boolean strong = rsa.getModulus().bitLength() >= MIN_RSA_BITS;
-            return strong ? of(kid, allowed(RSA, only), key, verifier(rsa)) : null;
-        }
-        if (key instanceof ECPublicKey ec) {
-            Curve curve = Curve.forECParameterSpec(ec.getParams());
+        return switch (key) {
+case RSAPublicKey rsa -> {
+boolean strong = rsa.getModulus().bitLength() >= MIN_RSA_BITS;
+            yield strong ? of(kid, allowed(RSA, only), key, verifier(rsa)) : null;
+}
+case ECPublicKey ec -> {
+Curve curve = Curve.forECParameterSpec(ec.getParams());
             String algorithm = Curve.P_256.equals(curve)
                     ? "ES256"
                     : Curve.P_384.equals(curve) ? "ES384" : Curve.P_521.equals(curve) ? "ES512" : "";
-            return algorithm.isEmpty() ? null : of(kid, allowed(Set.of(algorithm), only), key, verifier(ec));
-        }
-        if (key instanceof EdECPublicKey ed && ed.getParams().getName().equals("Ed25519")) {
-            Set<String> names = allowed(Set.of("EdDSA", "Ed25519"), only);
-            return names.isEmpty()
+            yield algorithm.isEmpty() ? null : of(kid, allowed(Set.of(algorithm), only), key, verifier(ec));
+}
+case EdECPublicKey ed when ed.getParams().getName().equals("Ed25519") -> {
+Set<String> names = allowed(Set.of("EdDSA", "Ed25519"), only);
+            yield names.isEmpty()
                     ? null
                     : new JwsKey(kid, names, key.getEncoded(), token -> verifyEd25519(ed, token), false);
-        }
-        return null;
-    }
+}
+default -> null;
+};
+}
 
     private static JWSVerifier verifier(RSAPublicKey key) {
         SignatureProvider.PreparedKey prepared = SignatureProvider.prepare(key);

@@ -173,14 +173,13 @@ public final class LoginFlow {
     }
 
     private @Nullable String cookieAfter(SessionToken session, RefreshResult refreshed) {
-        if (refreshed instanceof RefreshResult.SessionRenewed anew) {
-            return anew.value();
-        }
-        if (refreshed instanceof RefreshResult.SessionEnded) {
-            return "";
-        }
-        return refreshed instanceof RefreshResult.Unknown ? sessions.renewed(session) : null;
-    }
+        return switch (refreshed) {
+case RefreshResult.SessionRenewed anew -> anew.value();
+case RefreshResult.SessionEnded _ -> "";
+case RefreshResult.Unknown _ -> sessions.renewed(session);
+case RefreshResult.Elsewhere _ -> null;
+};
+}
 
     /**
      * Revokes a session on all nodes, including copies of its cookie and open connections.

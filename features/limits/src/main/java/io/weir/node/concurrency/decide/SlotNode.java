@@ -141,26 +141,22 @@ public final class SlotNode {
 
     public void receive(SlotMessage message, long nowNanos) {
         advance(nowNanos);
-        if (message instanceof Claims claims) {
-            onClaims(claims, nowNanos);
-        } else if (message instanceof Grants grants) {
-            client.onGrants(grants, nowNanos);
-        } else if (message instanceof Unknown unknown) {
-            client.onUnknown(unknown.sequence());
-        } else if (message instanceof Coordinator found) {
-            client.onCoordinator(found, nowNanos);
-        } else if (message instanceof Find find) {
+        switch (message) {
+case Claims claims -> onClaims(claims, nowNanos);
+case Grants grants -> client.onGrants(grants, nowNanos);
+case Unknown unknown -> client.onUnknown(unknown.sequence());
+case Coordinator found -> client.onCoordinator(found, nowNanos);
+case Find find -> {
             term.needed(nowNanos);
             if (term.isElected(nowNanos)) {
                 send(find.from(), new Coordinator(self, find.sequence(), self));
             }
-        } else if (message instanceof Candidacy candidacy) {
-            term.onCandidacy(candidacy, nowNanos);
-        } else if (message instanceof Handover handover) {
-            term.onHandover(handover, nowNanos);
-        } else if (message instanceof Promise promise) {
-            term.onPromise(promise, nowNanos);
         }
+case Candidacy candidacy -> term.onCandidacy(candidacy, nowNanos);
+case Handover handover -> term.onHandover(handover, nowNanos);
+case Promise promise -> term.onPromise(promise, nowNanos);
+
+}
     }
 
     private void advance(long nowNanos) {

@@ -187,33 +187,31 @@ public final class LimitNode {
     }
 
     public void receive(String member, MemberMessage message, long nowNanos) {
-        if (message instanceof Ask ask) {
+        switch (message) {
+case Ask ask -> {
             if (!slowCapacity.hasRoom()) {
                 sweepIfDue(nowNanos); // buckets may have refilled while the node was at rest
             }
             if (owners.ask(ask, nowNanos)) {
                 pings.askedBy(member, ask, nowNanos);
             }
-        } else if (message instanceof Grant grant) {
+        }
+case Grant grant -> {
             // An owner that still sees this node as joining replies without pings, so the next request is routed too.
             search.found(grant.key().partition(), nowNanos);
             LimitCell cell = leases.granted(grant, nowNanos);
             if (cell != null) {
                 onGrant.accept(cell);
             }
-        } else if (message instanceof Return back) {
-            owners.returned(back, nowNanos);
-        } else if (message instanceof Pings received) {
-            onPings(member, received, nowNanos);
-        } else if (message instanceof Pongs pongs) {
-            onPongs(member, pongs, nowNanos);
-        } else if (message instanceof CopyMessage.Store store) {
-            copies.store(store, nowNanos).ifPresent(reply -> network.send(member, reply));
-        } else if (message instanceof CopyMessage.Fetch fetch) {
-            copies.fetch(fetch, nowNanos).ifPresent(reply -> network.send(member, reply));
-        } else if (message instanceof CopyMessage reply) {
-            owners.onCopyReply(member, reply, nowNanos);
         }
+case Return back -> owners.returned(back, nowNanos);
+case Pings received -> onPings(member, received, nowNanos);
+case Pongs pongs -> onPongs(member, pongs, nowNanos);
+case CopyMessage.Store store -> copies.store(store, nowNanos).ifPresent(reply -> network.send(member, reply));
+case CopyMessage.Fetch fetch -> copies.fetch(fetch, nowNanos).ifPresent(reply -> network.send(member, reply));
+case CopyMessage reply -> owners.onCopyReply(member, reply, nowNanos);
+case Ping _, Pong _, TakeoverMessage _ -> {}
+}
     }
 
     /**

@@ -142,29 +142,32 @@ public final class RegionOwner {
     }
 
     public void receive(String member, MemberMessage message, long nowNanos) {
-        if (message instanceof TakeoverMessage.Takeover) {
+        switch (message) {
+case TakeoverMessage.Takeover _ -> {
             // A recovering owner has nothing to hand over yet.
             if (member.equals(head) && !node.isRecovering()) {
                 yieldTo(member, nowNanos);
             }
-        } else if (message instanceof TakeoverMessage.Handover handover) {
-            inherit(new Stopped(handover.state(), nowNanos));
-        } else if (message instanceof TakeoverMessage.Yielded reply) {
+        }
+case TakeoverMessage.Handover handover -> inherit(new Stopped(handover.state(), nowNanos));
+case TakeoverMessage.Yielded reply -> {
             if (reply.resigned() && resigned.add(member)) {
                 update(nowNanos);
             }
             yielded.add(member);
             seen("", reply.incarnation());
-        } else {
+        }
+case LeaseMessage _, CopyMessage _, MemberMessage.Pings _, MemberMessage.Pongs _ -> {
             node.receive(member, message, nowNanos);
             observe(member, message, nowNanos);
         }
+}
     }
 
     private void observe(String member, MemberMessage message, long nowNanos) {
-        if (message instanceof LeaseMessage.Ask) {
-            wanted = true;
-        } else if (message instanceof MemberMessage.Pings pings) {
+        switch (message) {
+case LeaseMessage.Ask _ -> wanted = true;
+case MemberMessage.Pings pings -> {
             MemberMessage.Claim claim = pings.claim();
             if (claim != null && !claim.partitions().isEmpty()) {
                 seen(member, claim.partitions().get(0).incarnation());
@@ -172,13 +175,15 @@ public final class RegionOwner {
                     yielded.remove(member);
                 }
             }
-        } else if (message instanceof MemberMessage.Pongs pongs
-                && !pongs.refused().isEmpty()
+        }
+case MemberMessage.Pongs pongs when !pongs.refused().isEmpty()
                 && incarnation > 0
-                && pongs.pingSent() - ownedNanos > 0) {
+                && pongs.pingSent() - ownedNanos > 0 -> {
             release(nowNanos);
             yielded.clear();
         }
+case LeaseMessage.Return _, LeaseMessage.Grant _, LeaseMessage.Ping _, LeaseMessage.Pong _, TakeoverMessage _, CopyMessage _, MemberMessage.Pongs _ -> {}
+}
     }
 
     private void seen(String owner, long number) {

@@ -89,15 +89,12 @@ public final class CborCodec implements Codec {
     }
 
     private static void number(JsonGenerator cbor, Number number) {
-        if (number instanceof Long integer) {
-            cbor.writeNumber(integer);
-        } else if (number instanceof Double real) {
-            cbor.writeNumber(real);
-        } else if (number instanceof BigInteger large) {
-            cbor.writeNumber(large);
-        } else {
-            cbor.writeNumber((BigDecimal) number);
-        }
+        switch (number) {
+case Long integer -> cbor.writeNumber(integer);
+case Double real -> cbor.writeNumber(real);
+case BigInteger large -> cbor.writeNumber(large);
+default -> cbor.writeNumber((BigDecimal) number);
+}
     }
 
     /**

@@ -111,15 +111,12 @@ public final class MsgpackCodec implements Codec {
         }
 
         private void number(Number number) throws BodyFault {
-            if (number instanceof Long integer) {
-                integer(integer);
-            } else if (number instanceof Double real) {
-                bytes(0xcb, Double.doubleToRawLongBits(real), 8);
-            } else if (number instanceof BigInteger large && large.signum() > 0 && large.bitLength() <= 64) {
-                bytes(0xcf, large.longValue(), 8);
-            } else {
-                throw BodyFault.unconvertible("A number cannot be represented exactly in MessagePack");
-            }
+            switch (number) {
+case Long integer -> integer(integer);
+case Double real -> bytes(0xcb, Double.doubleToRawLongBits(real), 8);
+case BigInteger large when large.signum() > 0 && large.bitLength() <= 64 -> bytes(0xcf, large.longValue(), 8);
+default -> throw BodyFault.unconvertible("A number cannot be represented exactly in MessagePack");
+}
         }
 
         private void integer(long value) {

@@ -273,22 +273,25 @@ final class CostMeter {
 
         @SuppressWarnings("unchecked")
         private static void restore(Object from, @Nullable Object copy) {
-            if (from instanceof Map<?, ?> map && copy instanceof Map<?, ?> to) {
+            switch (from) {
+case Map<?, ?> map when copy instanceof Map<?, ?> to -> {
                 for (Map.Entry<?, ?> member : map.entrySet()) {
                     if (to.containsKey(member.getKey())) { // the original name is the one that has a spelling
                         Object value = restored(member.getValue(), to.remove(member.getKey()));
                         ((Map<Object, Object>) to).put(member.getKey(), value);
                     }
                 }
-            } else if (from instanceof List<?> list && copy instanceof List<?> to && list.size() == to.size()) {
+            }
+case List<?> list when copy instanceof List<?> to && list.size() == to.size() -> {
                 for (int i = 0; i < list.size(); i++) {
                     ((List<Object>) to).set(i, restored(list.get(i), to.get(i)));
                 }
-            } else if (from instanceof List<?> list && list.size() == 1) {
-                restore(list.get(0), copy); // the library's wrapping of an array
-            } else {
-                throw new IllegalStateException("a copy differs from its original");
             }
+case List<?> list when list.size() == 1 -> {
+                restore(list.get(0), copy); // the library's wrapping of an array
+            }
+default -> throw new IllegalStateException("a copy differs from its original");
+}
         }
     }
 

@@ -430,20 +430,15 @@ public final class Projection {
         }
 
         private static JsonNode scalar(Object value) throws ProjectionException {
-            if (value instanceof String text) {
-                return StringNode.valueOf(text);
-            } else if (value instanceof Boolean truth) {
-                return BooleanNode.valueOf(truth);
-            } else if (value instanceof Integer whole) {
-                return IntNode.valueOf(whole);
-            } else if (value instanceof Long whole) {
-                return LongNode.valueOf(whole);
-            } else if (value instanceof BigDecimal exact) {
-                return DecimalNode.valueOf(exact);
-            } else if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
-                return DecimalNode.valueOf(new BigDecimal(number.toString()));
-            }
-            throw new ProjectionException(ProjectionException.Kind.UNFIT); // e.g. a function
-        }
+            return switch (value) {
+case String text -> StringNode.valueOf(text);
+case Boolean truth -> BooleanNode.valueOf(truth);
+case Integer whole -> IntNode.valueOf(whole);
+case Long whole -> LongNode.valueOf(whole);
+case BigDecimal exact -> DecimalNode.valueOf(exact);
+case Number number when Double.isFinite(number.doubleValue()) -> DecimalNode.valueOf(new BigDecimal(number.toString()));
+default -> throw new ProjectionException(ProjectionException.Kind.UNFIT); // e.g. a function
+};
+}
     }
 }
