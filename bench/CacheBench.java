@@ -20,7 +20,7 @@ final class CacheBench {
     private static final int MIB = 1 << 20;
 
     /** A heap for a million entries that is no larger than it has to be, so that what is resident is in use. */
-    private static final String ROOMY = "-Xmx768m -XX:MaxDirectMemorySize=2g -XX:MinHeapFreeRatio=5 -XX:MaxHeapFreeRatio=10";
+    private static final String ROOMY = "-Xmx768m -XX:MinHeapFreeRatio=5 -XX:MaxHeapFreeRatio=10";
 
     private final Options options;
     private final Map<String, List<Double>> results = new LinkedHashMap<>();

@@ -7,7 +7,6 @@
   <description>The web application firewall</description>
   <dependencies>
     <dependency><groupId>io.weir</groupId><artifactId>weir-core-control</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>com.github.jnr</groupId><artifactId>jnr-ffi</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
   </dependencies>
   <profiles>

@@ -47,7 +47,7 @@ final class InternalsRules {
     private static final Set<String> OPENING = Set.of("setAccessible", "trySetAccessible", "privateLookupIn");
 
     /** They open members of the JDK and of JSONata. */
-    private static final Pattern MAY_OPEN = Pattern.compile(".*\\.(SlabAllocator|CostMeter)(\\$.*)?");
+    private static final Pattern MAY_OPEN = Pattern.compile(".*\\.CostMeter(\\$.*)?");
 
     /** They select Weir's own actors, and the replicator and the guardian of sharding by their documented names. */
     private static final Pattern MAY_SELECT =

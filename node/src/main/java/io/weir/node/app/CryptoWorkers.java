@@ -1,6 +1,6 @@
 package io.weir.node.app;
 
-import io.weir.node.support.Daemons;
+import io.weir.policy.api.BoundedWork;
 import io.weir.node.support.Parallelism;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
@@ -25,7 +25,7 @@ final class CryptoWorkers {
                 30,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(WAITING_PER_CORE * cores),
-                Daemons.named("weir-worker"));
+                Thread.ofPlatform().name("weir-worker").daemon().stackSize(BoundedWork.STACK_BYTES).factory());
         workers.allowCoreThreadTimeOut(true);
         return workers;
     }

@@ -15,7 +15,10 @@ import org.slf4j.LoggerFactory;
  * have a longer queue than slow ones. Thread-safe, never blocks.
  */
 public final class BoundedWork {
-    private static final Logger LOG = LoggerFactory.getLogger(BoundedWork.class);
+    /** The stack of a worker. Validating the deepest body that a policy can allow takes about 1 MiB. */
+public static final long STACK_BYTES = 4 << 20;
+
+private static final Logger LOG = LoggerFactory.getLogger(BoundedWork.class);
 
     private final Executor workers;
     private final int parallel;

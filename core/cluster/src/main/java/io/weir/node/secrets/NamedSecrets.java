@@ -27,7 +27,7 @@ public final class NamedSecrets implements Secrets {
     private static final int MAX_AUTHOR = 200;
 
     private final Vault vault;
-    private final ThreadLocal<Map<String, byte[]>> onTrial = ThreadLocal.withInitial(Map::of);
+    private final ScopedValue<Map<String, byte[]>> onTrial = ScopedValue.newInstance();
 
     /** When and by whom a value was set. */
     public record Origin(Instant at, String by) {}
@@ -60,7 +60,7 @@ public final class NamedSecrets implements Secrets {
 
     @Override
     public byte[] read(SecretRef ref) throws IOException {
-        byte[] tried = onTrial.get().get(ref.name());
+        byte[] tried = onTrial.orElse(Map.of()).get(ref.name());
         if (tried != null) {
             return tried.clone();
         }
@@ -91,12 +91,7 @@ public final class NamedSecrets implements Secrets {
 
     /** During {@code work}, this thread reads another value for the name. */
     public void tryValue(String name, byte[] value, Runnable work) {
-        onTrial.set(Map.of(name, value));
-        try {
-            work.run();
-        } finally {
-            onTrial.remove();
-        }
+        ScopedValue.where(onTrial, Map.of(name, value)).run(work);
     }
 
     /** See {@link Vault#put}. */

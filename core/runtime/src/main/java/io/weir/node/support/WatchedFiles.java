@@ -27,7 +27,7 @@ public final class WatchedFiles {
     static final int MAX_WAITING_POLLS = 30;
 
     private static final Logger LOG = LoggerFactory.getLogger(WatchedFiles.class);
-    private static final ThreadLocal<WatchedFiles> RECORDING = new ThreadLocal<>();
+    private static final ScopedValue<WatchedFiles> RECORDING = ScopedValue.newInstance();
 
     private final Map<Path, FileEnd> reported = new TreeMap<>();
     private Map<Path, FileStamp> seen = Map.of();
@@ -73,9 +73,7 @@ public final class WatchedFiles {
 
     /** Adds the files for which this thread calls {@link #onRead} during {@code work}. */
     public <T> T recording(Supplier<T> work) {
-        RECORDING.set(this);
-        try {
-            T result = work.get();
+        try { T result = ScopedValue.where(RECORDING, this).call(work::get);
             used = reading;
             substituted = substitutes.keySet().stream()
                     .filter(used::containsKey)
@@ -85,7 +83,7 @@ public final class WatchedFiles {
         } finally {
             reading = new TreeMap<>();
             substitutes = Map.of();
-            RECORDING.remove();
+            
         }
     }
 
@@ -157,18 +155,14 @@ public final class WatchedFiles {
     }
 
     public static void onRead(Path file) {
-        WatchedFiles recording = RECORDING.get();
-        if (recording != null) {
-            recording.add(file);
+        if (RECORDING.isBound()) { RECORDING.get().add(file);
         }
     }
 
     /** As {@link #onRead}. A recording also keeps the contents, for {@link #withPreviousContents}. */
     public static <E extends Exception> byte[] read(Path file, Reader<E> reader) throws E {
-        WatchedFiles recording = RECORDING.get();
-        if (recording == null) {
-            return reader.read();
-        }
+        if (!RECORDING.isBound()) { return reader.read(); }
+WatchedFiles recording = RECORDING.get();
         recording.add(file);
         Contents contents = recording.substitutes.get(file);
         if (contents == null) {

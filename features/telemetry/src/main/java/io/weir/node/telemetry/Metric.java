@@ -197,7 +197,7 @@ enum Metric {
     ACCESS_LOG_DROPPED("weir.access.log.dropped", "Lines lost: the disk was too slow or failed"),
     JVM_HEAP_USED("weir.jvm.heap.used", bytes(), "Heap in use, including uncollected garbage"),
     JVM_HEAP_MAX("weir.jvm.heap.max", bytes(), "Maximum heap size"),
-    JVM_DIRECT_MEMORY("weir.jvm.direct.memory", bytes(), "Memory of the JDK's direct buffers"),
+    JVM_DIRECT_MEMORY("weir.jvm.direct.memory", bytes(), "Memory of the caches and of the JDK's direct buffers"),
     JVM_GC_PAUSE("weir.jvm.gc.pause", millis(), "Time spent in garbage collections, by collector"),
     JVM_GC_PAUSE_DURATION(
             "weir.jvm.gc.pause.duration", micros(), "Pauses in which the garbage collector stops all threads"),

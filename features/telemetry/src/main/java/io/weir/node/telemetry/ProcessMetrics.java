@@ -1,5 +1,6 @@
 package io.weir.node.telemetry;
 
+import io.weir.node.support.NativeBlock;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.weir.node.support.CollectorPauses;
@@ -47,8 +48,7 @@ final class ProcessMetrics {
     private static long directMemory() {
         return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
                 .filter(pool -> pool.getName().equals("direct"))
-                .mapToLong(BufferPoolMXBean::getMemoryUsed)
-                .sum();
+                .mapToLong(BufferPoolMXBean::getMemoryUsed).sum() + NativeBlock.total();
     }
 
     private static void set(Instruments to, Metric metric, long value) {

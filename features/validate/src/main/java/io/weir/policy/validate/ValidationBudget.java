@@ -30,7 +30,7 @@ final class ValidationBudget extends ExecutionContext {
     static final int OF_AN_ERROR = 4;
 
     private static final int MAX_ERRORS_WITHIN = 50_000;
-    private static final ThreadLocal<@Nullable ValidationBudget> ON_THREAD = new ThreadLocal<>();
+    private static final ScopedValue<ValidationBudget> ON_THREAD = ScopedValue.newInstance();
 
     /** Locale-independent messages; formats are annotations (2020-12 §7.2.1), not assertions. */
     private static final ExecutionConfig CONFIG = ExecutionConfig.builder()
@@ -58,18 +58,13 @@ final class ValidationBudget extends ExecutionContext {
 
     /** Runs {@code validation} and returns whether it finished within the budget. */
     boolean run(Runnable validation) {
-        ValidationBudget outer = ON_THREAD.get();
-        ON_THREAD.set(this);
-        try {
-            validation.run();
+        try { ScopedValue.where(ON_THREAD, this).run(validation);
             return true;
         } catch (ErrorLimitReached e) {
             return true;
         } catch (TooCostly | StackOverflowError e) {
             return false;
-        } finally {
-            ON_THREAD.set(outer);
-        }
+        } 
     }
 
     /** The errors, at most {@code mostErrors}. */
@@ -79,9 +74,7 @@ final class ValidationBudget extends ExecutionContext {
 
     /** For code without access to the execution context. */
     static void spendOnThread(long steps) {
-        ValidationBudget current = ON_THREAD.get();
-        if (current != null) {
-            current.spend(steps);
+        if (ON_THREAD.isBound()) { ON_THREAD.get().spend(steps);
         }
     }
 

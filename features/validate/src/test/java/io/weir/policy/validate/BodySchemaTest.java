@@ -1,5 +1,6 @@
 package io.weir.policy.validate;
 
+import io.weir.policy.api.BoundedWork;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -189,7 +190,7 @@ final class BodySchemaTest {
                 .isEmpty();
     }
 
-    /** As deep as a document may allow, on a stack as loops and workers have it, by a schema with many levels for each of it. */
+    /** As deep as a document may allow, on a stack as workers have it, by a schema with many levels for each of it. */
     @Test
     void theDeepestBodyFitsOnTheStack() throws Exception {
         BodySchema schema = schema("""
@@ -197,7 +198,7 @@ final class BodySchemaTest {
                 """);
         JsonNode deep = json("{\"c\":".repeat(199) + "{}" + "}".repeat(199));
         CompletableFuture<List<Fault>> found = new CompletableFuture<>();
-        Thread thread = new Thread(null, () -> found.complete(schema.check(deep, STEPS)), "small", 1024 * 1024);
+        Thread thread = new Thread(null, () -> found.complete(schema.check(deep, STEPS)), "worker", BoundedWork.STACK_BYTES);
         thread.start();
         thread.join();
         assertThat(found.getNow(null)).isEmpty();

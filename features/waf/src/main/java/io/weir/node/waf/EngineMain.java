@@ -1,5 +1,9 @@
 package io.weir.node.waf;
 
+import java.lang.foreign.ValueLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.Arena;
+import java.util.NoSuchElementException;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.BufferedOutputStream;
@@ -19,8 +23,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import jnr.ffi.LibraryLoader;
-import jnr.ffi.byref.PointerByReference;
 
 /**
  * An engine process: it runs the commands of {@link Pipe} one after the other, and ends with its standard input. Each part of the rules
@@ -67,14 +69,12 @@ public final class EngineMain {
             Pipe pipe = new Pipe(System.in, new BufferedOutputStream(new FileOutputStream("/dev/fd/1")));
             EngineMain engine;
             try {
-                LibModSecurity library = LibraryLoader.create(LibModSecurity.class)
-                        .failImmediately()
-                        .load(arguments[0]);
+                LibModSecurity library = LibModSecurity.load(arguments[0]);
                 library.dup2(2, 1);
                 // A program that a rule starts must not keep the pipe open after this process has ended.
                 IntStream.range(3, 1024).forEach(descriptor -> library.fcntl(descriptor, F_SETFD, FD_CLOEXEC));
                 engine = new EngineMain(library, pipe, Path.of(arguments[1]));
-            } catch (LinkageError e) {
+            } catch (IllegalArgumentException | NoSuchElementException e) {
                 pipe.writeText(
                         String.valueOf(e.getMessage()).lines().findFirst().orElse("no reason"));
                 pipe.out.flush();
@@ -143,10 +143,11 @@ public final class EngineMain {
         long set = library.msc_create_rules_set();
         compiled.put(id, set);
         for (int i = 0; i < parts.size(); i++) {
-            PointerByReference error = new PointerByReference();
+            MemorySegment error = Arena.ofAuto().allocate(ValueLayout.ADDRESS);
             if (!add(set, parts.get(i), error)) {
                 pipe.out.writeInt(i);
-                pipe.writeText((error.getValue() == null ? "is invalid" : Inspector.text(error.getValue()))
+                MemorySegment message = error.get(ValueLayout.ADDRESS, 0);
+pipe.writeText((message.address() == 0 ? "is invalid" : NativeCalls.text(message))
                         + " (the engine is " + inspector.version() + ")");
                 return;
             }
@@ -154,7 +155,7 @@ public final class EngineMain {
         pipe.out.writeInt(-1);
     }
 
-    private boolean add(long set, String part, PointerByReference error) throws IOException {
+    private boolean add(long set, String part, MemorySegment error) throws IOException {
         Long shared = compiled.get(part);
         if (shared == null) {
             List<String> source = Objects.requireNonNull(sources.get(part));
@@ -175,7 +176,7 @@ public final class EngineMain {
      * The library finds data files only from the folder of a file of rules. They have a folder of their own, because restricted rules can
      * include no path with a slash, and so cannot have a list parsed as rules.
      */
-    private boolean parse(long rules, List<String> source, PointerByReference error) throws IOException {
+    private boolean parse(long rules, List<String> source, MemorySegment error) throws IOException {
         Files.createDirectory(
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         List<Path> files = new ArrayList<>();

@@ -1,14 +1,15 @@
 package io.weir.node.waf;
 
+import java.lang.foreign.ValueLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.Arena;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.Optional;
 import java.util.Set;
-import jnr.ffi.Memory;
-import jnr.ffi.Pointer;
 
 /** Runs the phases of a transaction in libmodsecurity. Only an engine process uses it, on one thread. */
-final class Inspector implements LibModSecurity.LogCallback {
+final class Inspector  {
     /** The layout of {@code ModSecurityIntervention} with addresses of 64 bits. It begins with the status. */
     private static final int URL_OFFSET = 8;
 
@@ -18,7 +19,7 @@ final class Inspector implements LibModSecurity.LogCallback {
     private final LibModSecurity library;
     private final MatchLines lines;
     private final long engine;
-    private final Pointer intervention = Memory.allocateDirect(jnr.ffi.Runtime.getSystemRuntime(), INTERVENTION_BYTES);
+    private final MemorySegment intervention = Arena.global().allocate(INTERVENTION_BYTES, Long.BYTES);
 
     /** Of the first denial; 0 if there is none. */
     private int status;
@@ -29,21 +30,12 @@ final class Inspector implements LibModSecurity.LogCallback {
         this.library = library;
         this.lines = lines;
         engine = library.msc_init();
-        library.msc_set_log_cb(engine, this);
+        library.msc_set_log_cb(engine, NativeCalls.callback((_, line) -> lines.add(NativeCalls.text(line))));
     }
 
     /** Such as {@code ModSecurity v3.0.9}. */
     String version() {
-        return library.msc_who_am_i(engine).replaceFirst(" \\(.*", "");
-    }
-
-    static String text(Pointer string) {
-        return string.getString(0, Integer.MAX_VALUE, ISO_8859_1);
-    }
-
-    @Override
-    public void log(Pointer data, Pointer line) {
-        lines.add(text(line));
+        return NativeCalls.text(library.msc_who_am_i(engine)).replaceFirst(" \\(.*", "");
     }
 
     /**
@@ -127,7 +119,7 @@ final class Inspector implements LibModSecurity.LogCallback {
 
     /** @param waived the rules whose denial does not count */
     private void takeIntervention(long transaction, Set<Integer> waived) {
-        intervention.setMemory(0, INTERVENTION_BYTES, (byte) 0);
+        intervention.fill((byte) 0);
         if (library.msc_intervention(transaction, intervention) == 0) {
             return;
         }
@@ -140,17 +132,16 @@ final class Inspector implements LibModSecurity.LogCallback {
         }
         lines.add(line);
         if (status == 0) {
-            status = Math.max(1, intervention.getInt(0));
+            status = Math.max(1, intervention.get(ValueLayout.JAVA_INT, 0));
             location = url;
         }
     }
 
     private String takeText(int offset) {
-        Pointer string = intervention.getPointer(offset);
-        if (string == null) {
+        MemorySegment string = intervention.get(ValueLayout.ADDRESS, offset); if (string.address() == 0) {
             return "";
         }
-        String text = text(string);
+        String text = NativeCalls.text(string);
         library.free(string);
         return text;
     }

@@ -1,29 +1,28 @@
 package io.weir.node.waf;
 
-import jnr.ffi.Pointer;
-import jnr.ffi.annotations.Delegate;
-import jnr.ffi.annotations.In;
-import jnr.ffi.byref.PointerByReference;
+import java.lang.foreign.SymbolLookup;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.Arena;
 
-/** The C interface of libmodsecurity 3. A {@code long} is an address or a size. Public, because jnr-ffi implements it. */
-public interface LibModSecurity {
-    /** Takes the log line of a rule that has matched. */
-    interface LogCallback {
-        @Delegate
-        void log(Pointer data, Pointer line);
+/** The C interface of libmodsecurity 3. A {@code long} is an address or a size. */
+interface LibModSecurity {
+    /** @throws IllegalArgumentException if the system has no such library */
+    @SuppressWarnings("restricted")
+    static LibModSecurity load(String name) {
+        return NativeCalls.bind(LibModSecurity.class, SymbolLookup.libraryLookup(name, Arena.global()));
     }
 
     long msc_init();
 
-    String msc_who_am_i(long engine);
+    MemorySegment msc_who_am_i(long engine);
 
-    void msc_set_log_cb(long engine, LogCallback callback);
+    void msc_set_log_cb(long engine, MemorySegment callback);
 
     long msc_create_rules_set();
 
-    int msc_rules_add_file(long rules, String file, PointerByReference error);
+    int msc_rules_add_file(long rules, String file, MemorySegment error);
 
-    int msc_rules_merge(long rules, long from, PointerByReference error);
+    int msc_rules_merge(long rules, long from, MemorySegment error);
 
     int msc_rules_cleanup(long rules);
 
@@ -31,23 +30,23 @@ public interface LibModSecurity {
 
     int msc_process_connection(long transaction, String client, int clientPort, String server, int serverPort);
 
-    int msc_process_uri(long transaction, @In byte[] target, String method, String version);
+    int msc_process_uri(long transaction, byte[] target, String method, String version);
 
     int msc_add_n_request_header(
-            long transaction, @In byte[] name, long nameLength, @In byte[] value, long valueLength);
+            long transaction, byte[] name, long nameLength, byte[] value, long valueLength);
 
     int msc_process_request_headers(long transaction);
 
-    int msc_append_request_body(long transaction, @In byte[] body, long length);
+    int msc_append_request_body(long transaction, byte[] body, long length);
 
     int msc_process_request_body(long transaction);
 
     int msc_add_n_response_header(
-            long transaction, @In byte[] name, long nameLength, @In byte[] value, long valueLength);
+            long transaction, byte[] name, long nameLength, byte[] value, long valueLength);
 
     int msc_process_response_headers(long transaction, int status, String protocol);
 
-    int msc_append_response_body(long transaction, @In byte[] body, long length);
+    int msc_append_response_body(long transaction, byte[] body, long length);
 
     int msc_process_response_body(long transaction);
 
@@ -55,12 +54,12 @@ public interface LibModSecurity {
 
     int msc_process_logging(long transaction);
 
-    int msc_intervention(long transaction, Pointer intervention);
+    int msc_intervention(long transaction, MemorySegment intervention);
 
     void msc_transaction_cleanup(long transaction);
 
     /** This and the following are of the C library, on which libmodsecurity depends. */
-    void free(Pointer memory);
+    void free(MemorySegment memory);
 
     int dup2(int from, int to);
 

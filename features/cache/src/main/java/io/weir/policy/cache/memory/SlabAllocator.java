@@ -1,7 +1,6 @@
 package io.weir.policy.cache.memory;
 
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
+import io.weir.node.support.NativeBlock;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,7 @@ public final class SlabAllocator {
     private final int slabBytes;
     private final int maxSlabs;
     private final FreeBlocks free = new FreeBlocks(this);
-    private volatile @Nullable ByteBuffer[] slabs = new ByteBuffer[8];
+    private volatile @Nullable NativeBlock[] slabs = new NativeBlock[8];
     private int slabCount;
     private int wholeFree;
     private boolean full;
@@ -113,18 +112,16 @@ public final class SlabAllocator {
         if (slabCount == maxSlabs) {
             return NONE;
         }
-        ByteBuffer memory;
-        try {
-            memory = ByteBuffer.allocateDirect(slabBytes);
+        NativeBlock memory; try { memory = new NativeBlock(slabBytes);
         } catch (OutOfMemoryError e) {
             if (!full) {
                 full = true;
-                LOG.warn("The cache has less memory than its policy allows: raise -XX:MaxDirectMemorySize", e);
+                LOG.warn("The cache has less memory than its policy allows, because the system has no more", e);
             }
             return NONE;
         }
         int number = 0;
-        @Nullable ByteBuffer[] known = slabs;
+        @Nullable NativeBlock[] known = slabs;
         while (number < known.length && known[number] != null) {
             number++;
         }
@@ -133,8 +130,8 @@ public final class SlabAllocator {
         slabs = known;
         slabCount++;
         wholeFree++;
-        Block.use(memory, slabBytes - Block.END, 0);
-        Block.setPrevious(memory, slabBytes - Block.END, slabBytes - Block.END);
+        Block.use(memory.buffer(), slabBytes - Block.END, 0);
+        Block.setPrevious(memory.buffer(), slabBytes - Block.END, slabBytes - Block.END);
         long block = (long) number << 32;
         free.add(block, slabBytes - Block.END, 0);
         return block;
@@ -143,23 +140,22 @@ public final class SlabAllocator {
     private void drop(long block) {
         wholeFree--;
         slabCount--;
-        @Nullable ByteBuffer[] known = slabs.clone();
-        ByteBuffer memory = known[(int) (block >>> 32)];
+        @Nullable NativeBlock[] known = slabs.clone();
+        NativeBlock memory = known[(int) (block >>> 32)];
         known[(int) (block >>> 32)] = null;
         slabs = known;
         if (memory != null) {
-            DirectBufferCleaner.free(memory);
+            memory.close();
         }
     }
 
     /** The block's slab. Its holders read and write at {@link #at}. */
     public ByteBuffer slab(long address) {
-        ByteBuffer slab = slabs[(int) (address >>> 32)];
+        NativeBlock slab = slabs[(int) (address >>> 32)];
         if (slab == null) {
             throw new IllegalStateException("the block's slab was already freed");
         }
-        return slab;
-    }
+        return slab.buffer(); }
 
     /** The block's offset in its slab. */
     public static int at(long address) {
@@ -181,52 +177,15 @@ public final class SlabAllocator {
         if (used > 0) {
             return false;
         }
-        for (ByteBuffer slab : slabs) {
+        for (NativeBlock slab : slabs) {
             if (slab != null) {
-                DirectBufferCleaner.free(slab);
+                slab.close();
             }
         }
-        slabs = new ByteBuffer[8];
+        slabs = new NativeBlock[8];
         free.clear();
         slabCount = maxSlabs;
         return true;
-    }
-
-    /** Frees a direct buffer immediately if the JDK allows it; otherwise the garbage collector does. */
-    private static final class DirectBufferCleaner {
-        private static final @Nullable Object UNSAFE;
-        private static final @Nullable Method CLEAN;
-
-        static {
-            Object unsafe = null;
-            Method clean = null;
-            try {
-                Class<?> type = Class.forName("sun.misc.Unsafe");
-                Field only = type.getDeclaredField("theUnsafe");
-                only.setAccessible(true);
-                unsafe = only.get(null);
-                clean = type.getMethod("invokeCleaner", ByteBuffer.class);
-            } catch (ReflectiveOperationException | RuntimeException notThere) {
-                clean = null;
-            }
-            UNSAFE = unsafe;
-            CLEAN = clean;
-        }
-
-        private DirectBufferCleaner() {}
-
-        /** Neither the buffer nor a view of it may be touched afterwards. */
-        static void free(ByteBuffer memory) {
-            Method clean = CLEAN;
-            if (clean == null || UNSAFE == null) {
-                return;
-            }
-            try {
-                clean.invoke(UNSAFE, memory);
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("a slab could not be freed", e);
-            }
-        }
     }
 
     /**
