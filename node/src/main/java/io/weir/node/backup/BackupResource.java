@@ -1,5 +1,8 @@
 package io.weir.node.backup;
 
+import static io.weir.node.support.Waits.await;
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.cli.BackupFile;
 import io.weir.node.admin.AcceptedNames;
 import io.weir.node.admin.AdminException;
@@ -24,8 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -95,72 +96,56 @@ public final class BackupResource implements AdminExtension {
         }
     }
 
-    private CompletionStage<HttpResponse> backup(AdminRequest call) {
+    private HttpResponse backup(AdminRequest call) {
         call.allowQuery();
         requireAvailable();
         boolean encrypted =
                 call.header(BackupFile.INCLUDE_SECRET).filter("true"::equals).isPresent();
-        return BackupLines.open(backups, usage, NodeScope.clock(system), encrypted)
-                .thenApply(lines -> {
-                    // Started here, so that the lines are also closed if the response is never sent.
-                    Source<ByteString, ?> body = Source.unfoldResource(
-                                    () -> lines, BackupLines::next, BackupLines::close)
-                            .map(BackupLine::encode)
-                            .preMaterialize(system)
-                            .second();
-                    return HttpResponse.create()
-                            .withEntity(HttpEntities.createChunked(LINES, body))
-                            .addHeader(AdminResponses.header("Cache-Control", "no-store"));
-                });
+        BackupLines lines = await(BackupLines.open(backups, usage, NodeScope.clock(system), encrypted));
+        // Started here, so that the lines are also closed if the response is never sent.
+        Source<ByteString, ?> body = Source.unfoldResource(() -> lines, BackupLines::next, BackupLines::close)
+                .map(BackupLine::encode)
+                .preMaterialize(system)
+                .second();
+        return HttpResponse.create()
+                .withEntity(HttpEntities.createChunked(LINES, body))
+                .addHeader(AdminResponses.header("Cache-Control", "no-store"));
     }
 
-    private CompletionStage<HttpResponse> restoreRows(AdminRequest call) {
+    private HttpResponse restoreRows(AdminRequest call) {
         call.allowQuery("dry-run", "accept");
         boolean dryRun = call.flag("dry-run");
         requireAvailable();
         if (dryRun) {
             call.attempt().changesNothing();
         }
-        return body(call)
-                .thenComposeAsync(
-                        body -> {
-                            List<TablePage> pages = new ArrayList<>();
-                            BackupLine.read(
-                                    body,
-                                    line -> pages.add(Optional.ofNullable(line.rows())
-                                            .filter(TablePage::intact)
-                                            .orElseThrow(BackupLine::malformed)));
-                            CompletionStage<RestoreReport.Rows> all =
-                                    CompletableFuture.completedFuture(RestoreReport.Rows.NONE);
-                            for (TablePage page : pages) {
-                                all = all.thenCompose(sum -> backups.restore(page, AcceptedNames.of(call), dryRun)
-                                        .thenApply(sum::plus));
-                            }
-                            return all;
-                        },
-                        blocking)
-                .thenCompose(AdminResponses::ok);
+        ByteString body = body(call);
+        List<TablePage> pages = runOn(blocking, () -> {
+List<TablePage> read = new ArrayList<>();
+BackupLine.read(body, line -> read.add(Optional.ofNullable(line.rows()).filter(TablePage::intact).orElseThrow(BackupLine::malformed)));
+return read; });
+RestoreReport.Rows sum = RestoreReport.Rows.NONE;
+for (TablePage page : pages) { sum = sum.plus(backups.restore(page, AcceptedNames.of(call), dryRun)); }
+return AdminResponses.ok(sum);
     }
 
-    private CompletionStage<HttpResponse> restore(AdminRequest call) {
+    private HttpResponse restore(AdminRequest call) {
         call.allowQuery("dry-run", "plan", "accept");
         boolean dryRun = call.flag("dry-run");
         requireAvailable();
-        return body(call)
-                .thenApplyAsync(BackupResource::parse, blocking)
-                .thenCompose(backup -> backups.restore(
-                                backup, call.caller(), AcceptedNames.of(call), dryRun, call.query("plan"))
-                        .thenCompose(report -> usage.restoreCrashes(dryRun ? List.of() : backup.crashes())
-                                .thenApply(done -> report)))
-                .thenApply(report -> {
-                    call.attempt()
-                            .changed(Stream.concat(report.undone().stream(), report.changes().stream())
-                                    .toList());
-                    return AdminResponses.json(200, report);
-                });
+        ByteString body = body(call);
+BackupService.Backup backup = runOn(blocking, () -> parse(body));
+        RestoreReport report =
+                backups.restore(backup, call.caller(), AcceptedNames.of(call), dryRun, call.query("plan"));
+        await(usage.restoreCrashes(dryRun ? List.of() : backup.crashes()));
+        
+        call.attempt()
+                .changed(Stream.concat(report.undone().stream(), report.changes().stream())
+                        .toList());
+        return AdminResponses.json(200, report);
     }
 
-    private CompletionStage<ByteString> body(AdminRequest call) {
+    private ByteString body(AdminRequest call) {
         return TextBody.bytes(call.request(), system, MAX_BYTES);
     }
 
@@ -200,14 +185,13 @@ public final class BackupResource implements AdminExtension {
         }
     }
 
-    private CompletionStage<HttpResponse> restoreUsage(AdminRequest call) {
+    private HttpResponse restoreUsage(AdminRequest call) {
         call.allowQuery();
         requireAvailable();
         backups.pauseSchedules();
-        return body(call)
-                .thenApplyAsync(BackupResource::parseUsage, blocking)
-                .thenCompose(usage::restore)
-                .thenApply(added -> AdminResponses.json(200, new RestoreReport.Usage(added)));
+        ByteString body = body(call);
+int added = await(usage.restore(runOn(blocking, () -> parseUsage(body))));
+        return AdminResponses.json(200, new RestoreReport.Usage(added));
     }
 
     private static List<ClusterUsage.Counts> parseUsage(ByteString body) {

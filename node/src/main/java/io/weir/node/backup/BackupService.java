@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Reads and restores the entries of the replicated log, by set and id, and its tables. Thread-safe, never blocks. */
+/** Reads and restores the entries of the replicated log, by set and id, and its tables. Thread-safe. A restore blocks. */
 public interface BackupService {
     /** All that was acknowledged before this call. The caller closes it. */
     CompletionStage<State> fix();
@@ -18,13 +18,13 @@ public interface BackupService {
     /** The text of the cluster secret, unless the operator has provided it and so has a copy. */
     Optional<String> generatedSecret();
 
-    CompletionStage<RestoreReport.Rows> restore(TablePage page, AcceptedNames accepted, boolean dryRun);
+    RestoreReport.Rows restore(TablePage page, AcceptedNames accepted, boolean dryRun);
 
     /** A restore goes on, so no scheduled backup may begin for a while. */
     void pauseSchedules();
 
     /** @param approved the plan of a dry run, which must still hold */
-    CompletionStage<RestoreReport> restore(
+    RestoreReport restore(
             Backup backup, AdminCaller caller, AcceptedNames accepted, boolean dryRun, Optional<String> approved);
 
     /** What belongs in a backup, at one index of the log. */

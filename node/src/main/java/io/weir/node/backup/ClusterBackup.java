@@ -1,5 +1,7 @@
 package io.weir.node.backup;
 
+import static io.weir.node.support.Waits.runOn;
+import static io.weir.node.support.Waits.await;
 import io.weir.config.change.ChangeEffects;
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
@@ -33,7 +35,6 @@ import io.weir.node.quotas.QuotaRows;
 import io.weir.node.secrets.ClusterSecret;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.NetworkCounts;
-import io.weir.node.support.ReplicationResult;
 import io.weir.protocol.admin.RestoreReport;
 import io.weir.protocol.hash.Sha256;
 import java.io.UncheckedIOException;
@@ -48,7 +49,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -107,12 +107,10 @@ public final class ClusterBackup implements BackupService {
                 : Optional.empty();
     }
 
-    private CompletionStage<Map<String, Map<String, String>>> readAll() {
-        return log.readAll().thenApplyAsync(sets -> AuditRows.addTo(sets, log.table(AuditRows.TABLE)), blocking);
-    }
+    
 
     @Override
-    public CompletionStage<RestoreReport.Rows> restore(TablePage page, AcceptedNames accepted, boolean dryRun) {
+    public RestoreReport.Rows restore(TablePage page, AcceptedNames accepted, boolean dryRun) {
         if (!dryRun) {
             pauseSchedules();
         }
@@ -128,14 +126,11 @@ public final class ClusterBackup implements BackupService {
     }
 
     @Override
-    public CompletionStage<RestoreReport> restore(
+    public RestoreReport restore(
             Backup backup, AdminCaller caller, AcceptedNames accepted, boolean dryRun, Optional<String> approved) {
-        return readAll()
-                .thenCombineAsync(
-                        log.tableNames(),
-                        (live, names) -> new Restore(live, backup, caller, accepted, dryRun).emptying(names, backup),
-                        blocking)
-                .thenCompose(restore -> restore.run(approved));
+        Map<String, Map<String, String>> sets = await(log.readAll());
+List<String> names = await(log.tableNames());
+return runOn(blocking, () -> new Restore(AuditRows.addTo(sets, log.table(AuditRows.TABLE)), backup, caller, accepted, dryRun).emptying(names, backup)).run(approved);
     }
 
     private final class Restore {
@@ -280,7 +275,7 @@ public final class ClusterBackup implements BackupService {
             };
         }
 
-        CompletionStage<RestoreReport> run(Optional<String> approved) {
+        RestoreReport run(Optional<String> approved) {
             if (!approved.orElse(digest).equals(digest)) {
                 throw AdminException.of(
                         409,
@@ -289,42 +284,35 @@ public final class ClusterBackup implements BackupService {
                         "The restore would undo more or less than was listed. Nothing was changed; repeat it.");
             }
             if (dryRun) {
-                return propose().thenApply(outcome -> report(accepted(outcome), List.of()));
+                return report(accepted(propose()), List.of());
             }
             names.require(consents);
             List<Change> first = new ArrayList<>(plan.beforeRevision);
             if (next.filter(wanted -> !wanted.document().backups().isEmpty()).isPresent()) {
                 first.add(ScheduledBackups.pause(log.clock().instant()));
             }
-            return write(Command.of(first))
-                    .thenCompose(done -> proposeUntilKnown(ATTEMPTS))
-                    .thenCompose(outcome -> outcome instanceof Outcome.Accepted || outcome instanceof Outcome.Unknown
-                            ? CompletableFuture.completedFuture(outcome)
-                            : write(removalOf(plan.beforeRevision)).thenApply(done -> outcome))
-                    .thenApply(this::accepted)
-                    .thenCompose(accepted -> write(new Command(List.of(), plan.afterRevision, drops))
-                            // An empty command only collects the confirmations.
-                            .thenCompose(done -> log.writeAndReport(Command.of(List.of())))
-                            .thenApply(ReplicationResult::missing)
-                            .thenApply(missing -> report(accepted, missing)));
-        }
+            write(Command.of(first));
+Outcome outcome = proposeUntilKnown(ATTEMPTS);
+if (!(outcome instanceof Outcome.Accepted || outcome instanceof Outcome.Unknown)) { write(removalOf(plan.beforeRevision)); }
+Outcome.Accepted accepted = accepted(outcome);
+write(new Command(List.of(), plan.afterRevision, drops));
+// An empty command only collects the confirmations.
+return report(accepted, await(log.writeAndReport(Command.of(List.of()))).missing());
+}
 
-        /** Nodes that have just started are slow. The repetition of a change that has become live is accepted. */
-        private CompletionStage<Outcome> proposeUntilKnown(int attempts) {
-            return propose()
-                    .thenCompose(outcome -> outcome instanceof Outcome.Unknown && attempts > 1
-                            ? proposeUntilKnown(attempts - 1)
-                                    .thenApply(next -> next instanceof Outcome.Accepted ? next : outcome)
-                            : CompletableFuture.completedFuture(outcome));
-        }
+/** Nodes that have just started are slow. The repetition of a change that has become live is accepted. */
+private Outcome proposeUntilKnown(int attempts) {
+Outcome outcome = propose();
+return outcome instanceof Outcome.Unknown && attempts > 1 && proposeUntilKnown(attempts - 1) instanceof Outcome.Accepted repeated ? repeated : outcome;
+}
 
-        private CompletionStage<Outcome> propose() {
-            if (next.isEmpty() || dryRun && plan.addsToVault()) {
+private Outcome propose() {
+if (next.isEmpty() || dryRun && plan.addsToVault()) {
                 boolean same = next.isEmpty()
                         || next.get().text().equals(base.configuration().text());
-                return CompletableFuture.completedFuture(new Outcome.Accepted(base.revision() + (same ? 0 : 1), ""));
+                return new Outcome.Accepted(base.revision() + (same ? 0 : 1), "");
             }
-            return config.put(next.get(), OptionalLong.of(base.revision()), dryRun, origin);
+            return await(config.put(next.get(), OptionalLong.of(base.revision()), dryRun, origin));
         }
 
         private Outcome.Accepted accepted(Outcome outcome) {
@@ -366,9 +354,6 @@ public final class ClusterBackup implements BackupService {
                         .toList());
     }
 
-    private CompletionStage<?> write(Command command) {
-        return log.write(command, WRITE_TIMEOUT).exceptionally(failure -> {
-            throw AdminException.notStored(REPEAT);
-        });
+    private void write(Command command) { await(log.write(command, WRITE_TIMEOUT).exceptionally(failure -> { throw AdminException.notStored(REPEAT); }));
     }
 }

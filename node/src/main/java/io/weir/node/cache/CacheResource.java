@@ -1,5 +1,8 @@
 package io.weir.node.cache;
 
+import static io.weir.node.support.Waits.await;
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.config.model.EnumNames;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
@@ -23,8 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -63,19 +64,19 @@ public final class CacheResource implements AdminExtension {
                 .add("DELETE", "/v1/cache", AdminRole.OPERATOR, "purges cached responses on all nodes", this::purge);
     }
 
-    CompletionStage<HttpResponse> get(AdminRequest call) {
+    HttpResponse get(AdminRequest call) {
         call.allowQuery();
         return AdminResponses.ok(new CachesReport(
                 purgeService.caughtUp(),
                 purgeService.stats().stream().map(CacheResource::report).toList()));
     }
 
-    CompletionStage<HttpResponse> lookup(AdminRequest call) {
+    HttpResponse lookup(AdminRequest call) {
         call.allowQuery("url");
         call.requiredQuery("url", ADDRESS);
         String url = address(call, "url").orElseThrow();
-        return CompletableFuture.supplyAsync(() -> purgeService.find(url, MAX_SHOWN), blocking)
-                .thenApply(found -> AdminResponses.json(200, report(found)));
+        List<Caches.Found> found = runOn(blocking, () -> purgeService.find(url, MAX_SHOWN));
+        return AdminResponses.json(200, report(found));
     }
 
     private StoredReport report(List<Caches.Found> found) {
@@ -94,7 +95,7 @@ public final class CacheResource implements AdminExtension {
                         .toList());
     }
 
-    CompletionStage<HttpResponse> purge(AdminRequest call) {
+    HttpResponse purge(AdminRequest call) {
         call.allowQuery("url", "prefix", "tag", "all");
         Purge purge = purgeOf(call);
         if (purgeService.count() >= MAX) {
@@ -106,7 +107,7 @@ public final class CacheResource implements AdminExtension {
         }
         String kind = EnumNames.of(purge.kind());
         call.attempt().changed(List.of("cache: purged " + (kind + " " + purge.value()).strip()));
-        return purgeService.purge(purge).thenApply(this::response);
+        return response(await(purgeService.purge(purge)));
     }
 
     private static Purge purgeOf(AdminRequest call) {

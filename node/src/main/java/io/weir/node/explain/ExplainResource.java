@@ -1,5 +1,8 @@
 package io.weir.node.explain;
 
+import io.weir.node.admin.AdminRequest;
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.config.parse.ConfigText;
@@ -14,7 +17,7 @@ import io.weir.node.admin.JsonBody;
 import io.weir.node.configuration.ConfigResource;
 import io.weir.node.state.ExplainService;
 import io.weir.policy.api.StagingException;
-import io.weir.protocol.admin.WhatIfReport;
+import io.weir.protocol.admin.ExplainReport;
 import io.weir.protocol.http.value.IpAddress;
 import io.weir.protocol.http.value.Unicode;
 import java.net.URL;
@@ -24,13 +27,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/explain} and {@code /v1/what-if}: what the gateway would do with requests. */
 public final class ExplainResource implements AdminExtension {
@@ -55,23 +56,21 @@ public final class ExplainResource implements AdminExtension {
     public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
         routes.addQuery("/v1/explain", AdminRole.VIEWER, "what would happen to a request, without sending it", call -> {
             call.allowQuery();
-            return JsonBody.read(call, system, "method", "url", "headers", "body", "client", "listener", "consumer")
-                    .thenCompose(body -> explainer.explain(request(
-                            body, ConfigProblems.requireLive(ports.config()).document())))
-                    .thenApply(report -> call.caller().role().includes(AdminRole.ADMIN)
+            JsonBody body = JsonBody.read(call, system, "method", "url", "headers", "body", "client", "listener", "consumer");
+            ExplainReport report = await(explainer.explain(
+                    request(body, ConfigProblems.requireLive(ports.config()).document())));
+            return AdminResponses.ok(
+                    call.caller().role().includes(AdminRole.ADMIN)
                             ? report
-                            : report.withBackendRequest(withoutCredentials(report.backendRequest())))
-                    .thenCompose(AdminResponses::ok);
+                            : report.withBackendRequest(withoutCredentials(report.backendRequest())));
         });
 
         routes.addQuery(
                         "/v1/what-if",
                         AdminRole.ADMIN,
                         "which recent requests a configuration would change",
-                        call -> config.candidate(call)
-                                .thenCompose(explainer::whatIf)
-                                .handle(ExplainResource::response))
-                .alsoForParts()
+                        this::whatIf)
+.alsoForParts()
                 .alsoForPreviews();
     }
 
@@ -87,14 +86,9 @@ public final class ExplainResource implements AdminExtension {
         return head + request.substring(end);
     }
 
-    private static HttpResponse response(@Nullable WhatIfReport report, Throwable failure) {
-        if (report != null) {
-            return AdminResponses.json(200, report);
-        }
-        if (failure.getCause() instanceof StagingException cause) {
-            throw new AdminException(ConfigProblems.unusable(String.valueOf(cause.getMessage())));
-        }
-        throw new CompletionException(failure.getCause());
+    private HttpResponse whatIf(AdminRequest call) {
+try { return AdminResponses.json(200, await(explainer.whatIf(config.candidate(call)))); }
+catch (StagingException e) { throw new AdminException(ConfigProblems.unusable(String.valueOf(e.getMessage()))); }
     }
 
     private ExplainService.Request request(JsonBody body, GatewayConfig document) {

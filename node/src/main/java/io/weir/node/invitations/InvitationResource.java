@@ -1,5 +1,7 @@
 package io.weir.node.invitations;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminRequest;
@@ -11,6 +13,7 @@ import io.weir.node.admin.AdminTokens;
 import io.weir.node.admin.JsonBody;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.support.Failures;
+import io.weir.protocol.admin.InvitationsReport;
 import io.weir.protocol.admin.InvitationsReport.Authority;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,20 +82,17 @@ final class InvitationResource implements AdminExtension {
                         this::advance);
     }
 
-    private CompletionStage<HttpResponse> list(AdminRequest call) {
+    private HttpResponse list(AdminRequest call) {
         call.allowQuery();
         return AdminResponses.ok(invitations.list());
     }
 
-    private CompletionStage<HttpResponse> invite(AdminRequest call) {
+    private HttpResponse invite(AdminRequest call) {
         call.allowQuery();
-        return JsonBody.read(call, system, "nodes", "reusable", "role", "expires", "address", "port")
-                .thenCompose(body -> explained(invitations.invite(request(call, body))))
-                .thenApply(issued -> {
-                    call.attempt()
-                            .changed(List.of("invitation " + issued.invitation().id() + ": added"));
-                    return AdminResponses.json(201, issued);
-                });
+        JsonBody body = JsonBody.read(call, system, "nodes", "reusable", "role", "expires", "address", "port");
+        InvitationsReport.Issued issued = await(explained(invitations.invite(request(call, body))));
+        call.attempt().changed(List.of("invitation " + issued.invitation().id() + ": added"));
+        return AdminResponses.json(201, issued);
     }
 
     private InvitationService.Request request(AdminRequest call, JsonBody body) {
@@ -119,34 +119,32 @@ final class InvitationResource implements AdminExtension {
                 call.caller().name().equals(AdminTokens.NODE_HOLDER));
     }
 
-    private CompletionStage<HttpResponse> delete(AdminRequest call) {
+    private HttpResponse delete(AdminRequest call) {
         call.allowQuery();
         String id = call.segment("id");
-        return invitations.delete(id).thenCompose(existed -> {
-            if (!existed) {
-                throw AdminException.notFound("id", "There is no such invitation.", "an id of GET /v1/invitations");
-            }
-            call.attempt().changed(List.of("invitation " + id + ": removed"));
-            return AdminResponses.ok(invitations.list());
-        });
+        boolean existed = await(invitations.delete(id));
+        if (!existed) {
+            throw AdminException.notFound("id", "There is no such invitation.", "an id of GET /v1/invitations");
+        }
+        call.attempt().changed(List.of("invitation " + id + ": removed"));
+        return AdminResponses.ok(invitations.list());
     }
 
-    private CompletionStage<HttpResponse> adopt(AdminRequest call) {
+    private HttpResponse adopt(AdminRequest call) {
         call.allowQuery();
-        return JsonBody.read(call, system, "pem")
-                .thenCompose(body -> report(call, invitations.adopt(body.lines("pem", MAX_PEM, PEM))));
+        JsonBody body = JsonBody.read(call, system, "pem");
+        return report(call, invitations.adopt(body.lines("pem", MAX_PEM, PEM)));
     }
 
-    private CompletionStage<HttpResponse> rotate(AdminRequest call) {
+    private HttpResponse rotate(AdminRequest call) {
         call.allowQuery();
-        return JsonBody.read(call, system, "pem")
-                .thenCompose(body -> report(
-                        call,
-                        invitations.rotate(
-                                body.has("pem") ? Optional.of(body.lines("pem", MAX_PEM, PEM)) : Optional.empty())));
+        JsonBody body = JsonBody.read(call, system, "pem");
+        return report(
+                call,
+                invitations.rotate(body.has("pem") ? Optional.of(body.lines("pem", MAX_PEM, PEM)) : Optional.empty()));
     }
 
-    private CompletionStage<HttpResponse> advance(AdminRequest call) {
+    private HttpResponse advance(AdminRequest call) {
         call.allowQuery();
         return report(call, invitations.advance().thenApply(authority -> {
             if (!authority.waitsFor().isEmpty()) {
@@ -156,13 +154,12 @@ final class InvitationResource implements AdminExtension {
         }));
     }
 
-    private static CompletionStage<HttpResponse> report(AdminRequest call, CompletionStage<Authority> change) {
-        return explained(change).thenApply(authority -> {
-            call.attempt()
-                    .changed(List.of("authority of the nodes " + authority.subject() + ": "
-                            + (authority.step().equals("none") ? "in use" : "at the step " + authority.step())));
-            return AdminResponses.json(200, authority);
-        });
+    private static HttpResponse report(AdminRequest call, CompletionStage<Authority> change) {
+        Authority authority = await(explained(change));
+        call.attempt()
+                .changed(List.of("authority of the nodes " + authority.subject() + ": "
+                        + (authority.step().equals("none") ? "in use" : "at the step " + authority.step())));
+        return AdminResponses.json(200, authority);
     }
 
     private static <T> CompletionStage<T> explained(CompletionStage<T> stage) {

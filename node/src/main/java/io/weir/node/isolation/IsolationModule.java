@@ -117,7 +117,7 @@ public final class IsolationModule implements NodeModule {
                 call -> extend(call, ports.isolation(), admin.clock().instant())));
     }
 
-    private static CompletionStage<HttpResponse> extend(AdminRequest call, IsolationLimit limit, Instant now) {
+    private static HttpResponse extend(AdminRequest call, IsolationLimit limit, Instant now) {
         call.allowQuery("for");
         String expected = "a duration from 1s to 365d, such as 4h";
         String text = call.requiredQuery("for", expected);

@@ -1,5 +1,7 @@
 package io.weir.node.sheets;
 
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.cli.ConsumerSheet;
 import io.weir.config.parse.ConfigText;
 import io.weir.node.admin.AdminException;
@@ -12,7 +14,6 @@ import io.weir.node.feature.NodeModule;
 import io.weir.protocol.admin.SheetReport;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/consumers-from-csv}. */
@@ -28,15 +29,14 @@ public final class SheetsModule implements NodeModule {
                 call -> convert(call, admin)));
     }
 
-    private static CompletionStage<HttpResponse> convert(AdminRequest call, AdminParts admin) {
+    private static HttpResponse convert(AdminRequest call, AdminParts admin) {
         call.allowQuery("allow-short-keys", "skip-columns");
         boolean allowsShortKeys = call.flag("allow-short-keys");
         List<String> skipped = call.query("skip-columns")
                 .map(names -> List.of(names.split(",", -1)))
                 .orElse(List.of());
-        return TextBody.read(call.request(), admin.system(), MAX_BYTES)
-                .thenApplyAsync(
-                        text -> AdminResponses.json(200, read(text, allowsShortKeys, skipped)), admin.blocking());
+        String text = TextBody.read(call.request(), admin.system(), MAX_BYTES);
+        return runOn(admin.blocking(), () -> AdminResponses.json(200, read(text, allowsShortKeys, skipped)));
     }
 
     private static SheetReport read(String text, boolean allowsShortKeys, List<String> skipped) {

@@ -1,5 +1,7 @@
 package io.weir.node.status;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminRequest;
@@ -53,9 +55,10 @@ public final class ClusterResource implements AdminExtension {
                         this::forget);
     }
 
-    CompletionStage<HttpResponse> get(AdminRequest call) {
+    HttpResponse get(AdminRequest call) {
         call.allowQuery();
-        return report().thenApply(report -> AdminResponses.json(200, report));
+        ClusterReport report = await(report());
+        return AdminResponses.json(200, report);
     }
 
     CompletionStage<ClusterReport> report() {
@@ -75,31 +78,20 @@ public final class ClusterResource implements AdminExtension {
     }
 
     /** A permanently lost machine never replies, so an operator must confirm that no node runs there. */
-    CompletionStage<HttpResponse> forget(AdminRequest call) {
+    HttpResponse forget(AdminRequest call) {
         call.allowQuery();
         String name = call.segment("name");
-        return ports.cluster()
-                .voters()
-                .thenCompose(voters -> voters.stream()
-                        .filter(voter -> voter.name().equals(name))
-                        .findFirst()
-                        .map(voter -> voter.present()
-                                ? CompletableFuture.completedFuture(Removal.RUNNING)
-                                : ports.cluster().removeVoter(name))
-                        .orElseGet(() -> CompletableFuture.completedFuture(
-                                runsAsEdge(name) ? Removal.RUNNING : Removal.UNKNOWN)))
-                .thenCompose(removal -> {
-                    if (removal == Removal.RUNNING) {
-                        throw AdminException.of(
-                                409, "node-running", "The node is running", "Stop the node " + name + " first.");
-                    }
-                    boolean listed = ports.cluster().forget(name) || removal == Removal.REMOVED;
-                    return invitations.revoke(name).thenApply(revoked -> changes(name, listed, revoked));
-                })
-                .thenCompose(changes -> {
-                    call.attempt().changed(changes);
-                    return get(call);
-                });
+        Removal removal = await(ports.cluster().voters()).stream().filter(voter -> voter.name().equals(name)).findFirst()
+.map(voter -> voter.present() ? Removal.RUNNING : await(ports.cluster().removeVoter(name)))
+.orElseGet(() -> runsAsEdge(name) ? Removal.RUNNING : Removal.UNKNOWN);
+if (removal == Removal.RUNNING) {
+            throw AdminException.of(409, "node-running", "The node is running", "Stop the node " + name + " first.");
+        }
+        boolean listed = ports.cluster().forget(name) || removal == Removal.REMOVED;
+        boolean revoked = await(invitations.revoke(name));
+        List<String> changes = changes(name, listed, revoked);
+        call.attempt().changed(changes);
+        return get(call);
     }
 
     private static List<String> changes(String name, boolean listed, boolean revoked) {

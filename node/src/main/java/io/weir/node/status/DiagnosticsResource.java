@@ -1,5 +1,7 @@
 package io.weir.node.status;
 
+import static io.weir.node.support.Waits.await;
+
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.weir.config.controller.ControllerProblem;
 import io.weir.config.formation.NodeSettings;
@@ -98,15 +100,16 @@ public final class DiagnosticsResource implements AdminExtension {
                 "ports, clocks, DNS, cluster TLS, file limits, disk and memory of all nodes",
                 call -> {
                     call.allowQuery();
-                    return calls.callAll(CHECKS, new Time(clock.millis()), TIMEOUT)
-                            .thenApply(replies -> AdminResponses.json(
-                                    200,
-                                    new DiagnosticsReport(
-                                            replies.byNode().values().stream()
-                                                    .flatMap(reply -> reply.checks().stream())
-                                                    .toList(),
-                                            replies.missing(),
-                                            periodic(replies.byNode()))));
+                    NodeCalls.Replies<DiagnosticsReport> replies =
+                            await(calls.callAll(CHECKS, new Time(clock.millis()), TIMEOUT));
+                    return AdminResponses.json(
+                            200,
+                            new DiagnosticsReport(
+                                    replies.byNode().values().stream()
+                                            .flatMap(reply -> reply.checks().stream())
+                                            .toList(),
+                                    replies.missing(),
+                                    periodic(replies.byNode())));
                 });
     }
 

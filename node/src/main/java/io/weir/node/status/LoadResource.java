@@ -1,5 +1,7 @@
 package io.weir.node.status;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminResponses;
 import io.weir.node.admin.AdminRole;
@@ -45,9 +47,9 @@ public final class LoadResource implements AdminExtension {
         calls.serve(LOAD, request -> CompletableFuture.supplyAsync(() -> read(ports.node()), blocking));
         routes.add("GET", "/v1/cluster/load", AdminRole.VIEWER, "version, uptime and load of each node", call -> {
             call.allowQuery();
-            return calls.survey(LOAD, 0, TIMEOUT)
-                    .thenApply(replies -> AdminResponses.json(
-                            200, new LoadReport(List.copyOf(replies.byNode().values()), replies.missing())));
+            NodeCalls.Replies<LoadReport.Node> replies = await(calls.survey(LOAD, 0, TIMEOUT));
+            return AdminResponses.json(
+                    200, new LoadReport(List.copyOf(replies.byNode().values()), replies.missing()));
         });
     }
 

@@ -1,5 +1,7 @@
 package io.weir.node.status;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.parse.Parts;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminResponses;
@@ -103,11 +105,13 @@ public final class StatusResource implements AdminExtension {
         ofModules.slow().forEach((subject, check) -> checks.put(subject, new Part<>(check)));
         routes.add("GET", "/v1/status", AdminRole.VIEWER, "members, revision, and what is wrong now", call -> {
             call.allowQuery();
-            return refresh(cluster, Duration.ZERO).thenApply(done -> AdminResponses.json(200, report(ports, cluster)));
+            await(refresh(cluster, Duration.ZERO));
+            return AdminResponses.json(200, report(ports, cluster));
         });
         routes.add("GET", "/v1/events", AdminRole.VIEWER, "the status whenever it changes", call -> {
             call.allowQuery();
-            return refresh(cluster, MAX_AGE).thenApply(done -> AdminStreams.events("status", changes(ports, cluster)));
+            await(refresh(cluster, MAX_AGE));
+            return AdminStreams.events("status", changes(ports, cluster));
         });
         routes.add("GET", "/v1/whoami", AdminRole.VIEWER, "the caller's name and role", call -> {
                     call.allowQuery();

@@ -1,5 +1,7 @@
 package io.weir.node.storage;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminRequest;
@@ -61,28 +63,24 @@ public final class VerificationResource implements AdminExtension {
                         this::progress);
     }
 
-    private CompletionStage<HttpResponse> start(AdminRequest call) {
+    private HttpResponse start(AdminRequest call) {
         call.allowQuery();
         String id = UUID.randomUUID().toString();
-        return callAll(Verifier.START, new Verifier.Start(id, true))
-                .thenCompose(replies -> voters.compare(id)
-                        // Without a majority, the voters report that they have not compared.
-                        .handle((written, failure) -> AdminResponses.json(202, report(id, replies))));
+        NodeCalls.Replies<Progress> replies = await(callAll(Verifier.START, new Verifier.Start(id, true)));
+        return await(voters.compare(id)
+                // Without a majority, the voters report that they have not compared.
+                .handle((written, failure) -> AdminResponses.json(202, report(id, replies))));
     }
 
-    private CompletionStage<HttpResponse> progress(AdminRequest call) {
+    private HttpResponse progress(AdminRequest call) {
         call.allowQuery();
         String id = call.segment("id");
-        return callAll(Verifier.PROGRESS, id).thenApply(replies -> {
-            if (replies.byNode().values().stream().noneMatch(Progress::known)) {
-                throw AdminException.of(
-                        404,
-                        "not-found",
-                        "There is no such verification",
-                        "Each node keeps the last 8 until it restarts.");
-            }
-            return AdminResponses.json(200, report(id, replies));
-        });
+        NodeCalls.Replies<Progress> replies = await(callAll(Verifier.PROGRESS, id));
+        if (replies.byNode().values().stream().noneMatch(Progress::known)) {
+            throw AdminException.of(
+                    404, "not-found", "There is no such verification", "Each node keeps the last 8 until it restarts.");
+        }
+        return AdminResponses.json(200, report(id, replies));
     }
 
     private <Q> CompletionStage<NodeCalls.Replies<Progress>> callAll(NodeCalls.Topic<Q, Progress> topic, Q request) {

@@ -51,15 +51,14 @@ public final class FakeBackups implements BackupService {
     }
 
     @Override
-    public CompletionStage<RestoreReport> restore(
+    public RestoreReport restore(
             Backup backup, AdminCaller caller, AcceptedNames accepted, boolean dryRun, Optional<String> approved) {
         restored.add(backup);
-        return CompletableFuture.completedFuture(new RestoreReport(
-                1, dryRun, List.of(), List.of(), "", List.of(), List.of(), List.of(), List.of(), List.of()));
-    }
+        return new RestoreReport(
+                1, dryRun, List.of(), List.of(), "", List.of(), List.of(), List.of(), List.of(), List.of()); }
 
-    @Override
-    public CompletionStage<RestoreReport.Rows> restore(TablePage page, AcceptedNames accepted, boolean dryRun) {
-        return CompletableFuture.completedFuture(RestoreReport.Rows.NONE);
+@Override
+public RestoreReport.Rows restore(TablePage page, AcceptedNames accepted, boolean dryRun) {
+        return RestoreReport.Rows.NONE;
     }
 }

@@ -96,12 +96,12 @@ class PolicyBackupTest {
                     result(state.reserve("sum", 1, 10, end)).orElseThrow();
             result(log.writeRows(put(spend, Row.counts(2, 3)), ClusterLog.TIMEOUT));
             pages.forEach(page ->
-                    result(backup.restore(page, () -> StoredConsumers.NONE.withdrawnRows(name -> false), true)));
+                    backup.restore(page, () -> StoredConsumers.NONE.withdrawnRows(name -> false), true));
             assertThat(result(records.get("o", "saved-1"))).isEmpty();
 
             for (int repeated = 0; repeated < 2; repeated++) {
                 pages.forEach(page ->
-                        result(backup.restore(page, () -> StoredConsumers.NONE.withdrawnRows(name -> false), false)));
+                        backup.restore(page, () -> StoredConsumers.NONE.withdrawnRows(name -> false), false));
             }
 
             assertThat(result(records.get("o", "later"))).isPresent();

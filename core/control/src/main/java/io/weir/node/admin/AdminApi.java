@@ -1,6 +1,8 @@
 package io.weir.node.admin;
 
+import java.util.concurrent.CompletionStage;
 import static io.weir.node.admin.AdminRole.VIEWER;
+import static io.weir.node.support.Waits.await;
 
 import io.weir.node.admin.AdminServer.AdminAddress;
 import io.weir.node.cluster.NodeScope;
@@ -8,8 +10,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -35,8 +35,11 @@ final class AdminApi {
         NodeResource node = new NodeResource(ports, health, adminAddress, blocking);
 
         resources
-                .addPublic(NodeHealth.LIVE, "liveness check", call -> health.live())
-                .addPublic(NodeHealth.READY, "readiness check, with the conditions not yet met", call -> health.ready())
+                .addPublic(NodeHealth.LIVE, "liveness check", call -> await(health.live()))
+                .addPublic(
+                        NodeHealth.READY,
+                        "readiness check, with the conditions not yet met",
+                        call -> await(health.ready()))
                 .addPublic("/v1/openapi.json", "this OpenAPI description", new OpenApiResource()::get)
                 .add("GET", "/metrics", VIEWER, "this node's metrics in Prometheus' text format", node::metrics)
                 .add("GET", "/v1/nodes/self", VIEWER, "this node", node::self);
@@ -79,9 +82,9 @@ final class AdminApi {
             }
         }
 
-        CompletionStage<HttpResponse> get(AdminRequest call) {
+        HttpResponse get(AdminRequest call) {
             call.allowQuery();
-            return CompletableFuture.completedFuture(AdminResponses.text(200, AdminResponses.JSON, description));
+            return AdminResponses.text(200, AdminResponses.JSON, description);
         }
     }
 }

@@ -1,8 +1,9 @@
 package io.weir.node.admin;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.formation.NodeSettings.AdminClients;
 import io.weir.node.admin.AdminRequest.AdminCaller;
-import io.weir.node.support.Failures;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.http.Problem;
 import java.net.InetAddress;
@@ -63,11 +64,10 @@ final class AdminAuthenticator {
      * A token takes precedence over a certificate, because it is sent deliberately.
      *
      * @param attempt records an invalid credential
-     * @return a stage that fails with the exceptions below if an issuer must be consulted
      * @throws AdminException 403 if a certificate is missing or the holder has no role; 401 if unauthenticated; 429 after too
      *     many invalid credentials from the address; 503 while the issuer's keys are unavailable
      */
-    CompletionStage<AdminCaller> authenticate(HttpRequest request, AuditEventBuilder attempt) {
+    AdminCaller authenticate(HttpRequest request, AuditEventBuilder attempt) {
         String said =
                 request.getHeader("Authorization").map(field -> field.value()).orElse("");
         Optional<X509Certificate> shown = CertificateRoles.presented(request);
@@ -79,7 +79,7 @@ final class AdminAuthenticator {
             if (caller.isEmpty() && shown.isPresent()) {
                 attempt.markAudited();
             }
-            return CompletableFuture.completedFuture(caller.orElseThrow(() -> Errors.unknown(false)));
+            return caller.orElseThrow(() -> Errors.unknown(false));
         }
         String key = admit(request);
         if (!said.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
@@ -90,24 +90,18 @@ final class AdminAuthenticator {
         if (holder.isEmpty()) {
             tokens.expired(secret, clock.instant()).ifPresent(token -> attempt.from(token.name()));
         }
-        return holder.isPresent()
-                ? CompletableFuture.completedFuture(holder.get())
-                : issuer.holder(secret).thenApply(response -> issued(response, key, textOf(request), attempt));
+        return holder.orElseGet(() -> issued(await(issuer.holder(secret)), key, textOf(request), attempt));
     }
 
     /** Runs a step of a login with the protections of other credentials. */
-    CompletionStage<HttpResponse> login(AdminRequest call, AdminRoutes.Handler step) {
+    HttpResponse login(AdminRequest call, AdminRoutes.Handler step) {
         if (certificateRequired && CertificateRoles.presented(call.request()).isEmpty()) {
             throw Errors.certificateNeeded();
         }
         String key = admit(call.request());
-        return step.handle(call).whenComplete((response, failure) -> {
-            if (failure != null
-                    && Failures.unwrap(failure) instanceof AdminException rejection
-                    && rejection.report().status() == 401) {
-                countFailure(key, call.attempt());
-            }
-        });
+        try { return step.handle(call); } catch (AdminException rejection) {
+if (rejection.report().status() == 401) { countFailure(key, call.attempt()); }
+throw rejection; }
     }
 
     /** Returns the key by which the client's failures are counted, unless it has too many. */
@@ -138,16 +132,17 @@ final class AdminAuthenticator {
 
     private AdminCaller issued(AdminIssuer.Result response, String key, String address, AuditEventBuilder attempt) {
         return switch (response) {
-case AdminIssuer.Result.Holder holder -> new AdminCaller(OIDC_PREFIX + holder.name(), holder.role(), address);
-case AdminIssuer.Result.Unknown _ -> throw Errors.issuerUnavailable();
-case AdminIssuer.Result.NoRole holder -> {
-attempt.from(OIDC_PREFIX + holder.name());
-            attempt.markAudited();
-            throw Errors.noRole(OIDC_PREFIX + holder.name());
-}
-case AdminIssuer.Result.Invalid _ -> throw wrong(key, attempt, true);
-};
-}
+            case AdminIssuer.Result.Holder holder ->
+                new AdminCaller(OIDC_PREFIX + holder.name(), holder.role(), address);
+            case AdminIssuer.Result.Unknown _ -> throw Errors.issuerUnavailable();
+            case AdminIssuer.Result.NoRole holder -> {
+                attempt.from(OIDC_PREFIX + holder.name());
+                attempt.markAudited();
+                throw Errors.noRole(OIDC_PREFIX + holder.name());
+            }
+            case AdminIssuer.Result.Invalid _ -> throw wrong(key, attempt, true);
+        };
+    }
 
     private AdminException wrong(String key, AuditEventBuilder attempt, boolean bearer) {
         countFailure(key, attempt);

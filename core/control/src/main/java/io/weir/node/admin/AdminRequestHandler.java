@@ -1,5 +1,7 @@
 package io.weir.node.admin;
 
+import static io.weir.node.support.Waits.await;
+import java.util.concurrent.ThreadFactory;
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.node.admin.AdminRoutes.Resource;
 import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
@@ -27,7 +29,9 @@ final class AdminRequestHandler {
 
     private static final Pattern KEY = Pattern.compile("([?&]key=|/keys/weir_)[^&]*");
 
-    private final ActorSystem<?> system;
+    private static final ThreadFactory THREADS = Thread.ofVirtual().name("weir-admin").factory();
+
+private final ActorSystem<?> system;
     private final AdminServices ports;
     private final AdminAuthenticator callers;
     private final AdminRoutes resources;
@@ -47,45 +51,35 @@ final class AdminRequestHandler {
         this.resources = resources;
     }
 
-    /** Never completes exceptionally. */
+    /** Serves the request on a virtual thread. Never completes exceptionally. */
     CompletionStage<HttpResponse> handle(HttpRequest request) {
+        return CompletableFuture.supplyAsync(() -> serve(request), task -> THREADS.newThread(task).start());
+    }
+
+    private HttpResponse serve(HttpRequest request) {
         AuditEventBuilder attempt = new AuditEventBuilder(
                 request.method().value(), resourceOf(request), AdminAuthenticator.textOf(request), liveRevision());
-        return begin(request, attempt)
-                .exceptionallyCompose(failure -> afterBody(request, errorResponse(request, failure, attempt)))
-                .thenCompose(response ->
-                        attempt.isAudited() ? audit(attempt, response) : CompletableFuture.completedFuture(response));
-    }
-
-    /** {@link TextBody} has dealt with a body that is too large. */
-    private CompletionStage<HttpResponse> afterBody(HttpRequest request, HttpResponse error) {
-        return error.status().intValue() == 413
-                ? CompletableFuture.completedFuture(error)
-                : TextBody.discard(request, system).thenApply(done -> error);
-    }
-
-    private CompletionStage<HttpResponse> begin(HttpRequest request, AuditEventBuilder attempt) {
+        HttpResponse response;
         try {
-            return dispatch(request, attempt);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
+            response = dispatch(request, attempt);
+        } catch (RuntimeException | StackOverflowError e) {
+            response = errorResponse(request, e, attempt);
+            if (response.status().intValue() != 413) { // TextBody has dealt with a body that is too large
+                await(TextBody.discard(request, system));
+            }
         }
+        return attempt.isAudited() ? audit(attempt, response) : response;
     }
 
-    private CompletionStage<HttpResponse> dispatch(HttpRequest request, AuditEventBuilder attempt) {
+    private HttpResponse dispatch(HttpRequest request, AuditEventBuilder attempt) {
         List<String> segments = new ArrayList<>();
         request.getUri().pathSegments().forEach(segments::add);
         AdminRoutes.Found found = resources.find(request.method().value(), segments);
         Resource resource = found.resource();
-        return resource != null && resource.reads()
-                ? dispatch(request, found, attempt)
-                : TextBody.discard(request, system).thenCompose(done -> dispatch(request, found, attempt));
-    }
-
-    private CompletionStage<HttpResponse> dispatch(
-            HttpRequest request, AdminRoutes.Found found, AuditEventBuilder attempt) {
-        Resource resource = found.resource();
-        if (resource != null && resource.role().isEmpty()) {
+        if (resource == null || !resource.reads()) {
+await(TextBody.discard(request, system));
+}
+if (resource != null && resource.role().isEmpty()) {
             AdminRequest call = new AdminRequest(request, found.path(), AdminCaller.ANONYMOUS, attempt);
             if (!resource.changes()) {
                 return resource.handler().handle(call);
@@ -96,11 +90,10 @@ final class AdminRequestHandler {
         hosts.check(request);
         Optional<HttpResponse> file = dashboard.find(request);
         if (file.isPresent()) {
-            return CompletableFuture.completedFuture(file.get());
+            return file.get();
         }
-        return currentTokens()
-                .thenCompose(current -> callers.authenticate(request, attempt))
-                .thenCompose(caller -> dispatch(request, found, caller, attempt));
+        await(currentTokens());
+return dispatch(request, found, callers.authenticate(request, attempt), attempt);
     }
 
     /** The cluster revokes neither client certificates nor the token of a node's file. */
@@ -128,7 +121,7 @@ final class AdminRequestHandler {
         return caughtUp;
     }
 
-    private CompletionStage<HttpResponse> dispatch(
+    private HttpResponse dispatch(
             HttpRequest request, AdminRoutes.Found found, AdminCaller caller, AuditEventBuilder attempt) {
         attempt.by(caller);
         if (mayBeRevoked(request, caller)) {
@@ -153,17 +146,14 @@ final class AdminRequestHandler {
         if (resource.changes()) {
             attempt.markAudited();
         }
-        return resource.handler()
-                .handle(call)
-                .thenApply(response -> AdminStreams.whileAllowed(
-                        response,
+        return AdminStreams.whileAllowed(resource.handler().handle(call),
                         () -> currentTokens()
                                 .thenCompose(current -> mayBeRevoked(request, caller)
                                         ? CompletableFuture.completedFuture(false)
-                                        : callers.isStillValid(request))));
+                                        : callers.isStillValid(request)));
     }
 
-    private CompletionStage<HttpResponse> audit(AuditEventBuilder attempt, HttpResponse response) {
+    private HttpResponse audit(AuditEventBuilder attempt, HttpResponse response) {
         AuditLog.Event event = attempt.event(response.status().intValue(), liveRevision());
         // Every node logs a new revision separately; dry runs are not logged. Consumers may change thousands of times a
         // second.
@@ -178,7 +168,7 @@ final class AdminRequestHandler {
                     event.who(),
                     (event.outcome() + " " + event.problem()).strip());
         }
-        return ports.audit().append(event).thenApply(noted -> {
+        AuditLog.Receipt noted = await(ports.audit().append(event));
             HttpResponse named = noted.id().isEmpty()
                     ? response
                     : response.addHeader(AdminResponses.header("Weir-Audit", noted.id()));
@@ -186,7 +176,6 @@ final class AdminRequestHandler {
             return noted.replicated()
                     ? named
                     : named.addHeader(AdminResponses.header("Weir-Audit-Replicated", "false"));
-        });
     }
 
     private long liveRevision() {

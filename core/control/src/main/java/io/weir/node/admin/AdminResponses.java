@@ -1,10 +1,8 @@
 package io.weir.node.admin;
 
-import io.weir.protocol.json.DataFormat;
 import io.weir.protocol.admin.ProblemReport;
+import io.weir.protocol.json.DataFormat;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -21,15 +19,14 @@ public final class AdminResponses {
             ContentTypes.parse("application/openmetrics-text; version=1.0.0; charset=UTF-8");
     static final ContentType METRICS = ContentTypes.parse("text/plain; version=0.0.4; charset=UTF-8");
 
-
     private AdminResponses() {}
 
     public static HttpResponse json(int status, Object body) {
         return text(status, JSON, write(body));
     }
 
-    public static CompletionStage<HttpResponse> ok(Object body) {
-        return CompletableFuture.completedFuture(json(200, body));
+    public static HttpResponse ok(Object body) {
+        return json(200, body);
     }
 
     static HttpResponse problem(ProblemReport report) {

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +21,9 @@ public final class AdminRoutes {
     private final Set<Resource> forPreviews = new HashSet<>();
     private final Set<Resource> forDryRuns = new HashSet<>();
 
-    /** Handles a request. May throw a {@link AdminException}. */
+    /** Handles a request on a virtual thread of its own, so it may block. May throw a {@link AdminException}. */
     public interface Handler {
-        CompletionStage<HttpResponse> handle(AdminRequest call);
+        HttpResponse handle(AdminRequest call);
     }
 
     /**

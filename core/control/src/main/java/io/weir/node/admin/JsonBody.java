@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** A small JSON request body. Unknown fields are errors, as in the configuration. */
@@ -25,13 +24,13 @@ public final class JsonBody {
         this.object = object;
     }
 
-    /** Completes exceptionally with a {@link AdminException} when it is too large, not an object, or has unknown fields. */
-    public static CompletionStage<JsonBody> read(AdminRequest call, ActorSystem<?> system, String... fields) {
+    /** @throws AdminException if it is too large, not an object, or has unknown fields. */
+    public static JsonBody read(AdminRequest call, ActorSystem<?> system, String... fields) {
         return read(call, system, MAX_BYTES, fields);
     }
 
     /** Reads with a custom size limit. */
-    public static CompletionStage<JsonBody> read(AdminRequest call, ActorSystem<?> system, long max, String... fields) {
+    public static JsonBody read(AdminRequest call, ActorSystem<?> system, long max, String... fields) {
         String type = call.request().entity().getContentType().mediaType().toString();
         if (!type.equals("application/json")) {
             throw new AdminException(AdminException.of(
@@ -42,7 +41,7 @@ public final class JsonBody {
                     .report()
                     .at("Content-Type", "application/json"));
         }
-        return TextBody.read(call.request(), system, max).thenApply(text -> parse(text, List.of(fields)));
+        return parse(TextBody.read(call.request(), system, max), List.of(fields));
     }
 
     static JsonBody parse(String text, List<String> fields) {

@@ -1,12 +1,12 @@
 package io.weir.node.admin;
 
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.node.admin.AdminServer.AdminAddress;
 import io.weir.node.admin.AdminServices.NodeInfo;
 import io.weir.node.cluster.ClusterView;
 import io.weir.protocol.admin.NodeReport;
 import io.weir.protocol.http.value.AcceptHeader;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -24,7 +24,7 @@ final class NodeResource {
         this.blocking = blocking;
     }
 
-    CompletionStage<HttpResponse> self(AdminRequest call) {
+    HttpResponse self(AdminRequest call) {
         call.allowQuery();
         NodeInfo node = ports.node();
         String clusterAddress = ports.cluster().members().stream()
@@ -47,11 +47,11 @@ final class NodeResource {
                 node.listeners().get()));
     }
 
-    CompletionStage<HttpResponse> metrics(AdminRequest call) {
+    HttpResponse metrics(AdminRequest call) {
         boolean openMetrics =
                 AcceptHeader.prefers(call.header("Accept").orElse(""), "application/openmetrics-text", "text/plain");
-        return CompletableFuture.supplyAsync(() -> ports.metrics().text(openMetrics), blocking)
-                .thenApply(text -> AdminResponses.text(
-                        200, text.endsWith("# EOF\n") ? AdminResponses.OPEN_METRICS : AdminResponses.METRICS, text));
+        String text = runOn(blocking, () -> ports.metrics().text(openMetrics));
+        return AdminResponses.text(
+                200, text.endsWith("# EOF\n") ? AdminResponses.OPEN_METRICS : AdminResponses.METRICS, text);
     }
 }

@@ -1,5 +1,6 @@
 package io.weir.node.admin;
 
+import static io.weir.node.support.Waits.await;
 import io.weir.config.parse.NamedFiles;
 import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
@@ -12,21 +13,21 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Reads the body of a request as text, bounded in size and time. */
+/** Reads the body of a request as text, bounded in size and time. Blocks. */
 public final class TextBody {
     public static final long MAX_BYTES = 16 * 1024 * 1024;
     private static final Duration BOUND = Duration.ofSeconds(30);
 
     private TextBody() {}
 
-    /** Completes exceptionally with a {@link AdminException} if the body is too large or not UTF-8. */
-    public static CompletionStage<String> read(HttpRequest request, ActorSystem<?> system) {
+    /** @throws AdminException if the body is too large or not UTF-8. */
+    public static String read(HttpRequest request, ActorSystem<?> system) {
         return read(request, system, MAX_BYTES);
     }
 
     /** Reads with a custom size limit. */
-    public static CompletionStage<String> read(HttpRequest request, ActorSystem<?> system, long max) {
-        return bytes(request, system, max).thenApply(TextBody::text);
+    public static String read(HttpRequest request, ActorSystem<?> system, long max) {
+        return text(bytes(request, system, max));
     }
 
     /** For a body that is stored as it is, where no parser would notice that it is a form, compressed or incomplete. */
@@ -50,28 +51,23 @@ public final class TextBody {
     }
 
     /** Reads without decoding. The part beyond the limit is read and dropped, for the reason given at {@link #discard}. */
-    public static CompletionStage<ByteString> bytes(HttpRequest request, ActorSystem<?> system, long max) {
+    public static ByteString bytes(HttpRequest request, ActorSystem<?> system, long max) {
         if (request.entity().getContentLengthOption().orElse(0) > max) {
             boolean waitsForPermission = request.getHeader("Expect").isPresent();
-            return waitsForPermission
-                    ? CompletableFuture.failedFuture(tooLarge(max))
-                    : discard(request, system).thenCompose(done -> CompletableFuture.failedFuture(tooLarge(max)));
-        }
+            if (!waitsForPermission) { await(discard(request, system)); }
+throw tooLarge(max);
+}
         // Reading it as a stream would cost more than the rest of a small request.
         if (request.entity() instanceof HttpEntity.Strict whole) {
-            return CompletableFuture.completedFuture(whole.getData());
+            return whole.getData();
         }
-        return chunks(request)
-                .runFold(
+        ByteString body = await(chunks(request).runFold(
                         ByteString.emptyByteString(),
                         (kept, more) -> kept.size() > max ? kept : kept.concat(more),
                         system)
-                .thenApply(body -> {
-                    if (body.size() > max) {
-                        throw tooLarge(max);
-                    }
-                    return body;
-                });
+                );
+if (body.size() > max) { throw tooLarge(max); }
+return body;
     }
 
     /**

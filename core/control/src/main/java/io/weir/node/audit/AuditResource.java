@@ -15,7 +15,6 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -40,7 +39,7 @@ public final class AuditResource implements AdminExtension {
         routes.add("GET", "/v1/audit", AdminRole.VIEWER, "the audit log", this::get);
     }
 
-    CompletionStage<HttpResponse> get(AdminRequest call) {
+    HttpResponse get(AdminRequest call) {
         call.allowQuery("since", "after", "limit", "who", "newest");
         String after = call.query("after").orElse("");
         String since = call.query("since").map(AuditResource::time).orElse("");

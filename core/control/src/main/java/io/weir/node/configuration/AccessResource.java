@@ -1,5 +1,7 @@
 package io.weir.node.configuration;
 
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.config.access.Access;
 import io.weir.config.access.Aliases;
 import io.weir.config.access.Caller;
@@ -29,8 +31,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -64,7 +64,7 @@ public final class AccessResource implements AdminExtension {
         routes.add("GET", "/v1/access", AdminRole.VIEWER, "who can reach which route", this::get);
     }
 
-    private CompletionStage<HttpResponse> get(AdminRequest call) {
+    private HttpResponse get(AdminRequest call) {
         call.allowQuery("route", "consumer", "group", "plan", "anonymous");
         List<String> given =
                 CALLERS.stream().filter(name -> call.query(name).isPresent()).toList();
@@ -73,7 +73,7 @@ public final class AccessResource implements AdminExtension {
                     given.get(1), "The question has two callers.", "one of " + String.join(", ", CALLERS));
         }
         ConfigService.Live live = ConfigProblems.requireLive(config);
-        return CompletableFuture.supplyAsync(() -> AdminResponses.json(200, report(call, live)), blocking);
+        return runOn(blocking, () -> AdminResponses.json(200, report(call, live)));
     }
 
     private AccessReport report(AdminRequest call, ConfigService.Live live) {

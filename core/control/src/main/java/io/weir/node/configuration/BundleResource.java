@@ -1,5 +1,8 @@
 package io.weir.node.configuration;
 
+import static io.weir.node.support.Waits.await;
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.config.parse.BundleReferences;
 import io.weir.config.parse.Manifest;
 import io.weir.config.parse.Parts;
@@ -25,14 +28,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.util.ByteString;
 
 /** {@code /v1/files} and {@code /v1/config/files}: the contents of bundled files, and which revision has which. */
 final class BundleResource {
@@ -78,14 +80,11 @@ final class BundleResource {
                 .orElseThrow(() -> AdminException.badRequest(field, "The value is not a digest.", DIGEST));
     }
 
-    private CompletionStage<HttpResponse> list(AdminRequest call) {
+    private HttpResponse list(AdminRequest call) {
         call.allowQuery("revision");
-        CompletionStage<String> stored = call.query("revision")
-                .map(id -> config.revision(id).thenApply(text -> text.orElseThrow(() -> HistoryResource.unknown(id))))
-                .orElseGet(() -> CompletableFuture.supplyAsync(
-                        () -> ConfigProblems.requireBase(config).configuration().text(), blocking));
-        return stored.thenApplyAsync(
-                text -> AdminResponses.json(200, report(new TreeMap<>(Parts.filesOf(text)))), blocking);
+        String text = call.query("revision").map(id -> await(config.revision(id)).orElseThrow(() -> HistoryResource.unknown(id)))
+.orElseGet(() -> runOn(blocking, () -> ConfigProblems.requireBase(config).configuration().text()));
+return runOn(blocking, () -> AdminResponses.json(200, report(new TreeMap<>(Parts.filesOf(text)))));
     }
 
     private FilesReport report(Map<String, Manifest> manifests) {
@@ -106,49 +105,43 @@ final class BundleResource {
         return new FilesReport(List.copyOf(files.values()));
     }
 
-    private CompletionStage<HttpResponse> references(AdminRequest call) {
+    private HttpResponse references(AdminRequest call) {
         call.allowQuery();
-        return ObjectResource.body(call, system, TextBody.MAX_BYTES, blocking)
-                .thenApplyAsync(
-                        body -> {
-                            Mirror mirror = Mirror.of(body, call.caller());
-                            Parts live = ConfigProblems.requireBase(config)
-                                    .configuration()
-                                    .parts();
-                            return AdminResponses.json(
-                                    200,
-                                    new FilesReport.References(mirror.parts().stream()
-                                            .flatMap(part -> BundleReferences.namedIn(mirror.text(part, live)).stream()
-                                                    .map(named -> new FilesReport.Reference(
-                                                            named.path(), part, named.line(), named.column())))
-                                            .toList()));
-                        },
-                        blocking);
-    }
-
-    private CompletionStage<HttpResponse> missing(AdminRequest call) {
-        call.allowQuery();
-        return ObjectResource.body(call, system, TextBody.MAX_BYTES, blocking).thenCompose(body -> {
-            if (!(SyntaxNodes.field(body, "sha256") instanceof SyntaxNode.Sequence asked)) {
-                throw AdminException.badRequest("sha256", "The field is missing, or is no list.", "a list of digests");
-            }
-            return config.bundles()
-                    .catchUp()
-                    .thenApplyAsync(
-                            done -> AdminResponses.json(
-                                    200,
-                                    new FilesReport.Missing(asked.items().stream()
-                                            .map(item -> digest("sha256", SyntaxNodes.text(item)))
-                                            .filter(sha256 -> config.bundles()
-                                                    .size(sha256, Uploader.of(call.caller()))
-                                                    .isEmpty())
-                                            .distinct()
-                                            .toList())),
-                            blocking);
+        SyntaxNode body = ObjectResource.body(call, system, TextBody.MAX_BYTES, blocking);
+        return runOn(blocking, () -> {
+            Mirror mirror = Mirror.of(body, call.caller());
+            Parts live = ConfigProblems.requireBase(config).configuration().parts();
+            return AdminResponses.json(
+                    200,
+                    new FilesReport.References(mirror.parts().stream()
+                            .flatMap(part -> BundleReferences.namedIn(mirror.text(part, live)).stream()
+                                    .map(named -> new FilesReport.Reference(
+                                            named.path(), part, named.line(), named.column())))
+                            .toList()));
         });
     }
 
-    private CompletionStage<HttpResponse> put(AdminRequest call) {
+    private HttpResponse missing(AdminRequest call) {
+        call.allowQuery();
+        SyntaxNode body = ObjectResource.body(call, system, TextBody.MAX_BYTES, blocking);
+        if (!(SyntaxNodes.field(body, "sha256") instanceof SyntaxNode.Sequence asked)) {
+            throw AdminException.badRequest("sha256", "The field is missing, or is no list.", "a list of digests");
+        }
+        await(config.bundles().catchUp());
+        return runOn(
+                blocking,
+                () -> AdminResponses.json(
+                        200,
+                        new FilesReport.Missing(asked.items().stream()
+                                .map(item -> digest("sha256", SyntaxNodes.text(item)))
+                                .filter(sha256 -> config.bundles()
+                                        .size(sha256, Uploader.of(call.caller()))
+                                        .isEmpty())
+                                .distinct()
+                                .toList())));
+    }
+
+    private HttpResponse put(AdminRequest call) {
         call.allowQuery();
         String sha256 = digest("sha256", call.segment("sha256"));
         // The revision that names it is audited, and a folder may have thousands.
@@ -159,57 +152,49 @@ final class BundleResource {
                             .report(),
                     AdminResponses.header("Retry-After", "2"));
         }
-        return CompletableFuture.completedFuture(call)
-                .thenCompose(same -> store(same, sha256))
-                .whenComplete((response, failure) -> uploads.release());
+        try { return store(call, sha256); } finally { uploads.release(); }
     }
 
-    private CompletionStage<HttpResponse> store(AdminRequest call, String sha256) {
-        return TextBody.bytes(
-                        call.request(),
-                        system,
-                        call.caller().isLimited() ? Bundle.MAX_BYTES_OF_TEAM : Bundle.MAX_FILE_BYTES)
-                .thenApplyAsync(
-                        body -> {
-                            byte[] content = body.toArrayUnsafe();
-                            if (!Sha256.hex(content).equals(sha256)) {
-                                throw AdminException.badRequest(
-                                        "body",
-                                        "The content does not have this digest. Nothing was stored.",
-                                        "the content whose SHA-256 is in the path");
-                            }
-                            if (PrivateKeys.isIn(content)) {
-                                throw AdminException.of(
-                                        422,
-                                        "invalid-bundle",
-                                        "The bundled files are invalid",
-                                        "The content " + PrivateKeys.PROBLEM + ". Nothing was stored.");
-                            }
-                            config.bundles().store(content, Uploader.of(call.caller()));
-                            return AdminResponses.json(200, new FilesReport.Stored(sha256, content.length));
-                        },
-                        blocking);
+    private HttpResponse store(AdminRequest call, String sha256) {
+        ByteString body = TextBody.bytes(
+                call.request(), system, call.caller().isLimited() ? Bundle.MAX_BYTES_OF_TEAM : Bundle.MAX_FILE_BYTES);
+        return runOn(blocking, () -> {
+            byte[] content = body.toArrayUnsafe();
+            if (!Sha256.hex(content).equals(sha256)) {
+                throw AdminException.badRequest(
+                        "body",
+                        "The content does not have this digest. Nothing was stored.",
+                        "the content whose SHA-256 is in the path");
+            }
+            if (PrivateKeys.isIn(content)) {
+                throw AdminException.of(
+                        422,
+                        "invalid-bundle",
+                        "The bundled files are invalid",
+                        "The content " + PrivateKeys.PROBLEM + ". Nothing was stored.");
+            }
+            config.bundles().store(content, Uploader.of(call.caller()));
+            return AdminResponses.json(200, new FilesReport.Stored(sha256, content.length));
+        });
     }
 
-    private CompletionStage<HttpResponse> get(AdminRequest call) {
+    private HttpResponse get(AdminRequest call) {
         call.allowQuery();
         String sha256 = digest("sha256", call.segment("sha256"));
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    byte[] content = Optional.of(sha256)
-                            .filter(any -> mayRead(call.caller(), sha256))
-                            .flatMap(config.bundles()::read)
-                            .orElseThrow(() -> AdminException.notFound(
-                                    "sha256",
-                                    "There is no such content, or it is another team's.",
-                                    "a digest of GET /v1/config/files"));
-                    // A browser must not run a bundled page with the rights of the dashboard.
-                    return HttpResponse.create()
-                            .withEntity(HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, content))
-                            .addHeader(AdminResponses.header("Cache-Control", "no-store"))
-                            .addHeader(AdminResponses.header("X-Content-Type-Options", "nosniff"));
-                },
-                blocking);
+        return runOn(blocking, () -> {
+            byte[] content = Optional.of(sha256)
+                    .filter(any -> mayRead(call.caller(), sha256))
+                    .flatMap(config.bundles()::read)
+                    .orElseThrow(() -> AdminException.notFound(
+                            "sha256",
+                            "There is no such content, or it is another team's.",
+                            "a digest of GET /v1/config/files"));
+            // A browser must not run a bundled page with the rights of the dashboard.
+            return HttpResponse.create()
+                    .withEntity(HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, content))
+                    .addHeader(AdminResponses.header("Cache-Control", "no-store"))
+                    .addHeader(AdminResponses.header("X-Content-Type-Options", "nosniff"));
+        });
     }
 
     private boolean mayRead(AdminCaller caller, String sha256) {

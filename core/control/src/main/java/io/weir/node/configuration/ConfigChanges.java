@@ -1,5 +1,8 @@
 package io.weir.node.configuration;
 
+import static io.weir.node.support.Waits.await;
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.config.change.AffectedRoutes;
 import io.weir.config.change.ChangeEffects;
 import io.weir.config.change.ConfigDiff;
@@ -111,17 +114,16 @@ public final class ConfigChanges {
                 clock, blocking, (one, other) -> one.change.canShareRevisionWith(other.change), this::apply);
     }
 
-    CompletionStage<HttpResponse> submit(AdminRequest call, ConfigChange change) {
+    HttpResponse submit(AdminRequest call, ConfigChange change) {
         if (isPreview(change.options()) && !change.options().dryRun()) {
             throw new IllegalStateException("a change has been let through for the role preview");
         }
-        return baseline(change.options())
-                .thenCompose(usage -> enqueue(new Waiting(change, usage, clock.nanos(), new CompletableFuture<>())))
-                .thenCompose(applied -> missing(applied.accepted())
-                        .thenCombineAsync(
-                                afterRollback(change, applied),
-                                (missing, notes) -> response(call, change, applied, missing, notes),
-                                blocking));
+        Optional<UsageReport> usage = baseline(change.options());
+        Applied applied = await(enqueue(new Waiting(change, usage, clock.nanos(), new CompletableFuture<>())));
+        CompletionStage<List<String>> notesDue = afterRollback(change, applied);
+        List<String> missing = missing(applied.accepted());
+        List<String> notes = await(notesDue);
+        return runOn(blocking, () -> response(call, change, applied, missing, notes));
     }
 
     /** What the features report about a rollback; empty after any other change. */
@@ -140,28 +142,22 @@ public final class ConfigChanges {
                         change.options().caller().isLimited());
     }
 
-    private CompletionStage<List<String>> missing(Outcome.Accepted accepted) {
-        return ports.cluster()
-                .cutOff()
-                .thenApply(cutOff -> Stream.concat(cutOff.stream(), accepted.missing().stream())
-                        .distinct()
-                        .sorted()
-                        .toList());
+    private List<String> missing(Outcome.Accepted accepted) {
+return Stream.concat(await(ports.cluster().cutOff()).stream(), accepted.missing().stream()).distinct().sorted().toList();
     }
 
-    private CompletionStage<Optional<UsageReport>> baseline(ChangeOptions options) {
+    private Optional<UsageReport> baseline(ChangeOptions options) {
         if (options.confirm().isEmpty()) {
-            return CompletableFuture.completedFuture(Optional.empty());
+            return Optional.empty();
         }
         Instant now = clock.instant();
-        return ports.usage()
-                .report(new ClusterUsage.Query(
+        return Optional.of(await(ports.usage().report(new ClusterUsage.Query(
                         now.minus(BASELINE),
                         now,
                         ClusterUsage.Selection.of(Map.of(), ClusterUsage.Dimension.ROUTE),
                         Optional.empty(),
                         false))
-                .thenApply(Optional::of);
+                ));
     }
 
     private CompletionStage<Applied> enqueue(Waiting waiting) {

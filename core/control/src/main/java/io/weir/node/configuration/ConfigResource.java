@@ -1,5 +1,8 @@
 package io.weir.node.configuration;
 
+import static io.weir.node.support.Waits.await;
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigText;
@@ -30,8 +33,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -106,29 +107,25 @@ public final class ConfigResource implements AdminExtension {
     }
 
     /** The configuration schema of this node's release. */
-    private CompletionStage<HttpResponse> schema(AdminRequest call) {
+    private HttpResponse schema(AdminRequest call) {
         call.allowQuery();
-        return CompletableFuture.supplyAsync(
-                () -> AdminResponses.text(200, AdminResponses.JSON, ConfigurationSchema.text()), blocking);
+        return runOn(blocking, () -> AdminResponses.text(200, AdminResponses.JSON, ConfigurationSchema.text()));
     }
 
     private static String part(AdminRequest call) {
         return PartAccess.name(call.path().getOrDefault("name", Parts.MAIN));
     }
 
-    private CompletionStage<HttpResponse> get(AdminRequest call) {
+    private HttpResponse get(AdminRequest call) {
         call.allowQuery();
         Live live = ConfigProblems.requireLive(config);
         String part = part(call);
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    String text = existing(live.configuration().parts(), part);
-                    String tag = call.path().isEmpty()
-                            ? ChangeOptions.entityTag(live.revision())
-                            : ChangeOptions.entityTag(text);
-                    return revalidated(call, tag, () -> shown(call, part, text));
-                },
-                blocking);
+        return runOn(blocking, () -> {
+            String text = existing(live.configuration().parts(), part);
+            String tag =
+                    call.path().isEmpty() ? ChangeOptions.entityTag(live.revision()) : ChangeOptions.entityTag(text);
+            return revalidated(call, tag, () -> shown(call, part, text));
+        });
     }
 
     /** Clients may cache the response but must revalidate it. */
@@ -155,21 +152,19 @@ public final class ConfigResource implements AdminExtension {
                 PartAccess.shown(call.caller(), part, text, form));
     }
 
-    private CompletionStage<HttpResponse> list(AdminRequest call) {
+    private HttpResponse list(AdminRequest call) {
         call.allowQuery();
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    Live live = ConfigProblems.requireBase(config);
-                    Parts parts = live.configuration().parts();
-                    return AdminResponses.json(
-                            200,
-                            new PartsReport(
-                                    live.revision(),
-                                    parts.texts().keySet().stream()
-                                            .map(name -> report(name, index.of(parts, name), parts))
-                                            .toList()));
-                },
-                blocking);
+        return runOn(blocking, () -> {
+            Live live = ConfigProblems.requireBase(config);
+            Parts parts = live.configuration().parts();
+            return AdminResponses.json(
+                    200,
+                    new PartsReport(
+                            live.revision(),
+                            parts.texts().keySet().stream()
+                                    .map(name -> report(name, index.of(parts, name), parts))
+                                    .toList()));
+        });
     }
 
     private static PartsReport.Part report(String name, PartText part, Parts parts) {
@@ -187,39 +182,35 @@ public final class ConfigResource implements AdminExtension {
                 parts.sources().getOrDefault(name, ""));
     }
 
-    private CompletionStage<HttpResponse> put(AdminRequest call) {
+    private HttpResponse put(AdminRequest call) {
         call.allowQuery("dry-run", "no-new-access", "accept", "confirm");
         ChangeOptions options = ChangeOptions.of(call);
         String part = part(call);
-        return body(call, part)
-                .thenCompose(text -> changes.submit(call, new ConfigChange(options, Optional.empty(), parts -> {
-                    options.checkPreconditions(parts.text(part));
-                    ConfigChanges.requireSettled(call, parts, part);
-                    return parts.with(part, text);
-                })));
+        String text = body(call, part);
+        return changes.submit(call, new ConfigChange(options, Optional.empty(), parts -> {
+            options.checkPreconditions(parts.text(part));
+            ConfigChanges.requireSettled(call, parts, part);
+            return parts.with(part, text);
+        }));
     }
 
-    private CompletionStage<String> body(AdminRequest call, String part) {
-        PartAccess.require(call.caller(), part);
-        ConfigFormat form = ConfigFormat.ofRequest(call.request());
-        return TextBody.read(call.request(), system)
-                .thenApplyAsync(
-                        text -> {
-                            if (form == ConfigFormat.JSON && !ConfigText.isJson(text)) {
-                                SyntaxNodes.fromJson(text); // reports the error; from here on, the format is detected
-                            }
-                            return text;
-                        },
-                        blocking);
+    private String body(AdminRequest call, String part) {
+PartAccess.require(call.caller(), part);
+ConfigFormat form = ConfigFormat.ofRequest(call.request());
+String text = TextBody.read(call.request(), system);
+if (form == ConfigFormat.JSON && !ConfigText.isJson(text)) {
+runOn(blocking, () -> SyntaxNodes.fromJson(text)); // reports the error; from here on, the format is detected
+}
+return text;
     }
 
     /** Makes a revision for another resource. The edit may throw {@link AdminException}, and runs again if another node is first. */
-    public CompletionStage<HttpResponse> submit(AdminRequest call, ChangeOptions options, UnaryOperator<Parts> edit) {
+    public HttpResponse submit(AdminRequest call, ChangeOptions options, UnaryOperator<Parts> edit) {
         return changes.submit(call, new ConfigChange(options, Optional.empty(), edit));
     }
 
     /** The configuration that a PUT of this request would result in, with its bundled files on this node. */
-    public CompletionStage<GatewayConfig> candidate(AdminRequest call) {
+    public GatewayConfig candidate(AdminRequest call) {
         Optional<String> source = call.query("source");
         call.allowQuery("part", "source", "take-over");
         if (call.query(source.isPresent() ? "part" : "take-over").isPresent()) {
@@ -228,12 +219,9 @@ public final class ConfigResource implements AdminExtension {
         }
         Live live = ConfigProblems.requireLive(config);
         String part = PartAccess.named(call).orElse(Parts.MAIN);
-        CompletionStage<UnaryOperator<Parts>> edit = source.isPresent()
-                ? mirrored(call, source.get())
-                : body(call, part).thenApply(text -> parts -> parts.with(part, text));
-        return edit.thenApplyAsync(
-                change -> {
-                    Configuration next = changes.validate(
+        UnaryOperator<Parts> change = source.isPresent() ? mirrored(call, source.get()) : replacing(part, body(call, part));
+return runOn(blocking, () -> {
+Configuration next = changes.validate(
                             call.caller(),
                             live,
                             change.apply(live.configuration().parts()));
@@ -249,28 +237,26 @@ public final class ConfigResource implements AdminExtension {
                                 });
                     }
                     config.bundles().prepare(next.text());
-                    return next.document();
-                },
-                blocking);
-    }
+                    return next.document(); }); }
 
-    private CompletionStage<HttpResponse> mirror(AdminRequest call) {
+private static UnaryOperator<Parts> replacing(String part, String text) { return parts -> parts.with(part, text); }
+
+    private HttpResponse mirror(AdminRequest call) {
         call.allowQuery("dry-run", "no-new-access", "accept", "confirm", "take-over");
         ChangeOptions options = ChangeOptions.of(call).ofRevision();
-        return mirrored(call, call.segment("name"))
-                .thenCompose(edit -> changes.submit(call, ConfigChange.mirroring(options, parts -> {
-                    Parts next = edit.apply(parts);
-                    // Also a text that is live already must not be acknowledged while a rollback may take it away.
-                    parts.fallback().keySet().stream()
-                            .filter(part ->
-                                    call.segment("name").equals(next.sources().get(part)))
-                            .forEach(part -> ConfigChanges.requireSettled(call, parts, part));
-                    return next;
-                })));
+        UnaryOperator<Parts> edit = mirrored(call, call.segment("name"));
+        return changes.submit(call, ConfigChange.mirroring(options, parts -> {
+            Parts next = edit.apply(parts);
+            // Also a text that is live already must not be acknowledged while a rollback may take it away.
+            parts.fallback().keySet().stream()
+                    .filter(part -> call.segment("name").equals(next.sources().get(part)))
+                    .forEach(part -> ConfigChanges.requireSettled(call, parts, part));
+            return next;
+        }));
     }
 
     /** The contents may have been uploaded through another node. */
-    private CompletionStage<UnaryOperator<Parts>> mirrored(AdminRequest call, String source) {
+    private UnaryOperator<Parts> mirrored(AdminRequest call, String source) {
         if (source.length() > MAX_SOURCE_LENGTH || ValueParsers.name(source).isEmpty()) {
             throw AdminException.badRequest(
                     "source",
@@ -286,18 +272,16 @@ public final class ConfigResource implements AdminExtension {
                             + call.caller().part());
         }
         BundleService.Uploader uploader = BundleService.Uploader.of(call.caller());
-        return ObjectResource.body(call, system, TextBody.MAX_BYTES, blocking)
-                .thenApply(body -> Mirror.of(body, call.caller()))
-                .thenCompose(mirror -> config.bundles()
-                        .catchUp()
-                        .thenApply(done -> parts -> mirror.applyTo(
+        Mirror mirror = Mirror.of(ObjectResource.body(call, system, TextBody.MAX_BYTES, blocking), call.caller());
+await(config.bundles().catchUp());
+return parts -> mirror.applyTo(
                                 parts,
                                 source,
                                 takesOver,
-                                sha256 -> config.bundles().size(sha256, uploader))));
+                                sha256 -> config.bundles().size(sha256, uploader));
     }
 
-    private CompletionStage<HttpResponse> delete(AdminRequest call) {
+    private HttpResponse delete(AdminRequest call) {
         call.allowQuery("dry-run", "no-new-access", "accept", "confirm");
         ChangeOptions options = ChangeOptions.of(call);
         String part = part(call);
@@ -317,14 +301,13 @@ public final class ConfigResource implements AdminExtension {
         return parts.without(part);
     }
 
-    private CompletionStage<HttpResponse> patch(AdminRequest call) {
+    private HttpResponse patch(AdminRequest call) {
         call.allowQuery("dry-run", "no-new-access", "accept", "confirm");
         ChangeOptions options = ChangeOptions.of(call).ofRevision();
-        return ObjectResource.body(call, system, TextBody.MAX_BYTES, blocking)
-                .thenCompose(body -> changes.submit(
-                        call,
-                        new ConfigChange(
-                                options, Optional.empty(), parts -> patched(call, parts, SyntaxNodes.fields(body)))));
+        SyntaxNode body = ObjectResource.body(call, system, TextBody.MAX_BYTES, blocking);
+        return changes.submit(
+                call,
+                new ConfigChange(options, Optional.empty(), parts -> patched(call, parts, SyntaxNodes.fields(body))));
     }
 
     private static Parts patched(AdminRequest call, Parts parts, Map<String, SyntaxNode> texts) {

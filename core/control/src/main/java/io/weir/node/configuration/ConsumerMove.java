@@ -1,5 +1,7 @@
 package io.weir.node.configuration;
 
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
@@ -26,8 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -91,11 +91,10 @@ final class ConsumerMove {
                 "/v1/config/move-consumers",
                 AdminRole.ADMIN,
                 "turns consumers of the configuration into stored ones",
-                call -> CompletableFuture.supplyAsync(() -> move(call), blocking)
-                        .thenCompose(moved -> moved));
+                this::move);
     }
 
-    private CompletionStage<HttpResponse> move(AdminRequest call) {
+    private HttpResponse move(AdminRequest call) {
         call.allowQuery("name");
         ChangeOptions options = ChangeOptions.of(call, "moved consumers out of the configuration");
         Live live = ConfigProblems.requireLive(config);
@@ -117,15 +116,13 @@ final class ConsumerMove {
                 .filter(consumer -> !staying.containsKey(consumer.name()))
                 .toList();
         // A text that cannot be edited must fail before anything is stored.
-        without(call, parts, parts, names(movable));
-        return store.takeOver(movable).thenCompose(refused -> {
-            staying.putAll(refused);
-            Set<String> moved = names(movable);
-            moved.removeAll(refused.keySet());
-            return changes.submit(
-                            call, new ConfigChange(options, Optional.empty(), now -> without(call, parts, now, moved)))
-                    .thenApply(done -> report(moved, staying));
-        });
+        runOn(blocking, () -> without(call, parts, parts, names(movable)));
+        Map<String, String> refused = store.takeOver(movable);
+        staying.putAll(refused);
+        Set<String> moved = names(movable);
+        moved.removeAll(refused.keySet());
+        changes.submit(call, new ConfigChange(options, Optional.empty(), now -> without(call, parts, now, moved)));
+        return report(moved, staying);
     }
 
     private static Set<String> names(List<Consumer> consumers) {

@@ -1,5 +1,8 @@
 package io.weir.node.configuration;
 
+import static io.weir.node.support.Waits.await;
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.model.EnumNames;
@@ -23,7 +26,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
@@ -74,24 +76,20 @@ final class HistoryResource {
                 .alsoForParts();
     }
 
-    private CompletionStage<HttpResponse> list(AdminRequest call) {
+    private HttpResponse list(AdminRequest call) {
         call.allowQuery();
-        return config.history()
-                .thenApplyAsync(
-                        all -> AdminResponses.json(
-                                200,
-                                new RevisionsReport(
-                                        all.stream().map(this::report).toList())),
-                        blocking);
+        List<ConfigService.Revision> all = await(config.history());
+        return runOn(
+                blocking,
+                () -> AdminResponses.json(
+                        200, new RevisionsReport(all.stream().map(this::report).toList())));
     }
 
     /** Reads the revision only if space has ever been short. Blocks. */
     private boolean hasLostFiles(ConfigService.Revision one) {
         BundleService bundles = config.bundles();
         return one.number() <= bundles.evictedUpTo()
-                && Parts.filesOf(config.revision(one.id())
-                                .toCompletableFuture()
-                                .join()
+                && Parts.filesOf(await(config.revision(one.id()))
                                 .orElse(""))
                         .values()
                         .stream()
@@ -115,8 +113,7 @@ final class HistoryResource {
                 one.byController() ? one.previousManual() : 0);
     }
 
-    private CompletionStage<Parts> parts(String id) {
-        return config.revision(id).thenApply(text -> Parts.of(text.orElseThrow(() -> unknown(id))));
+    private Parts parts(String id) { return Parts.of(await(config.revision(id)).orElseThrow(() -> unknown(id)));
     }
 
     static AdminException unknown(String id) {
@@ -127,19 +124,18 @@ final class HistoryResource {
                 "Revision " + id + " is not among those that GET /v1/config/revisions lists.");
     }
 
-    private CompletionStage<HttpResponse> get(AdminRequest call) {
+    private HttpResponse get(AdminRequest call) {
         call.allowQuery("part");
         String part = call.query("part").orElse(Parts.MAIN);
-        return parts(call.segment("id"))
-                .thenApplyAsync(
-                        parts -> ConfigResource.shown(call, part, ConfigResource.existing(parts, part))
-                                .addHeader(AdminResponses.header(
-                                        "Weir-Parts",
-                                        String.join(",", parts.texts().keySet()))),
-                        blocking);
+        Parts parts = parts(call.segment("id"));
+        return runOn(
+                blocking,
+                () -> ConfigResource.shown(call, part, ConfigResource.existing(parts, part))
+                        .addHeader(AdminResponses.header(
+                                "Weir-Parts", String.join(",", parts.texts().keySet()))));
     }
 
-    private CompletionStage<HttpResponse> diff(AdminRequest call) {
+    private HttpResponse diff(AdminRequest call) {
         call.allowQuery("to");
         String id = call.segment("id");
         Optional<String> to = call.query("to")
@@ -147,40 +143,35 @@ final class HistoryResource {
         if (to.isPresent()) {
             return compare(call, id, to.get());
         }
-        return base(id).thenCompose(base -> compare(call, base, id));
+        String base = base(id);
+        return compare(call, base, id);
     }
 
-    private CompletionStage<String> base(String id) {
-        return config.history()
-                .thenApply(all -> Long.toString(all.stream()
+    private String base(String id) { return Long.toString(await(config.history()).stream()
                         .filter(one -> one.id().equals(id))
                         .findFirst()
                         .orElseThrow(() -> unknown(id))
-                        .base()));
-    }
+                        .base()); }
 
-    private CompletionStage<HttpResponse> revert(AdminRequest call) {
+    private HttpResponse revert(AdminRequest call) {
         call.allowQuery("dry-run", "no-new-access", "accept", "confirm");
         String id = call.segment("id");
         ChangeOptions options =
                 ChangeOptions.of(call, "reverted revision " + id).ofRevision();
-        return base(id).thenCompose(base -> {
-            if (base.equals("0")) {
-                throw AdminException.of(
-                        409,
-                        "cannot-be-reverted",
-                        "The revision cannot be undone by itself",
-                        "Revision " + id + " is the first configuration.");
-            }
-            return parts(base)
-                    .thenCombine(parts(id), (before, after) -> new Revert(id, before, after))
-                    .thenCompose(revert -> {
-                        revert.after()
-                                .changedSince(revert.before())
-                                .forEach(part -> PartAccess.require(call.caller(), part));
-                        return changes.submit(call, ConfigChange.restoring(options, number(base), revert::applyTo));
-                    });
-        });
+        String base = base(id);
+        if (base.equals("0")) {
+            throw AdminException.of(
+                    409,
+                    "cannot-be-reverted",
+                    "The revision cannot be undone by itself",
+                    "Revision " + id + " is the first configuration.");
+        }
+        
+        Parts before = parts(base);
+        Parts after = parts(id);
+        Revert revert = new Revert(id, before, after);
+        revert.after().changedSince(revert.before()).forEach(part -> PartAccess.require(call.caller(), part));
+        return changes.submit(call, ConfigChange.restoring(options, number(base), revert::applyTo));
     }
 
     /** Empty for a revision that only this node has had. */
@@ -188,25 +179,20 @@ final class HistoryResource {
         return id.matches("\\d{1,18}") ? OptionalLong.of(Long.parseLong(id)) : OptionalLong.empty();
     }
 
-    private CompletionStage<HttpResponse> compare(AdminRequest call, String from, String to) {
-        CompletionStage<Parts> first =
-                from.equals("0") ? CompletableFuture.completedFuture(Configuration.EMPTY.parts()) : parts(from);
-        return first.thenCombineAsync(
-                parts(to),
-                (before, after) -> {
-                    List<ResourceChange> changed = ConfigDiff.between(model(from, before), model(to, after));
-                    return AdminResponses.json(
-                            200,
-                            new RevisionsReport.Diff(
-                                    from,
-                                    to,
-                                    changed.stream()
-                                            .map(ResourceChange::toString)
-                                            .toList(),
-                                    changed.stream().map(ResourceChange::report).toList(),
-                                    PartAccess.diff(call.caller(), before, after, config)));
-                },
-                blocking);
+    private HttpResponse compare(AdminRequest call, String from, String to) {
+        Parts before = from.equals("0") ? Configuration.EMPTY.parts() : parts(from);
+Parts after = parts(to);
+return runOn(blocking, () -> {
+            List<ResourceChange> changed = ConfigDiff.between(model(from, before), model(to, after));
+            return AdminResponses.json(
+                    200,
+                    new RevisionsReport.Diff(
+                            from,
+                            to,
+                            changed.stream().map(ResourceChange::toString).toList(),
+                            changed.stream().map(ResourceChange::report).toList(),
+                            PartAccess.diff(call.caller(), before, after, config)));
+        });
     }
 
     /** The mistakes are not shown, because they quote the text. */
@@ -220,7 +206,7 @@ final class HistoryResource {
                         "This release cannot read revision " + id + "."));
     }
 
-    private CompletionStage<HttpResponse> restore(AdminRequest call) {
+    private HttpResponse restore(AdminRequest call) {
         call.allowQuery("dry-run", "no-new-access", "accept", "confirm", "part");
         Optional<String> part = PartAccess.named(call);
         part.ifPresent(name -> PartAccess.require(call.caller(), name));
@@ -229,17 +215,17 @@ final class HistoryResource {
                         call,
                         "restored " + part.map(name -> "part " + name + " of ").orElse("") + "revision " + id)
                 .ofRevision();
-        return parts(id)
-                .thenCombine(config.history(), (earlier, history) -> {
-                    boolean hasController = config.hasController() || isFollowedByController(id, history);
-                    return ConfigChange.restoring(
-                            options,
-                            number(id),
-                            live -> part.map(name -> live.withPartOf(having(earlier, id, name), name))
-                                    .orElseGet(() -> (hasController ? earlier.withControllersPartOf(live) : earlier)
-                                            .restoredOver(live)));
-                })
-                .thenCompose(change -> changes.submit(call, change));
+        CompletionStage<List<ConfigService.Revision>> historyDue = config.history();
+        Parts earlier = parts(id);
+        List<ConfigService.Revision> history = await(historyDue);
+        boolean hasController = config.hasController() || isFollowedByController(id, history);
+        ConfigChange change = ConfigChange.restoring(
+                options,
+                number(id),
+                live -> part.map(name -> live.withPartOf(having(earlier, id, name), name))
+                        .orElseGet(() ->
+                                (hasController ? earlier.withControllersPartOf(live) : earlier).restoredOver(live)));
+        return changes.submit(call, change);
     }
 
     private static boolean isFollowedByController(String id, List<ConfigService.Revision> history) {
@@ -256,7 +242,7 @@ final class HistoryResource {
         return revision;
     }
 
-    private CompletionStage<HttpResponse> pending(AdminRequest call) {
+    private HttpResponse pending(AdminRequest call) {
         call.allowQuery();
         return AdminResponses.ok(new ConfigReport.Confirmation(Parts.pendingOf(
                         ConfigProblems.requireLive(config).configuration().text())
@@ -264,7 +250,7 @@ final class HistoryResource {
                 .orElse(null)));
     }
 
-    private CompletionStage<HttpResponse> decide(AdminRequest call, String verb, UnaryOperator<Parts> decision) {
+    private HttpResponse decide(AdminRequest call, String verb, UnaryOperator<Parts> decision) {
         call.allowQuery("dry-run", "no-new-access", "base");
         int base = call.number("base", 0, Integer.MAX_VALUE, -1);
         ConfigProblems.requireLive(config);

@@ -1,5 +1,7 @@
 package io.weir.node.configuration;
 
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.PartText;
 import io.weir.config.parse.Parts;
@@ -24,8 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
@@ -90,18 +90,18 @@ final class ObjectResource {
         return call.path().containsKey("endpoint");
     }
 
-    private CompletionStage<HttpResponse> list(AdminRequest call) {
+    private HttpResponse list(AdminRequest call) {
         call.allowQuery("part");
         String section = section(call);
         Live live = ConfigProblems.requireLive(config);
-        return CompletableFuture.supplyAsync(
+        return runOn(
+                blocking,
                 () -> AdminResponses.json(
                         200,
                         new ObjectsReport(
                                 live.revision(),
                                 section,
-                                objects(call, section, live.configuration().parts()))),
-                blocking);
+                                objects(call, section, live.configuration().parts()))));
     }
 
     private List<ObjectsReport.Item> objects(AdminRequest call, String section, Parts parts) {
@@ -128,12 +128,11 @@ final class ObjectResource {
                 .get(0);
     }
 
-    private CompletionStage<HttpResponse> get(AdminRequest call) {
+    private HttpResponse get(AdminRequest call) {
         call.allowQuery();
         Target target = target(call);
         Live live = ConfigProblems.requireLive(config);
-        return CompletableFuture.supplyAsync(
-                () -> read(call, target, live.configuration().parts()), blocking);
+        return runOn(blocking, () -> read(call, target, live.configuration().parts()));
     }
 
     private HttpResponse read(AdminRequest call, Target target, Parts parts) {
@@ -178,21 +177,13 @@ final class ObjectResource {
     }
 
     /** Reads a mapping in JSON or YAML. */
-    static CompletionStage<SyntaxNode> body(
-            AdminRequest call, ActorSystem<?> system, long maxBytes, Executor blocking) {
-        ConfigFormat form = ConfigFormat.ofRequest(call.request());
-        return TextBody.read(call.request(), system, maxBytes)
-                .thenApplyAsync(
-                        text -> {
-                            SyntaxNode value =
-                                    form == ConfigFormat.JSON ? SyntaxNodes.fromJson(text) : SyntaxNodes.fromYaml(text);
-                            if (!(value instanceof SyntaxNode.Mapping)) {
-                                throw AdminException.badRequest(
-                                        "body", "The body is not an object.", "a JSON object or a YAML mapping");
-                            }
-                            return value;
-                        },
-                        blocking);
+    static SyntaxNode body(AdminRequest call, ActorSystem<?> system, long maxBytes, Executor blocking) {
+ConfigFormat form = ConfigFormat.ofRequest(call.request());
+String text = TextBody.read(call.request(), system, maxBytes);
+SyntaxNode value = runOn(blocking, () -> form == ConfigFormat.JSON ? SyntaxNodes.fromJson(text) : SyntaxNodes.fromYaml(text));
+if (!(value instanceof SyntaxNode.Mapping)) {
+throw AdminException.badRequest("body", "The body is not an object.", "a JSON object or a YAML mapping"); }
+return value;
     }
 
     private ChangeOptions options(AdminRequest call) {
@@ -202,25 +193,24 @@ final class ObjectResource {
         return ChangeOptions.of(call);
     }
 
-    private CompletionStage<HttpResponse> put(AdminRequest call) {
+    private HttpResponse put(AdminRequest call) {
         ChangeOptions options = options(call);
         AtomicBoolean created = new AtomicBoolean();
-        return body(call, system, MAX_BYTES, blocking)
-                .thenCompose(body -> submit(call, options, old -> {
-                    created.set(old.isEmpty());
-                    return Optional.of(named(call, body));
-                }))
-                .thenApply(response -> created.get() ? response.withStatus(201) : response);
+        SyntaxNode body = body(call, system, MAX_BYTES, blocking);
+        HttpResponse response = submit(call, options, old -> {
+            created.set(old.isEmpty());
+            return Optional.of(named(call, body));
+        });
+        return created.get() ? response.withStatus(201) : response;
     }
 
-    private CompletionStage<HttpResponse> patch(AdminRequest call) {
+    private HttpResponse patch(AdminRequest call) {
         ChangeOptions options = options(call);
-        return body(call, system, MAX_BYTES, blocking)
-                .thenCompose(body -> submit(
-                        call, options, old -> Optional.of(named(call, SyntaxNodes.merge(existing(call, old), body)))));
+        SyntaxNode body = body(call, system, MAX_BYTES, blocking);
+        return submit(call, options, old -> Optional.of(named(call, SyntaxNodes.merge(existing(call, old), body))));
     }
 
-    private CompletionStage<HttpResponse> delete(AdminRequest call) {
+    private HttpResponse delete(AdminRequest call) {
         return submit(call, options(call), old -> {
             existing(call, old);
             return Optional.empty();
@@ -242,7 +232,7 @@ final class ObjectResource {
         return value;
     }
 
-    private CompletionStage<HttpResponse> submit(AdminRequest call, ChangeOptions options, Update update) {
+    private HttpResponse submit(AdminRequest call, ChangeOptions options, Update update) {
         Target target = target(call);
         Update checked = old -> {
             options.checkPreconditions(old.map(ConfigText::json).orElse(""));

@@ -1,5 +1,7 @@
 package io.weir.node.configuration;
 
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.config.parse.Parts;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminRequest;
@@ -20,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -57,7 +58,7 @@ final class ReloadResource {
                 this::post);
     }
 
-    private CompletionStage<HttpResponse> post(AdminRequest call) {
+    private HttpResponse post(AdminRequest call) {
         call.allowQuery("dry-run", "no-new-access", "accept", "confirm", "if-changed", "take-over");
         StartFile file = startFiles
                 .own()
@@ -68,29 +69,14 @@ final class ReloadResource {
                         "It was started without weir.node.document. Send a file with weir apply FILE."));
         ChangeOptions options =
                 ChangeOptions.of(call, StartFile.RELOAD + file.name()).ofRevision();
-        return attempt(call, options, file, 0, blocking);
-    }
+        // Nobody watches a reload of changed files, so it waits for a writer as --watch does.
+for (int waits = 0; ; waits++) { Live live = runOn(waits == 0 ? blocking : afterASecond, () -> ConfigProblems.requireBase(config)); StartFile.Reading reading = runOn(blocking, () -> read(file, live));
+if (!call.flag("if-changed") || !reading.comparison().foreign().isEmpty() && !call.flag("take-over") || !runOn(blocking, () -> file.mayBeUnfinished(reading, live))) {
+return apply(call, options, file, reading, live); }
+noteWait(file, waits);
+} }
 
-    /** Nobody watches a reload of changed files, so it waits for a writer as {@code --watch} does. */
-    private CompletionStage<HttpResponse> attempt(
-            AdminRequest call, ChangeOptions options, StartFile file, int waits, Executor executor) {
-        return CompletableFuture.supplyAsync(
-                        () -> {
-                            Live live = ConfigProblems.requireBase(config);
-                            StartFile.Reading reading = read(file, live);
-                            if (!call.flag("if-changed")
-                                    || !reading.comparison().foreign().isEmpty() && !call.flag("take-over")
-                                    || !file.mayBeUnfinished(reading, live)) {
-                                return apply(call, options, file, reading, live);
-                            }
-                            noteWait(file, waits);
-                            return attempt(call, options, file, waits + 1, afterASecond);
-                        },
-                        executor)
-                .thenCompose(response -> response);
-    }
-
-    private static void noteWait(StartFile file, int waits) {
+private static void noteWait(StartFile file, int waits) {
         if (waits == MAX_WAITS) {
             throw AdminException.of(
                     409,
@@ -117,7 +103,7 @@ final class ReloadResource {
         }
     }
 
-    private CompletionStage<HttpResponse> apply(
+    private HttpResponse apply(
             AdminRequest call, ChangeOptions options, StartFile file, StartFile.Reading reading, Live live) {
         FileComparison comparison = reading.comparison();
         if (!comparison.foreign().isEmpty() && !call.flag("take-over")) {
@@ -140,14 +126,14 @@ final class ReloadResource {
                             + ". To compare them: weir reload --take-over --dry-run");
         });
         if (texts.isEmpty()) { // needs no other node
-            return CompletableFuture.completedFuture(
-                    AdminResponses.json(200, ConfigReport.unchanged(live.revision(), live.hash(), options.dryRun()))
-                            .addHeader(AdminResponses.header("ETag", ChangeOptions.entityTag(live.revision()))));
+            return AdminResponses.json(200, ConfigReport.unchanged(live.revision(), live.hash(), options.dryRun()))
+                    .addHeader(AdminResponses.header("ETag", ChangeOptions.entityTag(live.revision())));
         }
-        file.upload(reading).ifPresent(reason -> {
+        runOn(blocking, () -> file.upload(reading)).ifPresent(reason -> {
             throw AdminException.of(409, NO_FILE, "The node cannot store its bundled files", reason);
         });
-        return changes.submit(call, new ConfigChange(options, Optional.empty(), parts -> {
+        HttpResponse response;
+try { response = changes.submit(call, new ConfigChange(options, Optional.empty(), parts -> {
                     texts.keySet().forEach(part -> ConfigChanges.requireSettled(call, parts, part));
                     if (!takesOver
                             && parts.changedSince(live.configuration().parts()).stream()
@@ -156,17 +142,10 @@ final class ReloadResource {
                     }
                     return (takesOver ? withoutSources(parts, texts.keySet()) : parts).with(texts);
                 }))
-                .handleAsync(
-                        (response, failure) -> {
-                            if (failure != null) {
-                                throw withFileNames(failure, reading);
-                            }
-                            if (!options.dryRun()) {
-                                file.wasReloaded(reading);
-                            }
-                            return response;
-                        },
-                        blocking);
+                ;
+} catch (RuntimeException e) { throw withFileNames(e, reading); }
+if (!options.dryRun()) { file.wasReloaded(reading); }
+return response;
     }
 
     private static Parts withoutSources(Parts parts, Set<String> names) {

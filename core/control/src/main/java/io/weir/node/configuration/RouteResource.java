@@ -18,7 +18,6 @@ import io.weir.protocol.admin.RoutesReport;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -36,7 +35,7 @@ public final class RouteResource implements AdminExtension {
         routes.add("GET", "/v1/routes", AdminRole.VIEWER, "routes and API versions", this::get);
     }
 
-    CompletionStage<HttpResponse> get(AdminRequest call) {
+    HttpResponse get(AdminRequest call) {
         call.allowQuery();
         ConfigService.Live live = ConfigProblems.requireLive(config);
         List<RoutesReport.Route> routes = new ArrayList<>();

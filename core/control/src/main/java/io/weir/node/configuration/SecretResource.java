@@ -1,5 +1,8 @@
 package io.weir.node.configuration;
 
+import static io.weir.node.support.Waits.await;
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.NamedFiles;
@@ -32,11 +35,11 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.util.ByteString;
 
 /** {@code /v1/secrets}. No response has a value, or anything from which one could be guessed. */
 final class SecretResource implements AdminExtension {
@@ -97,26 +100,24 @@ final class SecretResource implements AdminExtension {
         return List.copyOf(uses().getOrDefault(name, new TreeSet<>()));
     }
 
-    private CompletionStage<HttpResponse> list(AdminRequest call) {
+    private HttpResponse list(AdminRequest call) {
         call.allowQuery();
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    Map<String, SortedSet<String>> uses = uses();
-                    Set<String> stored = secrets.names();
-                    stored.forEach(name -> uses.putIfAbsent(name, new TreeSet<>()));
-                    List<SecretsReport.Secret> all = new ArrayList<>();
-                    uses.forEach((name, fields) -> {
-                        Optional<NamedSecrets.Origin> origin = secrets.origin(name);
-                        all.add(new SecretsReport.Secret(
-                                name,
-                                origin.isPresent() ? "set" : stored.contains(name) ? "unreadable" : "missing",
-                                origin.map(one -> one.at().toString()).orElse(""),
-                                origin.map(NamedSecrets.Origin::by).orElse(""),
-                                List.copyOf(fields)));
-                    });
-                    return AdminResponses.json(200, new SecretsReport(all));
-                },
-                blocking);
+        return runOn(blocking, () -> {
+            Map<String, SortedSet<String>> uses = uses();
+            Set<String> stored = secrets.names();
+            stored.forEach(name -> uses.putIfAbsent(name, new TreeSet<>()));
+            List<SecretsReport.Secret> all = new ArrayList<>();
+            uses.forEach((name, fields) -> {
+                Optional<NamedSecrets.Origin> origin = secrets.origin(name);
+                all.add(new SecretsReport.Secret(
+                        name,
+                        origin.isPresent() ? "set" : stored.contains(name) ? "unreadable" : "missing",
+                        origin.map(one -> one.at().toString()).orElse(""),
+                        origin.map(NamedSecrets.Origin::by).orElse(""),
+                        List.copyOf(fields)));
+            });
+            return AdminResponses.json(200, new SecretsReport(all));
+        });
     }
 
     private static String name(AdminRequest call) {
@@ -128,7 +129,7 @@ final class SecretResource implements AdminExtension {
                         "up to " + MAX_NAME_LENGTH + " letters, digits, '.', '_' or '-'"));
     }
 
-    private CompletionStage<HttpResponse> put(AdminRequest call) {
+    private HttpResponse put(AdminRequest call) {
         call.allowQuery();
         String name = name(call);
         if (!secrets.isAvailable()) {
@@ -143,26 +144,19 @@ final class SecretResource implements AdminExtension {
                     "The limit is " + MAX_SECRETS + ". Delete unused ones.");
         }
         TextBody.requireWholeValue(call.request());
-        return TextBody.bytes(call.request(), system, NamedSecrets.MAX_VALUE_BYTES)
-                .thenComposeAsync(
-                        body -> {
-                            byte[] value = body.toArray();
-                            List<String> uses = usesOf(name);
-                            requireUsable(name, value, uses);
-                            call.attempt()
-                                    .changed(List.of("secret " + name + ": "
-                                            + (secrets.names().contains(name) ? "changed" : "added")));
-                            return response(
-                                    name,
-                                    uses,
-                                    secrets.set(
-                                            name,
-                                            value,
-                                            new NamedSecrets.Origin(
-                                                    NodeScope.clock(system).instant(),
-                                                    call.caller().name())));
-                        },
-                        blocking);
+        ByteString body = TextBody.bytes(call.request(), system, NamedSecrets.MAX_VALUE_BYTES);
+        byte[] value = body.toArray(); List<String> uses = runOn(blocking, () -> { List<String> found = usesOf(name); requireUsable(name, value, found); return found; });
+            call.attempt()
+                    .changed(List.of("secret " + name + ": " + (secrets.names().contains(name) ? "changed" : "added")));
+            return response(
+                    name,
+                    uses,
+                    secrets.set(
+                            name,
+                            value,
+                            new NamedSecrets.Origin(
+                                    NodeScope.clock(system).instant(),
+                                    call.caller().name())));
     }
 
     /** Running nodes would keep the previous value, but a node that starts could not. Blocks. */
@@ -211,38 +205,32 @@ final class SecretResource implements AdminExtension {
                 "Nothing was changed: " + reason + ".");
     }
 
-    private CompletionStage<HttpResponse> delete(AdminRequest call) {
+    private HttpResponse delete(AdminRequest call) {
         call.allowQuery();
         String name = name(call);
-        return config.bundles()
-                .catchUp()
-                .thenComposeAsync(
-                        done -> {
-                            if (!secrets.names().contains(name)) {
-                                throw AdminException.unknown(
-                                        "name", "secret", name, secrets.names().stream(), "a name of GET /v1/secrets");
-                            }
-                            List<String> uses = usesOf(name);
-                            if (!uses.isEmpty()) {
-                                throw AdminException.of(
-                                        409,
-                                        "secret-in-use",
-                                        "The secret is in use",
-                                        "It is named by " + String.join(", ", uses) + ". Nothing was changed.");
-                            }
-                            call.attempt().changed(List.of("secret " + name + ": removed"));
-                            return response(name, uses, secrets.delete(name));
-                        },
-                        blocking);
+        await(config.bundles().catchUp());
+        
+            if (!secrets.names().contains(name)) {
+                throw AdminException.unknown(
+                        "name", "secret", name, secrets.names().stream(), "a name of GET /v1/secrets");
+            }
+            List<String> uses = runOn(blocking, () -> usesOf(name)); if (!uses.isEmpty()) {
+                throw AdminException.of(
+                        409,
+                        "secret-in-use",
+                        "The secret is in use",
+                        "It is named by " + String.join(", ", uses) + ". Nothing was changed.");
+            }
+            call.attempt().changed(List.of("secret " + name + ": removed"));
+            return response(name, uses, secrets.delete(name));
     }
 
-    private static CompletionStage<HttpResponse> response(
-            String name, List<String> uses, CompletionStage<WriteQuorum> written) {
-        return written.exceptionally(failure -> {
-                    throw AdminException.notStored();
-                })
-                .thenApply(quorum -> AdminResponses.json(
-                        quorum == WriteQuorum.EVERY_NODE ? 200 : 202,
-                        new SecretsReport.Changed(name, uses, quorum == WriteQuorum.EVERY_NODE)));
+    private static HttpResponse response(String name, List<String> uses, CompletionStage<WriteQuorum> written) {
+        WriteQuorum quorum = await(written.exceptionally(failure -> {
+            throw AdminException.notStored();
+        }));
+        return AdminResponses.json(
+                quorum == WriteQuorum.EVERY_NODE ? 200 : 202,
+                new SecretsReport.Changed(name, uses, quorum == WriteQuorum.EVERY_NODE));
     }
 }

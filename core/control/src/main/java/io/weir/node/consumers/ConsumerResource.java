@@ -1,5 +1,8 @@
 package io.weir.node.consumers;
 
+import static io.weir.node.support.Waits.await;
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.config.model.Consumer;
 import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.ConsumerJson;
@@ -31,8 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -85,25 +86,23 @@ public final class ConsumerResource implements AdminExtension {
         return Unicode.normalize(call.segment("name"));
     }
 
-    private CompletionStage<HttpResponse> list(AdminRequest call) {
+    private HttpResponse list(AdminRequest call) {
         call.allowQuery("search", "prefix", "plan", "group", "external-id", "after", "limit");
         call.rejectRepeatedQuery();
         int limit = call.number("limit", 1, MAX_LISTED, 100);
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    List<byte[]> found = select(call, limit + 1);
-                    String next = found.size() > limit
-                            ? ConsumerJson.read(found.get(limit - 1)).name()
-                            : "";
-                    String items = found.stream()
-                            .limit(limit)
-                            .map(row -> shown(call, ConsumerJson.withoutId(row)))
-                            .collect(Collectors.joining(","));
-                    String cursor = ConfigText.json(SyntaxNodes.string(next));
-                    return AdminResponses.text(
-                            200, AdminResponses.JSON, "{\"consumers\":[" + items + "],\"next\":" + cursor + "}");
-                },
-                blocking);
+        return runOn(blocking, () -> {
+            List<byte[]> found = select(call, limit + 1);
+            String next = found.size() > limit
+                    ? ConsumerJson.read(found.get(limit - 1)).name()
+                    : "";
+            String items = found.stream()
+                    .limit(limit)
+                    .map(row -> shown(call, ConsumerJson.withoutId(row)))
+                    .collect(Collectors.joining(","));
+            String cursor = ConfigText.json(SyntaxNodes.string(next));
+            return AdminResponses.text(
+                    200, AdminResponses.JSON, "{\"consumers\":[" + items + "],\"next\":" + cursor + "}");
+        });
     }
 
     private List<byte[]> select(AdminRequest call, int limit) {
@@ -149,7 +148,7 @@ public final class ConsumerResource implements AdminExtension {
                 : ConfigText.json(ConfigText.withoutSecrets("consumers", SyntaxNodes.fromJson(text)));
     }
 
-    private CompletionStage<HttpResponse> get(AdminRequest call) {
+    private HttpResponse get(AdminRequest call) {
         String name = name(call);
         byte[] json = consumers.json(name);
         if (json.length == 0) {
@@ -158,7 +157,7 @@ public final class ConsumerResource implements AdminExtension {
                     config.live().document().consumers().stream()
                             .anyMatch(one -> one.name().equals(name)));
         }
-        return CompletableFuture.completedFuture(response(call, 200, json, List.of()));
+        return response(call, 200, json, List.of());
     }
 
     private static AdminException unknown(String name, boolean configured) {
@@ -203,16 +202,14 @@ public final class ConsumerResource implements AdminExtension {
         return json;
     }
 
-    private CompletionStage<SyntaxNode> body(AdminRequest call, String... types) {
+    private SyntaxNode body(AdminRequest call, String... types) {
         requireType(call, types);
-        return TextBody.read(call.request(), system, 2L * ConsumerEdits.MAX_BYTES)
-                .thenApply(text -> {
+        String text = TextBody.read(call.request(), system, 2L * ConsumerEdits.MAX_BYTES);
                     SyntaxNode tree = checked(() -> ConsumerJson.syntax(text.isBlank() ? "{}" : text));
                     if (!(tree instanceof SyntaxNode.Mapping)) {
                         throw AdminException.badRequest("body", "The body is not a JSON object.", "one JSON object");
                     }
                     return tree;
-                });
     }
 
     private static void requireType(AdminRequest call, String... types) {
@@ -257,18 +254,13 @@ public final class ConsumerResource implements AdminExtension {
     private record Saved(byte[] before, Valid after) {}
 
     /** @param next gets the JSON that the consumer has */
-    private CompletionStage<Changed<Saved>> save(
+    private Changed<Saved> save(
             AdminRequest call, String name, boolean required, Function<byte[], Valid> next) {
-        return store.change(1, edits -> {
-                    byte[] before = current(call, edits, name, required);
-                    Valid after = next.apply(before);
+        Changed<Saved> changed = await(store.change(1, edits -> { byte[] before = current(call, edits, name, required); Valid after = next.apply(before);
                     edits.put(after.consumer(), after.json(), false);
                     return new Saved(before, after);
-                })
-                .thenApply(changed -> {
-                    call.attempt().changed(describe(changed.result()));
-                    return changed;
-                });
+                }));
+call.attempt().changed(describe(changed.result())); return changed;
     }
 
     /** For the audit log. */
@@ -317,65 +309,61 @@ public final class ConsumerResource implements AdminExtension {
                 .orElse(response);
     }
 
-    private CompletionStage<HttpResponse> put(AdminRequest call) {
+    private HttpResponse put(AdminRequest call) {
         String name = name(call);
-        return body(call, JSON)
-                .thenApply(tree -> valid(name, tree))
-                .thenCompose(valid -> save(call, name, false, before -> valid))
-                .thenApply(changed -> saved(call, changed));
+        SyntaxNode tree = body(call, JSON);
+        Valid valid = valid(name, tree);
+        Changed<Saved> changed = save(call, name, false, before -> valid);
+        return saved(call, changed);
     }
 
     /** RFC 7396. */
-    private CompletionStage<HttpResponse> patch(AdminRequest call) {
+    private HttpResponse patch(AdminRequest call) {
         String name = name(call);
-        return body(call, "application/merge-patch+json", JSON)
-                .thenCompose(patch ->
-                        save(call, name, true, before -> valid(name, SyntaxNodes.merge(tree(before), patch))))
-                .thenApply(changed -> saved(call, changed));
+        SyntaxNode patch = body(call, "application/merge-patch+json", JSON);
+        Changed<Saved> changed =
+                save(call, name, true, before -> valid(name, SyntaxNodes.merge(tree(before), patch)));
+        return saved(call, changed);
     }
 
-    private CompletionStage<HttpResponse> delete(AdminRequest call) {
+    private HttpResponse delete(AdminRequest call) {
         String name = name(call);
-        return store.change(1, edits -> {
-                    current(call, edits, name, true);
-                    if (edits.isConfigured(name)) {
-                        throw AdminException.of(
-                                409,
-                                "consumer-conflict",
-                                "The consumer conflicts with another",
-                                "The configuration has a consumer \"" + name
-                                        + "\" too, whose keys would become valid. Delete that one first.");
-                    }
-                    edits.delete(name);
-                    return name;
-                })
-                .thenApply(changed -> {
-                    call.attempt().changed(List.of("consumer " + name + ": deleted"));
-                    return AdminResponses.json(200, new ConsumerReports.Deleted(name, changed.missing()));
-                });
+        Changed<String> changed = await(store.change(1, edits -> {
+            current(call, edits, name, true);
+            if (edits.isConfigured(name)) {
+                throw AdminException.of(
+                        409,
+                        "consumer-conflict",
+                        "The consumer conflicts with another",
+                        "The configuration has a consumer \"" + name
+                                + "\" too, whose keys would become valid. Delete that one first.");
+            }
+            edits.delete(name);
+            return name;
+        }));
+        call.attempt().changed(List.of("consumer " + name + ": deleted"));
+        return AdminResponses.json(200, new ConsumerReports.Deleted(name, changed.missing()));
     }
 
-    private CompletionStage<HttpResponse> addKey(AdminRequest call) {
+    private HttpResponse addKey(AdminRequest call) {
         String name = name(call);
-        return body(call, JSON).thenCompose(tree -> {
-            Map<String, SyntaxNode> fields = new LinkedHashMap<>(SyntaxNodes.fields(tree));
-            String secret = fields.containsKey("sha256") ? "" : ApiKeys.next();
-            fields.putIfAbsent("sha256", SyntaxNodes.string(Sha256.hex(secret)));
-            SyntaxNode alone =
-                    SyntaxNodes.mapping(Map.of("api-keys", SyntaxNodes.list(List.of(SyntaxNodes.mapping(fields)))));
-            Consumer.ApiKey key = valid(name, alone).consumer().apiKeys().get(0);
-            return save(
-                            call,
-                            name,
-                            true,
-                            before -> withKeys(
-                                    before,
-                                    keys -> Stream.concat(
-                                            keys.filter(other -> !other.sha256().equals(key.sha256())),
-                                            Stream.of(key))))
-                    .thenApply(changed -> AdminResponses.json(
-                            201, new ConsumerReports.NewKey(name, key.id(), secret, key.sha256(), changed.missing())));
-        });
+        SyntaxNode tree = body(call, JSON);
+        Map<String, SyntaxNode> fields = new LinkedHashMap<>(SyntaxNodes.fields(tree));
+        String secret = fields.containsKey("sha256") ? "" : ApiKeys.next();
+        fields.putIfAbsent("sha256", SyntaxNodes.string(Sha256.hex(secret)));
+        SyntaxNode alone =
+                SyntaxNodes.mapping(Map.of("api-keys", SyntaxNodes.list(List.of(SyntaxNodes.mapping(fields)))));
+        Consumer.ApiKey key = valid(name, alone).consumer().apiKeys().get(0);
+        Changed<Saved> changed = save(
+                call,
+                name,
+                true,
+                before -> withKeys(
+                        before,
+                        keys -> Stream.concat(
+                                keys.filter(other -> !other.sha256().equals(key.sha256())), Stream.of(key))));
+        return AdminResponses.json(
+                201, new ConsumerReports.NewKey(name, key.id(), secret, key.sha256(), changed.missing()));
     }
 
     private Valid withKeys(byte[] json, UnaryOperator<Stream<Consumer.ApiKey>> edit) {
@@ -384,29 +372,26 @@ public final class ConsumerResource implements AdminExtension {
                 before.withApiKeys(edit.apply(before.apiKeys().stream()).toList()));
     }
 
-    private CompletionStage<HttpResponse> deleteKey(AdminRequest call) {
+    private HttpResponse deleteKey(AdminRequest call) {
         String name = name(call);
         String id = call.segment("key");
         Predicate<Consumer.ApiKey> named =
                 key -> key.id().equals(id) || key.sha256().equalsIgnoreCase(id);
-        return save(call, name, true, before -> {
-                    long count = ConsumerJson.read(before).apiKeys().stream()
-                            .filter(named)
-                            .count();
-                    if (count != 1) {
-                        throw AdminException.notFound(
-                                "key",
-                                count == 0
-                                        ? "The consumer has no such key."
-                                        : "The consumer has several keys of that name.",
-                                "a name or a SHA-256 of GET " + ALL + "/NAME/keys");
-                    }
-                    return withKeys(before, keys -> keys.filter(named.negate()));
-                })
-                .thenApply(changed -> AdminResponses.json(200, new ConsumerReports.Deleted(name, changed.missing())));
+        Changed<Saved> changed = save(call, name, true, before -> {
+            long count =
+                    ConsumerJson.read(before).apiKeys().stream().filter(named).count();
+            if (count != 1) {
+                throw AdminException.notFound(
+                        "key",
+                        count == 0 ? "The consumer has no such key." : "The consumer has several keys of that name.",
+                        "a name or a SHA-256 of GET " + ALL + "/NAME/keys");
+            }
+            return withKeys(before, keys -> keys.filter(named.negate()));
+        });
+        return AdminResponses.json(200, new ConsumerReports.Deleted(name, changed.missing()));
     }
 
-    private CompletionStage<HttpResponse> importAll(AdminRequest call) {
+    private HttpResponse importAll(AdminRequest call) {
         call.allowQuery("merge");
         // Generated clients encode a body as JSON once more if its type has "json" in it.
         requireType(call, LINES, "application/octet-stream");
@@ -416,16 +401,15 @@ public final class ConsumerResource implements AdminExtension {
         ConsumerImport.Scope scope = options.contains("more")
                 ? ConsumerImport.Scope.MORE
                 : options.contains("last") ? ConsumerImport.Scope.LAST : ConsumerImport.Scope.WHOLE;
-        return new ConsumerImport(store, call.flag("merge") ? merge : ImportLine.Mode.REPLACE, scope, blocking)
-                .run(
-                        call.request().entity().withoutSizeLimit().getDataBytes(),
-                        config.live().document(),
-                        system)
-                .thenApply(report -> {
-                    call.attempt()
-                            .changed(List.of("consumers: " + report.created() + " added, " + report.updated()
-                                    + " changed, " + report.rejected() + " rejected"));
-                    return AdminResponses.json(200, report);
-                });
+        ConsumerReports.Imported report =
+                await(new ConsumerImport(store, call.flag("merge") ? merge : ImportLine.Mode.REPLACE, scope, blocking)
+                        .run(
+                                call.request().entity().withoutSizeLimit().getDataBytes(),
+                                config.live().document(),
+                                system));
+        call.attempt()
+                .changed(List.of("consumers: " + report.created() + " added, " + report.updated() + " changed, "
+                        + report.rejected() + " rejected"));
+        return AdminResponses.json(200, report);
     }
 }

@@ -1,5 +1,7 @@
 package io.weir.node.consumers;
 
+import static io.weir.node.support.Waits.await;
+import java.util.stream.Gatherers;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.ConsumerJson;
@@ -23,7 +25,6 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -202,18 +203,14 @@ public final class ConsumerStore {
     }
 
     /**
-     * Stores configured consumers under their names, unless a stored one has it. Completes with the reason for each that must stay in the
-     * configuration.
+     * Stores configured consumers under their names, unless a stored one has it. Returns the reason for each that must stay in the
+     * configuration. Blocks.
      */
-    public CompletionStage<Map<String, String>> takeOver(List<Consumer> all) {
-        Map<String, String> staying = new ConcurrentHashMap<>();
-        CompletionStage<?> done = CompletableFuture.completedFuture(null);
-        for (int from = 0; from < all.size(); from += ConsumerImport.BATCH_LINES) {
-            List<Consumer> some = all.subList(from, Math.min(all.size(), from + ConsumerImport.BATCH_LINES));
-            done = done.thenCompose(before -> change(MAX_SHARED, edits -> takeOver(edits, some)))
-                    .thenAccept(changed -> staying.putAll(changed.result));
-        }
-        return done.thenApply(last -> new TreeMap<>(staying));
+    public Map<String, String> takeOver(List<Consumer> all) {
+Map<String, String> staying = new TreeMap<>();
+all.stream().gather(Gatherers.windowFixed(ConsumerImport.BATCH_LINES))
+.forEach(some -> staying.putAll(await(change(MAX_SHARED, edits -> takeOver(edits, some))).result));
+return staying;
     }
 
     private Map<String, String> takeOver(ConsumerEdits edits, List<Consumer> some) {

@@ -1,5 +1,7 @@
 package io.weir.node.tokens;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.parse.ValueParsers;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
@@ -14,14 +16,13 @@ import io.weir.node.admin.JsonBody;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.configuration.PartAccess;
+import io.weir.node.support.ReplicationResult;
 import io.weir.protocol.admin.RevocationsReport;
 import io.weir.protocol.admin.TokensReport;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -57,58 +58,55 @@ public final class TokenResource implements AdminExtension {
                 .add("DELETE", "/v1/tokens/{id}", AdminRole.ADMIN, "revokes a token on all nodes", this::revoke);
     }
 
-    CompletionStage<HttpResponse> list(AdminRequest call) {
+    HttpResponse list(AdminRequest call) {
         call.allowQuery();
         return AdminResponses.ok(new TokensReport(
                 tokens.list().stream().map(TokenResource::report).toList()));
     }
 
-    CompletionStage<HttpResponse> create(AdminRequest call) {
+    HttpResponse create(AdminRequest call) {
         call.allowQuery();
-        return JsonBody.read(call, system, "name", "role", "expires", "part").thenCompose(body -> {
-            String name = ValueParsers.name(body.text("name", MAX_NAME_LENGTH, NAMES))
-                    .orElseThrow(() -> AdminException.badRequest("name", "The name is invalid.", NAMES));
-            AdminRole role = AdminRole.of(body.text("role", MAX_NAME_LENGTH, ROLES))
-                    .orElseThrow(() -> AdminException.badRequest("role", "There is no such role.", ROLES));
-            Optional<Instant> expires =
-                    body.future("expires", NodeScope.clock(system).instant());
-            String part = body.optional("part", MAX_PART_LENGTH, ValueParsers.NAME)
-                    .map(PartAccess::name)
-                    .orElse("");
-            if (!part.isEmpty() && role != AdminRole.ADMIN) {
-                throw AdminException.badRequest("role", "Only admins can be limited to a part.", "admin, or no part");
-            }
+        JsonBody body = JsonBody.read(call, system, "name", "role", "expires", "part");
+        String name = ValueParsers.name(body.text("name", MAX_NAME_LENGTH, NAMES))
+                .orElseThrow(() -> AdminException.badRequest("name", "The name is invalid.", NAMES));
+        AdminRole role = AdminRole.of(body.text("role", MAX_NAME_LENGTH, ROLES))
+                .orElseThrow(() -> AdminException.badRequest("role", "There is no such role.", ROLES));
+        Optional<Instant> expires =
+                body.future("expires", NodeScope.clock(system).instant());
+        String part = body.optional("part", MAX_PART_LENGTH, ValueParsers.NAME)
+                .map(PartAccess::name)
+                .orElse("");
+        if (!part.isEmpty() && role != AdminRole.ADMIN) {
+            throw AdminException.badRequest("role", "Only admins can be limited to a part.", "admin, or no part");
+        }
 
-            List<Token> known = tokens.list();
-            if (name.equals(AdminTokens.NODE_HOLDER)
-                    || known.stream().anyMatch(token -> token.name().equals(name))) {
-                throw new AdminException(AdminException.of(
-                                409,
-                                "name-taken",
-                                "The token name is already in use",
-                                "Choose another name: names identify callers in the audit log.")
-                        .report()
-                        .at("name", NAMES));
-            }
-            if (known.size() >= MAX) {
-                throw AdminException.of(409, "too-many-tokens", "Too many tokens", "Revoke unused tokens.");
-            }
-            call.attempt()
-                    .changed(List.of(
-                            "token " + name + " (" + role.word() + (part.isEmpty() ? "" : ":" + part) + "): added"));
-            return tokens.create(name, role, expires, call.caller().name(), part)
-                    .thenCompose(issued -> issued.spread().stored()
-                            ? CompletableFuture.completedFuture(issued(issued))
-                            : withdraw(call, issued.token()));
-        });
+        List<Token> known = tokens.list();
+        if (name.equals(AdminTokens.NODE_HOLDER)
+                || known.stream().anyMatch(token -> token.name().equals(name))) {
+            throw new AdminException(AdminException.of(
+                            409,
+                            "name-taken",
+                            "The token name is already in use",
+                            "Choose another name: names identify callers in the audit log.")
+                    .report()
+                    .at("name", NAMES));
+        }
+        if (known.size() >= MAX) {
+            throw AdminException.of(409, "too-many-tokens", "Too many tokens", "Revoke unused tokens.");
+        }
+        call.attempt()
+                .changed(List.of(
+                        "token " + name + " (" + role.word() + (part.isEmpty() ? "" : ":" + part) + "): added"));
+        AdminTokens.Issued issued =
+                await(tokens.create(name, role, expires, call.caller().name(), part));
+        return issued.spread().stored() ? issued(issued) : withdraw(call, issued.token());
     }
 
     /** Nobody gets the secret, so the token would only occupy its name. */
-    private CompletionStage<HttpResponse> withdraw(AdminRequest call, Token token) {
+    private HttpResponse withdraw(AdminRequest call, Token token) {
         call.attempt().changed(List.of());
-        return tokens.revoke(token.id()).thenApply(spread -> {
-            throw AdminException.notStored("The token was not created.");
-        });
+        await(tokens.revoke(token.id()));
+        throw AdminException.notStored("The token was not created.");
     }
 
     private static HttpResponse issued(AdminTokens.Issued issued) {
@@ -121,7 +119,7 @@ public final class TokenResource implements AdminExtension {
                         issued.spread().missing()));
     }
 
-    CompletionStage<HttpResponse> revoke(AdminRequest call) {
+    HttpResponse revoke(AdminRequest call) {
         call.allowQuery();
         String id = call.segment("id");
         Token token = tokens.list().stream()
@@ -140,18 +138,17 @@ public final class TokenResource implements AdminExtension {
         }
         String name = ofNode ? id : token.name();
         call.attempt().changed(List.of("token " + name + " (" + token.role().word() + "): removed"));
-        return tokens.revoke(id).thenApply(spread -> {
-            if (!spread.stored()) {
-                throw AdminException.notStored();
-            }
-            return AdminResponses.json(
-                    spread.everywhere() ? 200 : 202,
-                    new RevocationsReport.Applied(
-                            id,
-                            spread.applied(),
-                            spread.missing(),
-                            NodeScope.clock(system).instant().toString()));
-        });
+        ReplicationResult spread = await(tokens.revoke(id));
+        if (!spread.stored()) {
+            throw AdminException.notStored();
+        }
+        return AdminResponses.json(
+                spread.everywhere() ? 200 : 202,
+                new RevocationsReport.Applied(
+                        id,
+                        spread.applied(),
+                        spread.missing(),
+                        NodeScope.clock(system).instant().toString()));
     }
 
     private static TokensReport.Token report(Token token) {

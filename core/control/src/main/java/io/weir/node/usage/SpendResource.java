@@ -1,5 +1,7 @@
 package io.weir.node.usage;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminRequest;
@@ -14,7 +16,6 @@ import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -43,7 +44,7 @@ public final class SpendResource implements AdminExtension {
                 call -> report(call, ports.config().live().document().defaults().currency()));
     }
 
-    private CompletionStage<HttpResponse> report(AdminRequest call, String currency) {
+    private HttpResponse report(AdminRequest call, String currency) {
         call.allowQuery("from", "to", "by", "consumer", "model", "prefix", "top", "format");
         call.rejectRepeatedQuery();
         LocalDate today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
@@ -58,21 +59,19 @@ public final class SpendResource implements AdminExtension {
         if (!format.matches("json|csv")) {
             throw AdminException.invalidValue("format", format, "json or csv");
         }
-        return reports.completeReport(new SpendReports.Query(
-                        from,
-                        to.isAfter(today) ? today.plusDays(1) : to,
-                        by.contains("consumer"),
-                        by.contains("model"),
-                        call.query("consumer").map(Unicode::normalize),
-                        call.query("model"),
-                        Unicode.normalize(call.query("prefix").orElse("")),
-                        call.number("top", 1, Integer.MAX_VALUE, Integer.MAX_VALUE)))
-                .thenApply(report -> format.equals("json")
-                        ? AdminResponses.json(200, report.in(currency))
-                        : CsvResponses.withGaps(
-                                AdminResponses.text(200, ContentTypes.TEXT_CSV_UTF8, csv(report)),
-                                report.missing(),
-                                List.of()));
+        SpendReport report = await(reports.completeReport(new SpendReports.Query(
+                from,
+                to.isAfter(today) ? today.plusDays(1) : to,
+                by.contains("consumer"),
+                by.contains("model"),
+                call.query("consumer").map(Unicode::normalize),
+                call.query("model"),
+                Unicode.normalize(call.query("prefix").orElse("")),
+                call.number("top", 1, Integer.MAX_VALUE, Integer.MAX_VALUE))));
+        return format.equals("json")
+                ? AdminResponses.json(200, report.in(currency))
+                : CsvResponses.withGaps(
+                        AdminResponses.text(200, ContentTypes.TEXT_CSV_UTF8, csv(report)), report.missing(), List.of());
     }
 
     private static String csv(SpendReport report) {

@@ -1,5 +1,6 @@
 package io.weir.node.usage;
 
+import static io.weir.node.support.Waits.await;
 import static io.weir.node.usage.ClusterUsage.OTHER;
 
 import io.weir.config.model.EnumNames;
@@ -33,7 +34,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -91,7 +91,7 @@ public final class UsageResource implements AdminExtension {
                 .add("GET", "/v1/usage/live", AdminRole.VIEWER, "the same for the next seconds", this::live);
     }
 
-    private CompletionStage<HttpResponse> report(AdminRequest call) {
+    private HttpResponse report(AdminRequest call) {
         Selection selection = selection(call, "from", "to", "step", "compare", "format", "zone");
         Instant now = clock.instant();
         Optional<Step> step = call.query("step").map(text -> word("step", text, List.of(Step.values())));
@@ -122,27 +122,25 @@ public final class UsageResource implements AdminExtension {
         if (selection.uses(Dimension.ENDPOINT)) {
             checkEndpoints(query);
         }
-        return usage.reportWithCrashes(query)
-                .thenCompose(report -> checked(call, report))
-                .thenApply(report -> format == Format.JSON
-                        ? AdminResponses.json(200, report)
-                        : NameCheck.withHeader(csvResponse(query, report), report.unknown()));
+        UsageReport report = checked(call, await(usage.reportWithCrashes(query)));
+        return format == Format.JSON
+                ? AdminResponses.json(200, report)
+                : NameCheck.withHeader(csvResponse(query, report), report.unknown());
     }
 
-    private CompletionStage<HttpResponse> consumers(AdminRequest call) {
+    private HttpResponse consumers(AdminRequest call) {
         call.allowQuery("from", "to", "prefix", "after", "limit");
         call.rejectRepeatedQuery();
         LocalDate today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
         LocalDate from = day(call, "from").orElse(today);
         LocalDate to = day(call, "to").orElse(today.plusDays(1));
         checkDays(from, to, today);
-        return usage.consumers(
-                        from,
-                        to,
-                        Unicode.normalize(call.query("prefix").orElse("")),
-                        call.query("after").orElse(""),
-                        call.number("limit", 1, 10_000, 1_000))
-                .thenCompose(AdminResponses::ok);
+        return AdminResponses.ok(await(usage.consumers(
+                from,
+                to,
+                Unicode.normalize(call.query("prefix").orElse("")),
+                call.query("after").orElse(""),
+                call.number("limit", 1, 10_000, 1_000))));
     }
 
     static void checkDays(LocalDate from, LocalDate to, LocalDate today) {
@@ -166,9 +164,8 @@ public final class UsageResource implements AdminExtension {
         });
     }
 
-    private CompletionStage<UsageReport> checked(AdminRequest call, UsageReport report) {
-        return names.ofFilters(call, !report.rows().isEmpty(), Instant.parse(report.from()))
-                .thenApply(report::withUnknown);
+    private UsageReport checked(AdminRequest call, UsageReport report) {
+return report.withUnknown(await(names.ofFilters(call, !report.rows().isEmpty(), Instant.parse(report.from()))));
     }
 
     /** Whether the text is a date, with or without a time. */
@@ -202,11 +199,10 @@ public final class UsageResource implements AdminExtension {
         }
     }
 
-    private CompletionStage<HttpResponse> live(AdminRequest call) {
+    private HttpResponse live(AdminRequest call) {
         Selection selection = selection(call, "seconds");
-        return usage.live(selection, Duration.ofSeconds(call.number("seconds", 1, 10, 1)))
-                .thenCompose(report -> checked(call, report))
-                .thenApply(report -> AdminResponses.json(200, report));
+        UsageReport report = await(usage.live(selection, Duration.ofSeconds(call.number("seconds", 1, 10, 1))));
+        return AdminResponses.json(200, checked(call, report));
     }
 
     private static Selection selection(AdminRequest call, String... others) {

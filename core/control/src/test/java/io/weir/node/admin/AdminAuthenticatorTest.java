@@ -1,5 +1,6 @@
 package io.weir.node.admin;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLSession;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -70,12 +70,10 @@ final class AdminAuthenticatorTest {
         return authenticator(false).isStillValid(request).toCompletableFuture().join();
     }
 
-    private CompletionStage<HttpResponse> login(AdminAuthenticator authenticator, HttpRequest request, int status) {
+    private HttpResponse login(AdminAuthenticator authenticator, HttpRequest request, int status) {
         return authenticator.login(
                 new AdminRequest(request, Map.of(), AdminCaller.ANONYMOUS, attempt),
-                call -> status == 200
-                        ? CompletableFuture.completedFuture(HttpResponse.create())
-                        : CompletableFuture.failedFuture(AdminException.of(status, "failed", "Failed", "")));
+                call -> { if (status != 200) { throw AdminException.of(status, "failed", "Failed", ""); } return HttpResponse.create(); });
     }
 
     @ParameterizedTest
@@ -107,7 +105,7 @@ final class AdminAuthenticatorTest {
     @CsvSource({"200, 0", "400, 0", "401, 1", "503, 0"})
     void onlyAnInvalidCredentialCountsAsAFailedLogin(int status, int failures) {
         AdminAuthenticator authenticator = authenticator(false);
-        login(authenticator, HttpRequest.create(), status);
+        assertThat(catchThrowable(() -> login(authenticator, HttpRequest.create(), status)) == null).isEqualTo(status == 200);
 
         assertThat(authenticator.wrongCredentials()).isEqualTo(failures);
         assertThat(guesses.left).hasValue(1000 - failures);
@@ -116,7 +114,7 @@ final class AdminAuthenticatorTest {
 
     @Test
     void aLoginNeedsTheCertificateThatIsRequired() {
-        assertThat(login(authenticator(true), withCertificate(), 200)).isCompleted();
+        assertThat(login(authenticator(true), withCertificate(), 200).status().intValue()).isEqualTo(200);
         assertThatThrownBy(() -> login(authenticator(true), HttpRequest.create(), 200))
                 .hasMessage("A client certificate is required");
     }
@@ -126,10 +124,7 @@ final class AdminAuthenticatorTest {
     void aRejectionHasItsCause(String authorization, String detail) {
         HttpRequest request = HttpRequest.create().addHeader(RawHeader.create("Authorization", authorization));
 
-        assertThatThrownBy(() -> CompletableFuture.completedFuture(request)
-                        .thenCompose(sent -> authenticator(false).authenticate(sent, attempt))
-                        .join())
-                .cause()
+        assertThatThrownBy(() -> authenticator(false).authenticate(request, attempt))
                 .isInstanceOfSatisfying(
                         AdminException.class,
                         rejection -> assertThat(rejection.report().detail()).startsWith(detail));

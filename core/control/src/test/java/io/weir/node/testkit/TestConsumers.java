@@ -80,9 +80,7 @@ public final class TestConsumers implements ConsumerStore.Log, Table {
     /** Stores them, whatever the configuration has. */
     public StoredConsumers with(Consumer... consumers) {
         assertThat(store(List::of)
-                        .takeOver(List.of(consumers))
-                        .toCompletableFuture()
-                        .join())
+                        .takeOver(List.of(consumers)))
                 .isEmpty();
         return stored;
     }

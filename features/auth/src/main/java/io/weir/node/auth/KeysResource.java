@@ -1,5 +1,8 @@
 package io.weir.node.auth;
 
+import java.util.concurrent.CompletionStage;
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.Consumer;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
@@ -29,7 +32,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -71,13 +73,14 @@ public final class KeysResource implements AdminExtension {
                 .alsoForConsumerRole();
     }
 
-    private CompletionStage<HttpResponse> get(AdminRequest call) {
+    private HttpResponse get(AdminRequest call) {
         call.allowQuery();
         String name = Unicode.normalize(call.segment("name"));
         Instant now = clock.instant();
         Optional<Consumer> found = stored.find(name);
         if (found.isPresent()) {
-            return usage.keys(name, MONTH).thenCompose(uses -> AdminResponses.ok(report(found.get(), now, uses)));
+            ClusterUsage.KeyUses uses = await(usage.keys(name, MONTH));
+            return AdminResponses.ok(report(found.get(), now, uses));
         }
         List<Consumer> all = ConfigProblems.requireLive(config).document().consumers();
         Consumer consumer = all.stream()
@@ -89,13 +92,10 @@ public final class KeysResource implements AdminExtension {
                         name,
                         all.stream().map(Consumer::name),
                         "a name of GET /v1/config/consumers"));
-        return usage.report(query(name, now, MONTH))
-                .thenCompose(month -> usage.stored(query(name, now, Duration.ofDays(1)))
-                        .thenApply(day -> report(consumer, now, month, day)))
-                .thenCombine(
-                        usage.keys(name, MONTH).exceptionally(failure -> new ClusterUsage.KeyUses(Map.of(), List.of())),
-                        KeysResource::withLastUse)
-                .thenCompose(AdminResponses::ok);
+        CompletionStage<ClusterUsage.KeyUses> uses = usage.keys(name, MONTH).exceptionally(failure -> new ClusterUsage.KeyUses(Map.of(), List.of()));
+UsageReport month = await(usage.report(query(name, now, MONTH)));
+UsageReport day = await(usage.stored(query(name, now, Duration.ofDays(1))));
+return AdminResponses.ok(withLastUse(report(consumer, now, month, day), await(uses)));
     }
 
     /** From the daily counts alone, because the other tables are slow to search if there are many consumers. */

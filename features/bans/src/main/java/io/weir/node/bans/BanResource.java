@@ -1,5 +1,7 @@
 package io.weir.node.bans;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.CallerNames;
 import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
@@ -24,6 +26,7 @@ import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.state.Snapshot;
 import io.weir.node.support.RecordTexts;
+import io.weir.node.support.ReplicationResult;
 import io.weir.protocol.admin.BansReport;
 import io.weir.protocol.http.value.IpAddress;
 import java.time.Duration;
@@ -34,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -80,13 +82,13 @@ final class BanResource implements AdminExtension {
                         "bans an address, a network or a consumer on all nodes",
                         call -> {
                             call.allowQuery();
-                            return JsonBody.read(call, system, "address", "consumer", "policy", "for", "reason")
-                                    .thenCompose(body -> add(call, body));
+                            JsonBody body = JsonBody.read(call, system, "address", "consumer", "policy", "for", "reason");
+                            return add(call, body);
                         })
                 .add("DELETE", PATH, AdminRole.OPERATOR, "lifts bans on all nodes", this::lift);
     }
 
-    private CompletionStage<HttpResponse> list(AdminRequest call) {
+    private HttpResponse list(AdminRequest call) {
         call.allowQuery("policy", "address", "consumer", "limit");
         int limit = call.number("limit", 1, 2 * BanWriter.MAX_BANS, SHOWN);
         List<Ban> found = select(call, ofPolicies(call));
@@ -124,7 +126,7 @@ final class BanResource implements AdminExtension {
                 || CallerNames.hasPlace(banned) && CallerNames.bareName(banned).equals(key);
     }
 
-    private CompletionStage<HttpResponse> add(AdminRequest call, JsonBody body) {
+    private HttpResponse add(AdminRequest call, JsonBody body) {
         Optional<String> address = body.optional("address", MAX_NAME, NETWORK);
         Optional<String> consumer =
                 body.optional("consumer", MAX_NAME, "the name of a consumer, or the subject of a token");
@@ -240,7 +242,7 @@ final class BanResource implements AdminExtension {
                 : Optional.empty();
     }
 
-    private CompletionStage<HttpResponse> lift(AdminRequest call) {
+    private HttpResponse lift(AdminRequest call) {
         call.allowQuery("policy", "address", "consumer", "all");
         Optional<Prefix> address = call.query("address").map(BanResource::network);
         if (Stream.of(address.isPresent(), call.query("consumer").isPresent(), call.flag("all"))
@@ -250,12 +252,10 @@ final class BanResource implements AdminExtension {
             throw AdminException.badRequest(
                     "address", "It is not clear which bans to lift.", "one of address, consumer and all=true");
         }
-        return bans.store()
-                .catchUp()
-                .exceptionally(failure -> {
-                    throw AdminException.notStored();
-                })
-                .thenComposeAsync(current -> {
+        await(bans.store().catchUp().exceptionally(failure -> {
+            throw AdminException.notStored();
+        }));
+        
                     // A rollback would bring back the bans of a deleted policy.
                     Stream<Ban> all = call.query("policy").isPresent() ? ofPolicies(call) : bans.unexpired();
                     Map<Boolean, List<Ban>> within = select(call, all).stream()
@@ -278,19 +278,17 @@ final class BanResource implements AdminExtension {
                                             + ban.key().policy())
                                     .toList());
                     return write(BanWriter.removalsOf(lifted), lifted, wider);
-                });
     }
 
-    private CompletionStage<HttpResponse> write(Map<String, String> changes, List<Ban> changed, List<String> warnings) {
-        return bans.store().put(changes).thenApply(result -> {
-            if (!result.stored()) {
-                throw AdminException.notStored();
-            }
-            return AdminResponses.json(
-                    result.everywhere() ? 200 : 202,
-                    new BansReport.BansChanged(
-                            views(changed, SHOWN), changed.size(), warnings, result.applied(), result.missing()));
-        });
+    private HttpResponse write(Map<String, String> changes, List<Ban> changed, List<String> warnings) {
+        ReplicationResult result = await(bans.store().put(changes));
+        if (!result.stored()) {
+            throw AdminException.notStored();
+        }
+        return AdminResponses.json(
+                result.everywhere() ? 200 : 202,
+                new BansReport.BansChanged(
+                        views(changed, SHOWN), changed.size(), warnings, result.applied(), result.missing()));
     }
 
     private GatewayConfig document() {

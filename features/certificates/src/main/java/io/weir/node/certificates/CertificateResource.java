@@ -1,5 +1,7 @@
 package io.weir.node.certificates;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.Listener;
 import io.weir.config.parse.ValueParsers;
 import io.weir.node.admin.AdminException;
@@ -29,7 +31,6 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
@@ -70,50 +71,39 @@ public final class CertificateResource implements AdminExtension {
                         this::order);
     }
 
-    CompletionStage<HttpResponse> list(AdminRequest call) {
+    HttpResponse list(AdminRequest call) {
         call.allowQuery();
-        return certificateService
-                .listAll()
-                .thenCompose(all -> AdminResponses.ok(
-                        new CertificatesReport(all.stream().map(this::report).toList())));
+        List<Status> all = await(certificateService.listAll());
+        return AdminResponses.ok(
+                new CertificatesReport(all.stream().map(this::report).toList()));
     }
 
-    CompletionStage<HttpResponse> get(AdminRequest call) {
+    HttpResponse get(AdminRequest call) {
         call.allowQuery();
         String wanted = call.segment("name");
-        return certificateService
-                .find(wanted)
-                .map(declared -> AdminResponses.ok(report(declared)))
-                .orElseGet(() -> certificateService
-                        .listAll()
-                        .thenCompose(all -> AdminResponses.ok(report(all.stream()
-                                .filter(one -> one.name().equals(wanted))
-                                .findFirst()
-                                .orElseThrow(() -> unknown(name(call)))))));
+        return AdminResponses.ok(report(certificateService.find(wanted).or(() -> await(certificateService.listAll()).stream().filter(one -> one.name().equals(wanted)).findFirst()).orElseThrow(() -> unknown(name(call)))));
     }
 
-    CompletionStage<HttpResponse> put(AdminRequest call) {
+    HttpResponse put(AdminRequest call) {
         call.allowQuery();
         String name = name(call);
-        return CertificateBody.read(call, system)
-                .thenCompose(body -> certificateService.upload(name, body.chain(), body.key(), body.ocsp()))
-                .thenApply(outcome -> response(call, name, "uploaded certificate " + name + ": kept", outcome));
+        CertificateBody body = CertificateBody.read(call, system);
+        Outcome outcome = await(certificateService.upload(name, body.chain(), body.key(), body.ocsp()));
+        return response(call, name, "uploaded certificate " + name + ": kept", outcome);
     }
 
-    CompletionStage<HttpResponse> delete(AdminRequest call) {
+    HttpResponse delete(AdminRequest call) {
         call.allowQuery();
         String name = name(call);
-        return certificateService
-                .remove(name)
-                .thenApply(outcome -> response(call, name, "uploaded certificate " + name + ": removed", outcome));
+        Outcome outcome = await(certificateService.remove(name));
+        return response(call, name, "uploaded certificate " + name + ": removed", outcome);
     }
 
-    CompletionStage<HttpResponse> order(AdminRequest call) {
+    HttpResponse order(AdminRequest call) {
         call.allowQuery();
         String name = name(call);
-        return certificateService
-                .orderAnew(name)
-                .thenApply(outcome -> response(call, name, "certificate " + name + ": to be ordered anew", outcome));
+        Outcome outcome = await(certificateService.orderAnew(name));
+        return response(call, name, "certificate " + name + ": to be ordered anew", outcome);
     }
 
     private Certificate report(Status status) {
@@ -131,23 +121,28 @@ public final class CertificateResource implements AdminExtension {
 
     private static HttpResponse response(AdminRequest call, String name, String change, Outcome outcome) {
         return switch (outcome) {
-case Outcome.Done done -> {
-call.attempt().changed(List.of(change));
-            yield AdminResponses.json(
-                    done.everywhere() ? 200 : 202, new CertificatesReport.Changed(name, done.everywhere()));
-}
-case Outcome.Refused refused -> throw AdminException.of(
-                    422,
-                    "unusable-certificate",
-                    "The certificate cannot be used",
-                    "Certificate " + name + ": " + refused.reason() + ".");
-case Outcome.InUse used -> throw AdminException.of(
-                    409, "certificate-in-use", "Conflict with the live configuration", used.reason() + ".");
-case Outcome.NoSecret none -> throw AdminException.of(409, "no-cluster-secret", "Secrets cannot be stored", none.what());
-case Outcome.Unavailable unavailable -> throw AdminException.of(503, "not-stored", "The cluster did not store the change", unavailable.reason());
-case Outcome.Unknown _ -> throw unknown(name);
-};
-}
+            case Outcome.Done done -> {
+                call.attempt().changed(List.of(change));
+                yield AdminResponses.json(
+                        done.everywhere() ? 200 : 202, new CertificatesReport.Changed(name, done.everywhere()));
+            }
+            case Outcome.Refused refused ->
+                throw AdminException.of(
+                        422,
+                        "unusable-certificate",
+                        "The certificate cannot be used",
+                        "Certificate " + name + ": " + refused.reason() + ".");
+            case Outcome.InUse used ->
+                throw AdminException.of(
+                        409, "certificate-in-use", "Conflict with the live configuration", used.reason() + ".");
+            case Outcome.NoSecret none ->
+                throw AdminException.of(409, "no-cluster-secret", "Secrets cannot be stored", none.what());
+            case Outcome.Unavailable unavailable ->
+                throw AdminException.of(
+                        503, "not-stored", "The cluster did not store the change", unavailable.reason());
+            case Outcome.Unknown _ -> throw unknown(name);
+        };
+    }
 
     private static AdminException unknown(String name) {
         return AdminException.notFound(
@@ -218,16 +213,14 @@ case Outcome.Unknown _ -> throw unknown(name);
         private static final String PEM = "application/x-pem-file";
         private static final String TEXT = "PEM as a JSON string";
 
-        /** Completes exceptionally with a {@link AdminException} when it cannot be read. */
-        static CompletionStage<CertificateBody> read(AdminRequest call, ActorSystem<?> system) {
+        /** @throws AdminException if it cannot be read. */
+        static CertificateBody read(AdminRequest call, ActorSystem<?> system) {
             String type = call.request().entity().getContentType().mediaType().toString();
             return switch (type) {
                 case PEM ->
-                    TextBody.read(call.request(), system, MAX_BYTES)
-                            .thenApply(text -> new CertificateBody(text, text, new byte[0]));
+                    { String text = TextBody.read(call.request(), system, MAX_BYTES); yield new CertificateBody(text, text, new byte[0]); }
                 case "application/json" ->
-                    JsonBody.read(call, system, MAX_BYTES, "chain", "key", "ocsp")
-                            .thenApply(CertificateBody::of);
+                    of(JsonBody.read(call, system, MAX_BYTES, "chain", "key", "ocsp"));
                 default ->
                     throw new AdminException(ProblemReport.of(new Problem(
                                     415,

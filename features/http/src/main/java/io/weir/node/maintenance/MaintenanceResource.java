@@ -1,5 +1,7 @@
 package io.weir.node.maintenance;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.Policy;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
@@ -11,9 +13,9 @@ import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.ConfigProblems;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.state.MaintenanceService;
+import io.weir.node.support.ReplicationResult;
 import io.weir.protocol.admin.RoutesReport.Maintenance;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -51,7 +53,7 @@ public final class MaintenanceResource implements AdminExtension {
                         this::reset);
     }
 
-    CompletionStage<HttpResponse> get(AdminRequest call) {
+    HttpResponse get(AdminRequest call) {
         call.allowQuery();
         MaintenanceService.Switches switches = service.switches();
         return AdminResponses.ok(new Maintenance(policies()
@@ -62,15 +64,15 @@ public final class MaintenanceResource implements AdminExtension {
                 .toList()));
     }
 
-    CompletionStage<HttpResponse> on(AdminRequest call) {
+    HttpResponse on(AdminRequest call) {
         return set(call, Optional.of(true));
     }
 
-    CompletionStage<HttpResponse> off(AdminRequest call) {
+    HttpResponse off(AdminRequest call) {
         return set(call, Optional.of(false));
     }
 
-    CompletionStage<HttpResponse> reset(AdminRequest call) {
+    HttpResponse reset(AdminRequest call) {
         return set(call, Optional.empty());
     }
 
@@ -80,7 +82,7 @@ public final class MaintenanceResource implements AdminExtension {
                 .map(Policy.Maintenance.class::cast);
     }
 
-    private CompletionStage<HttpResponse> set(AdminRequest call, Optional<Boolean> on) {
+    private HttpResponse set(AdminRequest call, Optional<Boolean> on) {
         call.allowQuery();
         String name = call.segment("policy");
         Optional<Boolean> configured = policies()
@@ -97,13 +99,12 @@ public final class MaintenanceResource implements AdminExtension {
                     "a policy of GET /v1/maintenance");
         }
         boolean enabled = on.or(() -> configured).orElse(false);
-        return service.set(name, on).thenApply(result -> {
-            if (!result.stored()) {
-                throw AdminException.notStored();
-            }
-            return AdminResponses.json(
-                    result.everywhere() ? 200 : 202,
-                    new Maintenance.Switched(name, enabled, result.applied(), result.missing()));
-        });
+        ReplicationResult result = await(service.set(name, on));
+        if (!result.stored()) {
+            throw AdminException.notStored();
+        }
+        return AdminResponses.json(
+                result.everywhere() ? 200 : 202,
+                new Maintenance.Switched(name, enabled, result.applied(), result.missing()));
     }
 }

@@ -1,5 +1,7 @@
 package io.weir.node.versions;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.Api;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.EnumNames;
@@ -68,7 +70,7 @@ public final class VersionResource implements AdminExtension {
                 this::get);
     }
 
-    CompletionStage<HttpResponse> get(AdminRequest call) {
+    HttpResponse get(AdminRequest call) {
         call.allowQuery();
         ConfigService.Live live = ConfigProblems.requireLive(config);
         String name = call.segment("api");
@@ -82,14 +84,14 @@ public final class VersionResource implements AdminExtension {
                         live.document().apis().stream().map(Api::name),
                         "one of apis of GET /v1/config"));
         Instant now = clock.instant();
-        return usage.report(query(api, now, EVER))
-                .thenCompose(total -> usage.stored(query(api, now, Duration.ofDays(1)))
-                        .thenCombine(
-                                usage.stored(query(api, now, Duration.ofHours(1))),
-                                (day, hour) -> new Stored(hour, day, total)))
-                .thenCombine(
-                        traffic.traffic(),
-                        (stored, all) -> AdminResponses.json(200, report(api, live.revision(), all, stored)));
+        CompletionStage<Traffic> allDue = traffic.traffic();
+        UsageReport total = await(usage.report(query(api, now, EVER)));
+        CompletionStage<UsageReport> hourDue = usage.stored(query(api, now, Duration.ofHours(1)));
+        UsageReport day = await(usage.stored(query(api, now, Duration.ofDays(1))));
+        UsageReport hour = await(hourDue);
+        Stored stored = new Stored(hour, day, total);
+        Traffic all = await(allDue);
+        return AdminResponses.json(200, report(api, live.revision(), all, stored));
     }
 
     private static ClusterUsage.Query query(Api api, Instant now, Duration period) {

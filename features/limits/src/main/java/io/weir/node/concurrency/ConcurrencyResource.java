@@ -1,5 +1,7 @@
 package io.weir.node.concurrency;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.Concurrency;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Upstream;
@@ -17,6 +19,7 @@ import io.weir.node.admin.ConfigService;
 import io.weir.node.concurrency.HoldService.Hold;
 import io.weir.node.concurrency.decide.GateTable.Counts;
 import io.weir.node.state.NodeCalls;
+import io.weir.node.support.ReplicationResult;
 import io.weir.protocol.admin.ConcurrencyReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -72,12 +74,12 @@ public final class ConcurrencyResource implements AdminExtension {
                 .add("POST", "/v1/upstreams/{upstream}/release", AdminRole.OPERATOR, "ends a hold", this::release);
     }
 
-    private CompletionStage<HttpResponse> get(AdminRequest call) {
+    private HttpResponse get(AdminRequest call) {
         call.allowQuery();
         GatewayConfig document = ConfigProblems.requireLive(config).document();
-        return calls.survey(COUNTS, "", TIMEOUT)
-                .thenCompose(replies -> AdminResponses.ok(new ConcurrencyReport(
-                        limits(document, List.copyOf(replies.byNode().values())), replies.missing())));
+        NodeCalls.Replies<NodeCounts> replies = await(calls.survey(COUNTS, "", TIMEOUT));
+        return AdminResponses.ok(new ConcurrencyReport(
+                limits(document, List.copyOf(replies.byNode().values())), replies.missing()));
     }
 
     private List<ConcurrencyReport.Limit> limits(GatewayConfig document, List<NodeCounts> nodes) {
@@ -141,7 +143,7 @@ public final class ConcurrencyResource implements AdminExtension {
         return last(upstream).filter(hold -> hold.until().isAfter(clock.instant()));
     }
 
-    private CompletionStage<HttpResponse> hold(AdminRequest call) {
+    private HttpResponse hold(AdminRequest call) {
         call.allowQuery("for", "queue", "rate");
         String upstream = upstream(call);
         String expected = "a duration from 1s to 1h, such as 30s";
@@ -156,7 +158,7 @@ public final class ConcurrencyResource implements AdminExtension {
     }
 
     /** Also changes the rate of requests that still wait after a hold. */
-    private CompletionStage<HttpResponse> release(AdminRequest call) {
+    private HttpResponse release(AdminRequest call) {
         call.allowQuery("rate");
         String upstream = upstream(call);
         Optional<Hold> last = last(upstream);
@@ -193,17 +195,16 @@ public final class ConcurrencyResource implements AdminExtension {
         return name;
     }
 
-    private CompletionStage<HttpResponse> set(String upstream, Hold hold) {
+    private HttpResponse set(String upstream, Hold hold) {
         Instant now = now();
         boolean wasHeld = current(upstream).isPresent();
-        return service.set(upstream, hold).thenApply(result -> {
-            if (!result.stored()) {
-                throw AdminException.notStored();
-            }
-            String until = (hold.until().isAfter(now) ? hold.until() : now).toString();
-            return AdminResponses.json(
-                    result.everywhere() ? 200 : 202,
-                    new ConcurrencyReport.HoldChanged(upstream, until, wasHeld, result.applied(), result.missing()));
-        });
+        ReplicationResult result = await(service.set(upstream, hold));
+        if (!result.stored()) {
+            throw AdminException.notStored();
+        }
+        String until = (hold.until().isAfter(now) ? hold.until() : now).toString();
+        return AdminResponses.json(
+                result.everywhere() ? 200 : 202,
+                new ConcurrencyReport.HoldChanged(upstream, until, wasHeld, result.applied(), result.missing()));
     }
 }

@@ -1,5 +1,7 @@
 package io.weir.node.limits;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.Consumer;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.GatewayConfig;
@@ -29,8 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -68,20 +68,18 @@ public final class ConsumerLimitsResource implements AdminExtension {
                     Map<Dimension, String> where = call.query("consumer")
                             .map(name -> Map.of(Dimension.CONSUMER, Unicode.normalize(name)))
                             .orElse(Map.of());
-                    return busiest(where, Duration.ofMinutes(5))
-                            .thenCombine(busiest(where, Duration.ofDays(31)), Stream::concat)
-                            .thenCompose(rows ->
-                                    lookUp(buckets(rows, ports.config().live().document()), limits))
-                            .thenCompose(AdminResponses::ok);
+                    Stream<UsageReport.Row> rows = Stream.concat(busiest(where, Duration.ofMinutes(5)), busiest(where, Duration.ofDays(31)));
+                    return AdminResponses.ok(
+                            lookUp(buckets(rows, ports.config().live().document()), limits));
                 });
     }
 
-    private CompletionStage<Stream<UsageReport.Row>> busiest(Map<Dimension, String> where, Duration period) {
+    private Stream<UsageReport.Row> busiest(Map<Dimension, String> where, Duration period) {
         ClusterUsage.Selection pairs = new ClusterUsage.Selection(
                 List.of(Dimension.CONSUMER, Dimension.ROUTE), where, ClusterUsage.Sort.REQUESTS, MAX_PAIRS);
         Instant now = clock.instant();
-        return usage.stored(new ClusterUsage.Query(now.minus(period), now, pairs, Optional.empty(), false))
-                .thenApply(report -> report.rows().stream());
+        return await(usage.stored(new ClusterUsage.Query(now.minus(period), now, pairs, Optional.empty(), false))
+                ).rows().stream();
     }
 
     private Set<Bucket> buckets(Stream<UsageReport.Row> rows, GatewayConfig document) {
@@ -121,19 +119,18 @@ public final class ConsumerLimitsResource implements AdminExtension {
     }
 
     /** One after the other, so that requests for leases do not queue behind them. */
-    private static CompletionStage<LimitView.OfConsumers> lookUp(Set<Bucket> buckets, LimitQuery limits) {
+    private static LimitView.OfConsumers lookUp(Set<Bucket> buckets, LimitQuery limits) {
         List<LimitView.Use> uses = new ArrayList<>();
-        CompletionStage<?> done = CompletableFuture.completedFuture(uses);
+        
         for (Bucket bucket : buckets) {
             byte[] key = CombinedKey.of(bucket.key.stream()
                     .map(text -> text.getBytes(StandardCharsets.UTF_8))
                     .toList());
-            done = done.thenCompose(before -> limits.limit(bucket.policy, key, bucket.keyText))
-                    .thenApply(view -> uses.add(new LimitView.Use(bucket.consumer, used(view), view)));
+            LimitView view = await(limits.limit(bucket.policy, key, bucket.keyText));
+uses.add(new LimitView.Use(bucket.consumer, used(view), view));
         }
-        return done.thenApply(all -> new LimitView.OfConsumers(uses.stream()
-                .sorted(Comparator.comparingDouble(LimitView.Use::used).reversed())
-                .toList()));
+        return new LimitView.OfConsumers(uses.stream()
+                .sorted(Comparator.comparingDouble(LimitView.Use::used).reversed()).toList());
     }
 
     private static double used(LimitView view) {

@@ -1,5 +1,7 @@
 package io.weir.node.limits;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
@@ -22,8 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -49,7 +49,7 @@ public final class LimitResource implements AdminExtension {
                 .add("DELETE", "/v1/limits", AdminRole.OPERATOR, "fills the bucket and quota of one key", this::limit);
     }
 
-    CompletionStage<HttpResponse> limit(AdminRequest call) {
+    HttpResponse limit(AdminRequest call) {
         boolean resets = call.request().method().value().equals("DELETE");
         if (resets) {
             call.allowQuery("policy", "key");
@@ -94,20 +94,15 @@ public final class LimitResource implements AdminExtension {
                                 ? "no region, because the whole gateway shares this limit"
                                 : "one of " + String.join(", ", regions));
             }
-            return limits.limit(policy, bytes, key, region.get()).thenCompose(AdminResponses::ok);
+            return AdminResponses.ok(await(limits.limit(policy, bytes, key, region.get())));
         }
         if (resets && policy.keys().stream().noneMatch(RequestKey::mayBeSecret)) {
             call.attempt().changed(List.of("limit " + policy.name() + " of " + key + ": reset"));
         }
-        CompletionStage<?> done = !resets
-                ? CompletableFuture.completedFuture(true)
-                : limits.limit(policy, bytes, key).thenCompose(old -> {
-                    Optional.ofNullable(old.quota())
-                            .ifPresent(
-                                    quota -> call.attempt().changed(List.of("the quota's count was " + quota.used())));
-                    return limits.reset(policy, bytes);
-                });
-        return done.thenCompose(reset -> limits.limit(policy, bytes, key)).thenCompose(AdminResponses::ok);
+        if (resets) {
+Optional.ofNullable(await(limits.limit(policy, bytes, key)).quota()).ifPresent(quota -> call.attempt().changed(List.of("the quota's count was " + quota.used())));
+await(limits.reset(policy, bytes)); }
+return AdminResponses.ok(await(limits.limit(policy, bytes, key)));
     }
 
     /** A consumer with a plan is counted under the plan's terms. */

@@ -1,5 +1,7 @@
 package io.weir.node.budget;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.Plan;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
@@ -56,28 +58,27 @@ final class BudgetResource implements AdminExtension {
                         call -> topUp(call, system));
     }
 
-    private CompletionStage<HttpResponse> get(AdminRequest call) {
+    private HttpResponse get(AdminRequest call) {
         call.allowQuery("policy", "key");
         Optional<String> name = call.query("policy");
         Optional<String> key = call.query("key");
         ConfigProblems.requireLive(directory.config());
         if (key.isEmpty()) {
             name.filter(one -> !one.equals(Plan.POLICY)).ifPresent(one -> named(one, ""));
-            return new BudgetList(directory, budgets, status, spending)
-                    .list(one -> name.orElse(one).equals(one), blocking)
-                    .thenCompose(AdminResponses::ok);
+            return AdminResponses.ok(await(new BudgetList(directory, budgets, status, spending)
+                    .list(one -> name.orElse(one).equals(one), blocking)));
         }
         List<CompletableFuture<SpendReport.Budget>> views = name.map(
                         one -> Stream.of(view(named(one, key.get()), key.get())))
                 .orElseGet(() -> ofConsumer(key.get()))
                 .map(CompletionStage::toCompletableFuture)
                 .toList();
-        return CompletableFuture.allOf(views.toArray(CompletableFuture<?>[]::new))
-                .thenCompose(done -> status.ofAllNodes())
-                .thenCompose(notices -> AdminResponses.ok(new SpendReport.Budgets(
-                        views.stream().map(view -> notices.judge(view.join())).toList(),
-                        views.size(),
-                        directory.live().defaults().currency())));
+        await(CompletableFuture.allOf(views.toArray(CompletableFuture<?>[]::new)));
+        BudgetStatus.Notices notices = await(status.ofAllNodes());
+        return AdminResponses.ok(new SpendReport.Budgets(
+                views.stream().map(view -> notices.judge(view.join())).toList(),
+                views.size(),
+                directory.live().defaults().currency()));
     }
 
     /** Its own budgets, and those of its team. */
@@ -92,39 +93,34 @@ final class BudgetResource implements AdminExtension {
                                 .stream());
     }
 
-    private CompletionStage<HttpResponse> topUp(AdminRequest call, ActorSystem<?> system) {
+    private HttpResponse topUp(AdminRequest call, ActorSystem<?> system) {
         call.allowQuery();
 
-        return JsonBody.read(call, system, "key", "amount", "id").thenCompose(body -> {
-            String key = body.text("key", 1000, KEY);
-            BudgetPolicy policy = named(call.segment("policy"), key);
-            String text = body.text("amount", 20, Money.EXPECTED + ", as a string");
-            long amount = Money.parse(text)
-                    .filter(more -> more > 0)
-                    .orElseThrow(() -> AdminException.invalidValue("amount", text, Money.EXPECTED));
-            String id = body.optional("id", 200, "an id of the payment")
-                    .orElseGet(() -> UUID.randomUUID().toString());
-            boolean secret = policy.keys().stream().anyMatch(RequestKey::mayBeSecret);
-            BudgetKey whose = directory.key(policy, key);
-            if (policy.amountOf(whose.text(), whose.plan()) == BudgetPolicy.UNLIMITED) {
-                throw AdminException.badRequest(
-                        "key", "This key has no ceiling in the budget " + policy.name() + ".", "a key with an amount");
-            }
-            return budgets.topUp(policy, whose, amount, id)
-                    .exceptionally(failure -> {
-                        throw AdminException.notStored(
-                                "Repeat the request with the id " + id + ", so that it counts once.");
-                    })
-                    .thenCompose(first -> {
-                        if (first) {
-                            call.attempt()
-                                    .changed(List.of("budget " + policy.name() + (secret ? "" : " of " + key) + ": "
-                                            + text + " added"));
-                        }
-                        return view(policy, key).thenApply(budget -> new SpendReport.TopUp(budget, !first));
-                    })
-                    .thenCompose(AdminResponses::ok);
-        });
+        JsonBody body = JsonBody.read(call, system, "key", "amount", "id");
+        String key = body.text("key", 1000, KEY);
+        BudgetPolicy policy = named(call.segment("policy"), key);
+        String text = body.text("amount", 20, Money.EXPECTED + ", as a string");
+        long amount = Money.parse(text)
+                .filter(more -> more > 0)
+                .orElseThrow(() -> AdminException.invalidValue("amount", text, Money.EXPECTED));
+        String id = body.optional("id", 200, "an id of the payment")
+                .orElseGet(() -> UUID.randomUUID().toString());
+        boolean secret = policy.keys().stream().anyMatch(RequestKey::mayBeSecret);
+        BudgetKey whose = directory.key(policy, key);
+        if (policy.amountOf(whose.text(), whose.plan()) == BudgetPolicy.UNLIMITED) {
+            throw AdminException.badRequest(
+                    "key", "This key has no ceiling in the budget " + policy.name() + ".", "a key with an amount");
+        }
+        boolean first = await(budgets.topUp(policy, whose, amount, id).exceptionally(failure -> {
+            throw AdminException.notStored("Repeat the request with the id " + id + ", so that it counts once.");
+        }));
+        if (first) {
+            call.attempt()
+                    .changed(
+                            List.of("budget " + policy.name() + (secret ? "" : " of " + key) + ": " + text + " added"));
+        }
+        SpendReport.Budget budget = await(view(policy, key));
+        return AdminResponses.ok(new SpendReport.TopUp(budget, !first));
     }
 
     private CompletionStage<SpendReport.Budget> view(BudgetPolicy policy, String key) {

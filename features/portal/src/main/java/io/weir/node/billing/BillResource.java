@@ -1,5 +1,7 @@
 package io.weir.node.billing;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminRequest;
@@ -40,12 +42,12 @@ record BillResource(BillReports bills, InstantSource clock) implements AdminExte
     public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
         routes.add("GET", "/v1/bills", AdminRole.VIEWER, "the months that have a bill", call -> {
                     call.allowQuery();
-                    return bills.months().thenCompose(AdminResponses::ok);
+                    return AdminResponses.ok(await(bills.months()));
                 })
                 .add("GET", "/v1/bills/{month}", AdminRole.VIEWER, "what each customer owes for a month", this::get);
     }
 
-    private CompletionStage<HttpResponse> get(AdminRequest call) {
+    private HttpResponse get(AdminRequest call) {
         call.allowQuery("search", "plan", "after", "limit", "format");
         call.rejectRepeatedQuery();
         YearMonth month = month(call.segment("month"));
@@ -55,14 +57,15 @@ record BillResource(BillReports bills, InstantSource clock) implements AdminExte
             Predicate<Bill.Line> wanted = filter(call);
             Function<String, CompletionStage<Bill>> pages =
                     after -> page(new BillReports.Query(month, after, MAX_LINES, wanted));
-            return pages.apply("").thenApply(first -> csv(first, pages));
+            Bill first = await(pages.apply(""));
+            return csv(first, pages);
         }
         if (!format.equals("json")) {
             throw AdminException.invalidValue("format", format, "json or csv");
         }
         String after = RowNames.bounded(call.query("after").orElse(""));
-        return page(new BillReports.Query(month, after, call.number("limit", 0, MAX_LINES, 1_000), filter(call)))
-                .thenCompose(AdminResponses::ok);
+        return AdminResponses.ok(await(
+                page(new BillReports.Query(month, after, call.number("limit", 0, MAX_LINES, 1_000), filter(call)))));
     }
 
     private YearMonth month(String text) {

@@ -1,5 +1,7 @@
 package io.weir.node.events;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminRequest;
@@ -7,7 +9,6 @@ import io.weir.node.admin.AdminResponses;
 import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -29,27 +30,27 @@ public record EventResource(EventReports events) implements AdminExtension {
                         "what each receiver of events has not accepted yet",
                         call -> {
                             call.allowQuery();
-                            return events.webhooks().thenCompose(AdminResponses::ok);
+                            return AdminResponses.ok(await(events.webhooks()));
                         });
         routes.add(
                 "GET",
                 "/v1/webhooks/{name}/deliveries",
                 AdminRole.VIEWER,
                 "the events that wait for a receiver",
-                call -> events.deliveries(receiver(call)).thenCompose(AdminResponses::ok));
+                call -> AdminResponses.ok(await(events.deliveries(receiver(call)))));
         routes.add(
                 "POST",
                 "/v1/webhooks/{name}/deliveries/{cursor}",
                 AdminRole.OPERATOR,
                 "sends an event to a receiver again",
-                call -> events.resend(receiver(call), cursor("cursor", call.segment("cursor")))
-                        .thenCompose(AdminResponses::ok));
+                call -> AdminResponses.ok(
+                        await(events.resend(receiver(call), cursor("cursor", call.segment("cursor"))))));
         routes.add(
                 "POST",
                 "/v1/webhooks/{name}/resume",
                 AdminRole.OPERATOR,
                 "resumes a receiver that is disabled or paused",
-                call -> events.resume(receiver(call)).thenCompose(AdminResponses::ok));
+                call -> AdminResponses.ok(await(events.resume(receiver(call)))));
     }
 
     private static String receiver(AdminRequest call) {
@@ -57,12 +58,12 @@ public record EventResource(EventReports events) implements AdminExtension {
         return call.segment("name");
     }
 
-    private CompletionStage<HttpResponse> page(AdminRequest call) {
+    private HttpResponse page(AdminRequest call) {
         call.allowQuery("after", "limit", "newest");
         long after = cursor("after", call.query("after").orElse("0"));
         int limit = call.number("limit", 1, 500, 100);
-        return (call.flag("newest") ? events.newest(after, limit) : events.page(after, limit))
-                .thenCompose(AdminResponses::ok);
+        return AdminResponses.ok(
+                call.flag("newest") ? await(events.newest(after, limit)) : await(events.page(after, limit)));
     }
 
     private static long cursor(String field, String text) {

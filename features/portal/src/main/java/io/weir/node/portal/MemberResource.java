@@ -1,5 +1,7 @@
 package io.weir.node.portal;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.Consumer;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
@@ -12,7 +14,6 @@ import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.PortalRows;
 import io.weir.protocol.admin.SignUpReports;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -38,31 +39,29 @@ final class MemberResource implements AdminExtension {
                         this::promote);
     }
 
-    private CompletionStage<HttpResponse> list(AdminRequest call) {
+    private HttpResponse list(AdminRequest call) {
         call.allowQuery();
         return AdminResponses.ok(
                 view(team(call.segment("name"), store.consumers().portalRows()), List.of()));
     }
 
-    private CompletionStage<HttpResponse> promote(AdminRequest call) {
+    private HttpResponse promote(AdminRequest call) {
         call.allowQuery();
         String name = call.segment("name");
         String id = call.segment("id");
-        return store.change(1, edits -> {
-                    Team team = team(name, edits.portalRows());
-                    Team.Member member = team.find(id)
-                            .orElseThrow(() -> AdminException.notFound(
-                                    "id", "The account has no member \"" + id + "\".", "an id of GET " + ALL));
-                    Team next = team.with(member.asOwner(true));
-                    edits.putTeam(name, next.row());
-                    return next;
-                })
-                .thenCompose(changed -> {
-                    call.attempt()
-                            .changed(List.of("consumer " + name + ": role owner for "
-                                    + changed.result().member(id).label()));
-                    return AdminResponses.ok(view(changed.result(), changed.missing()));
-                });
+        ConsumerStore.Changed<Team> changed = await(store.change(1, edits -> {
+            Team team = team(name, edits.portalRows());
+            Team.Member member = team.find(id)
+                    .orElseThrow(() -> AdminException.notFound(
+                            "id", "The account has no member \"" + id + "\".", "an id of GET " + ALL));
+            Team next = team.with(member.asOwner(true));
+            edits.putTeam(name, next.row());
+            return next;
+        }));
+        call.attempt()
+                .changed(List.of("consumer " + name + ": role owner for "
+                        + changed.result().member(id).label()));
+        return AdminResponses.ok(view(changed.result(), changed.missing()));
     }
 
     private static Team team(String name, PortalRows rows) {

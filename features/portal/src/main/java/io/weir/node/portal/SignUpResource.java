@@ -1,5 +1,8 @@
 package io.weir.node.portal;
 
+import static io.weir.node.support.Waits.await;
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.config.model.Consumer;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
@@ -12,8 +15,6 @@ import io.weir.node.admin.JsonBody;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.protocol.admin.SignUpReports;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -43,20 +44,15 @@ public final class SignUpResource implements AdminExtension {
                         "gives a customer the requested plan",
                         call -> {
                             call.allowQuery();
-                            return JsonBody.read(call, system, "plan").thenCompose(body -> {
-                                String plan = body.text("plan", 1000, PLAN);
-                                return decide(call, "plan " + plan + " approved", account -> {
-                                    Account approved = account.approve(plan);
-                                    if (ports.config()
-                                            .live()
-                                            .document()
-                                            .plan(plan)
-                                            .isEmpty()) {
-                                        throw Refusal.conflict(
-                                                "The configuration no longer has this plan. Reject the sign-up.");
-                                    }
-                                    return approved;
-                                });
+                            JsonBody body = JsonBody.read(call, system, "plan");
+                            String plan = body.text("plan", 1000, PLAN);
+                            return decide(call, "plan " + plan + " approved", account -> {
+                                Account approved = account.approve(plan);
+                                if (ports.config().live().document().plan(plan).isEmpty()) {
+                                    throw Refusal.conflict(
+                                            "The configuration no longer has this plan. Reject the sign-up.");
+                                }
+                                return approved;
                             });
                         })
                 .addWithBody(
@@ -66,65 +62,58 @@ public final class SignUpResource implements AdminExtension {
                         "rejects a customer's request for a plan",
                         call -> {
                             call.allowQuery();
-                            return JsonBody.read(call, system, "plan", "reason").thenCompose(body -> {
-                                String plan = body.text("plan", 1000, PLAN);
-                                String reason = body.optional("reason", 200, "text for the customer")
-                                        .orElse("");
-                                return decide(
-                                        call, "plan " + plan + " rejected", account -> account.reject(plan, reason));
-                            });
+                            JsonBody body = JsonBody.read(call, system, "plan", "reason");
+                            String plan = body.text("plan", 1000, PLAN);
+                            String reason = body.optional("reason", 200, "text for the customer")
+                                    .orElse("");
+                            return decide(call, "plan " + plan + " rejected", account -> account.reject(plan, reason));
                         });
     }
 
-    private CompletionStage<HttpResponse> list(AdminRequest call) {
+    private HttpResponse list(AdminRequest call) {
         call.allowQuery("all", "after", "limit");
         call.rejectRepeatedQuery();
         boolean all = call.flag("all");
         int limit = call.number("limit", 1, 1000, 100);
         String after = call.query("after").orElse("");
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    List<SignUpReports.SignUp> found = store
-                            .consumers()
-                            .search(
-                                    Consumer.SIGNED_UP_PREFIX,
-                                    after,
-                                    limit + 1,
-                                    all ? Account.SUBJECT : Account.REQUESTED,
-                                    consumer -> {
-                                        Account account = new Account(consumer);
-                                        return account.isOfPortal()
-                                                && (all || !account.requested().isEmpty());
-                                    })
-                            .stream()
-                            .map(consumer -> view(new Account(consumer)))
-                            .toList();
-                    return AdminResponses.json(
-                            200,
-                            new SignUpReports.Page(
-                                    found.stream().limit(limit).toList(),
-                                    found.size() > limit ? found.get(limit - 1).consumer() : ""));
-                },
-                blocking);
+        return runOn(blocking, () -> {
+            List<SignUpReports.SignUp> found = store
+                    .consumers()
+                    .search(
+                            Consumer.SIGNED_UP_PREFIX,
+                            after,
+                            limit + 1,
+                            all ? Account.SUBJECT : Account.REQUESTED,
+                            consumer -> {
+                                Account account = new Account(consumer);
+                                return account.isOfPortal()
+                                        && (all || !account.requested().isEmpty());
+                            })
+                    .stream()
+                    .map(consumer -> view(new Account(consumer)))
+                    .toList();
+            return AdminResponses.json(
+                    200,
+                    new SignUpReports.Page(
+                            found.stream().limit(limit).toList(),
+                            found.size() > limit ? found.get(limit - 1).consumer() : ""));
+        });
     }
 
-    private CompletionStage<HttpResponse> decide(AdminRequest call, String what, UnaryOperator<Account> decision) {
+    private HttpResponse decide(AdminRequest call, String what, UnaryOperator<Account> decision) {
         String name = call.segment("name");
-        return store.update(name, stored -> {
-                    Account account =
-                            stored.map(Account::new).filter(Account::isOfPortal).orElseThrow(() -> noCustomer(name));
-                    try {
-                        return decision.apply(account).consumer();
-                    } catch (Refusal refusal) {
-                        throw AdminException.of(
-                                409, "sign-up-changed", "The sign-up has changed", refusal.problem.detail());
-                    }
-                })
-                .thenApply(updated -> {
-                    call.attempt().changed(List.of("consumer " + name + ": " + what));
-                    return AdminResponses.json(
-                            200, new SignUpReports.Decided(view(new Account(updated.consumer())), updated.missing()));
-                });
+        ConsumerStore.Updated updated = await(store.update(name, stored -> {
+            Account account =
+                    stored.map(Account::new).filter(Account::isOfPortal).orElseThrow(() -> noCustomer(name));
+            try {
+                return decision.apply(account).consumer();
+            } catch (Refusal refusal) {
+                throw AdminException.of(409, "sign-up-changed", "The sign-up has changed", refusal.problem.detail());
+            }
+        }));
+        call.attempt().changed(List.of("consumer " + name + ": " + what));
+        return AdminResponses.json(
+                200, new SignUpReports.Decided(view(new Account(updated.consumer())), updated.missing()));
     }
 
     static AdminException noCustomer(String name) {

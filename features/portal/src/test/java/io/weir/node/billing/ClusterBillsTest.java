@@ -298,10 +298,7 @@ class ClusterBillsTest {
         Stream.of(200, 429, 503).forEach(status -> nodes.get(0).request("acme", "/sold", false, status, 1));
         nodes.get(1).delete("twice");
         nodes.get(1).store("{'name':'twice','plan':'free'}");
-        await(nodes.get(0)
-                .store
-                .takeOver(
-                        nodes.get(0).snapshots.current().document().consumers().subList(0, 1)));
+        nodes.get(0).store.takeOver(nodes.get(0).snapshots.current().document().consumers().subList(0, 1));
         configure(30, "{ name: added, plan: gold }");
 
         april = nodes.get(1).lines(APRIL);

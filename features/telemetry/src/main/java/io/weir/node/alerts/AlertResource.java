@@ -1,5 +1,7 @@
 package io.weir.node.alerts;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminRequest;
@@ -7,7 +9,8 @@ import io.weir.node.admin.AdminResponses;
 import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
 import io.weir.node.admin.AdminServices;
-import java.util.concurrent.CompletionStage;
+import io.weir.protocol.admin.AlertsReport;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -25,17 +28,18 @@ public final class AlertResource implements AdminExtension {
                 .add("POST", "/v1/alerts/{name}/test", AdminRole.OPERATOR, "send a test notification", this::test);
     }
 
-    private CompletionStage<HttpResponse> alerts(AdminRequest call) {
+    private HttpResponse alerts(AdminRequest call) {
         call.allowQuery();
-        return alerts.report().thenCompose(AdminResponses::ok);
+        return AdminResponses.ok(await(alerts.report()));
     }
 
-    private CompletionStage<HttpResponse> test(AdminRequest call) {
+    private HttpResponse test(AdminRequest call) {
         call.allowQuery();
-        return alerts.test(call.segment("name"), call.caller().name())
-                .thenApply(result -> AdminResponses.json(
-                        200,
-                        result.orElseThrow(() -> AdminException.notFound(
-                                "name", "There is no such alert.", "a name from GET /v1/alerts"))));
+        Optional<AlertsReport.Test> result =
+                await(alerts.test(call.segment("name"), call.caller().name()));
+        return AdminResponses.json(
+                200,
+                result.orElseThrow(() ->
+                        AdminException.notFound("name", "There is no such alert.", "a name from GET /v1/alerts")));
     }
 }

@@ -1,5 +1,7 @@
 package io.weir.node.errors;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.parse.Units;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
@@ -17,9 +19,9 @@ import io.weir.protocol.http.value.Unicode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -64,7 +66,7 @@ public final class ErrorResource implements AdminExtension {
                         call -> comment(call, system));
     }
 
-    private CompletionStage<HttpResponse> list(AdminRequest call) {
+    private HttpResponse list(AdminRequest call) {
         call.allowQuery("state", "status", "route", "upstream", "consumer", "from", "to", "limit", "zone");
         Instant now = clock.instant();
         Instant from = call.query("from")
@@ -77,26 +79,23 @@ public final class ErrorResource implements AdminExtension {
             throw AdminException.badRequest("from", "The period is empty.", "a time before " + to);
         }
         call.rejectRepeatedQuery();
-        return errors.list(new ClusterErrors.Query(
-                        words(call, "state", "open", "regressed", "resolved", "muted"),
-                        words(call, "status", "4xx", "5xx", "reset", "waf"),
-                        call.query("route").orElse(""),
-                        call.query("upstream").orElse(""),
-                        consumer(call),
-                        from,
-                        to,
-                        call.number("limit", 1, 1000, 100)))
-                .thenCompose(report -> names.ofFilters(
-                                call, report.total() > 0, call.query("from").isPresent() ? from : now)
-                        .thenApply(unknown -> new ErrorsReport(
-                                report.groups().stream()
-                                        .map(group -> group.of(consumer(call)))
-                                        .toList(),
-                                report.total(),
-                                report.missing(),
-                                unknown,
-                                report.warnings())))
-                .thenCompose(AdminResponses::ok);
+        ErrorsReport report = await(errors.list(new ClusterErrors.Query(
+                words(call, "state", "open", "regressed", "resolved", "muted"),
+                words(call, "status", "4xx", "5xx", "reset", "waf"),
+                call.query("route").orElse(""),
+                call.query("upstream").orElse(""),
+                consumer(call),
+                from,
+                to,
+                call.number("limit", 1, 1000, 100))));
+        List<String> unknown = await(
+                names.ofFilters(call, report.total() > 0, call.query("from").isPresent() ? from : now));
+        return AdminResponses.ok(new ErrorsReport(
+                report.groups().stream().map(group -> group.of(consumer(call))).toList(),
+                report.total(),
+                report.missing(),
+                unknown,
+                report.warnings()));
     }
 
     private static String consumer(AdminRequest call) {
@@ -115,17 +114,18 @@ public final class ErrorResource implements AdminExtension {
         return words;
     }
 
-    private CompletionStage<HttpResponse> find(AdminRequest call) {
+    private HttpResponse find(AdminRequest call) {
         call.allowQuery("consumer");
-        return errors.find(call.segment("id")).thenApply(detail -> found(detail.map(all -> all.of(consumer(call)))));
+        Optional<ErrorsReport.Detail> detail = await(errors.find(call.segment("id")));
+        return found(detail.map(all -> all.of(consumer(call))));
     }
 
-    private CompletionStage<HttpResponse> set(AdminRequest call, Action action) {
+    private HttpResponse set(AdminRequest call, Action action) {
         call.allowQuery();
         return change(call, action, "", Duration.ZERO);
     }
 
-    private CompletionStage<HttpResponse> mute(AdminRequest call) {
+    private HttpResponse mute(AdminRequest call) {
         call.allowQuery("for");
         Duration length = call.query("for")
                 .map(text -> Units.duration(text)
@@ -136,21 +136,20 @@ public final class ErrorResource implements AdminExtension {
         return change(call, Action.MUTE, "", length);
     }
 
-    private CompletionStage<HttpResponse> comment(AdminRequest call, ActorSystem<?> system) {
+    private HttpResponse comment(AdminRequest call, ActorSystem<?> system) {
         call.allowQuery();
-        return JsonBody.read(call, system, "text").thenCompose(body -> {
-            String text = body.lines("text", MAX_COMMENT, "a comment");
-            if (text.isBlank() || !text.matches("[[^\\p{Cc}\\p{Cs}]\\t\\r\\n]*")) {
-                throw AdminException.badRequest(
-                        "text", "The text is blank, or has control or invalid characters.", "a comment");
-            }
-            return change(call, Action.COMMENT, text, Duration.ZERO);
-        });
+        JsonBody body = JsonBody.read(call, system, "text");
+        String text = body.lines("text", MAX_COMMENT, "a comment");
+        if (text.isBlank() || !text.matches("[[^\\p{Cc}\\p{Cs}]\\t\\r\\n]*")) {
+            throw AdminException.badRequest(
+                    "text", "The text is blank, or has control or invalid characters.", "a comment");
+        }
+        return change(call, Action.COMMENT, text, Duration.ZERO);
     }
 
-    private CompletionStage<HttpResponse> change(AdminRequest call, Action action, String text, Duration length) {
-        return errors.change(call.segment("id"), action, call.caller().name(), text, length)
-                .thenApply(ErrorResource::found);
+    private HttpResponse change(AdminRequest call, Action action, String text, Duration length) {
+        return found(
+                await(errors.change(call.segment("id"), action, call.caller().name(), text, length)));
     }
 
     private static HttpResponse found(Optional<ErrorsReport.Detail> detail) {

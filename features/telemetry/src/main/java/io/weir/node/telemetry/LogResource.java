@@ -1,6 +1,7 @@
 package io.weir.node.telemetry;
 
-import tools.jackson.databind.node.JsonNodeFactory;
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.formation.AccessLogSettingsReader;
 import io.weir.config.parse.Units;
 import io.weir.node.admin.AdminException;
@@ -42,6 +43,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * {@code /v1/logs}: the recent requests of all nodes. A stream polls each node on its own and only as fast as the client reads, so
@@ -85,7 +87,7 @@ public final class LogResource implements AdminExtension {
                 call -> get(call, system.executionContext()));
     }
 
-    private CompletionStage<HttpResponse> get(AdminRequest call, Executor executor) {
+    private HttpResponse get(AdminRequest call, Executor executor) {
         call.allowQuery("follow", "route", "consumer", "upstream", "method", "path", "status", "slower", "limit");
         boolean follow = call.flag("follow");
         int limit = call.number("limit", 0, RecentRequests.CAPACITY, follow ? 0 : DEFAULT_LIMIT);
@@ -99,19 +101,18 @@ public final class LogResource implements AdminExtension {
                     "This node serves " + MAX_STREAMS + " log streams. Close one, or use another node.");
         }
         ContentType type = tail.events ? EVENTS : NDJSON;
-        return calls.callAll(LogReader.TOPIC, new Query(tail.conditions, null, limit), TIMEOUT)
-                .thenCompose(replies -> {
-                    String first = tail.begin(replies, limit);
-                    HttpResponse response = follow
-                            ? AdminResponses.text(200, type, "")
-                                    .withEntity(HttpEntities.createChunked(type, tail.follow(first)))
-                                    .addHeader(AdminResponses.header("X-Accel-Buffering", "no"))
-                            : AdminResponses.text(200, type, first);
-                    boolean found = replies.byNode().values().stream()
-                            .anyMatch(reply -> !reply.lines().isEmpty());
-                    return names.ofFilters(call, found, calls.clock().instant())
-                            .thenApply(unknown -> NameCheck.withHeader(response, unknown));
-                });
+        NodeCalls.Replies<Lines> replies =
+                await(calls.callAll(LogReader.TOPIC, new Query(tail.conditions, null, limit), TIMEOUT));
+        String first = tail.begin(replies, limit);
+        HttpResponse response = follow
+                ? AdminResponses.text(200, type, "")
+                        .withEntity(HttpEntities.createChunked(type, tail.follow(first)))
+                        .addHeader(AdminResponses.header("X-Accel-Buffering", "no"))
+                : AdminResponses.text(200, type, first);
+        boolean found = replies.byNode().values().stream()
+                .anyMatch(reply -> !reply.lines().isEmpty());
+        List<String> unknown = await(names.ofFilters(call, found, calls.clock().instant()));
+        return NameCheck.withHeader(response, unknown);
     }
 
     private static Conditions conditions(AdminRequest call) {

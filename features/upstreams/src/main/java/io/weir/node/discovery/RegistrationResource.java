@@ -1,5 +1,7 @@
 package io.weir.node.discovery;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.Endpoint;
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.Units;
@@ -25,7 +27,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -67,10 +68,12 @@ public final class RegistrationResource implements AdminExtension {
 
     /** A token of one part reaches only the upstreams of that part. */
     private AdminRoutes.Handler ofOwnUpstream(ConfigService config, Executor blocking, AdminRoutes.Handler handler) {
-        return call -> call.caller().isLimited()
-                ? CompletableFuture.runAsync(() -> requireOwner(call, config), blocking)
-                        .thenCompose(checked -> handler.handle(call))
-                : handler.handle(call);
+        return call -> {
+            if (call.caller().isLimited()) {
+                await(CompletableFuture.runAsync(() -> requireOwner(call, config), blocking));
+            }
+            return handler.handle(call);
+        };
     }
 
     private void requireOwner(AdminRequest call, ConfigService config) {
@@ -84,7 +87,7 @@ public final class RegistrationResource implements AdminExtension {
         }
     }
 
-    private CompletionStage<HttpResponse> list(AdminRequest call) {
+    private HttpResponse list(AdminRequest call) {
         call.allowQuery();
         return AdminResponses.ok(new RegistrationsReport(registrations.all().stream()
                 .map(one -> new RegistrationsReport.Registration(
@@ -97,7 +100,7 @@ public final class RegistrationResource implements AdminExtension {
                 .toList()));
     }
 
-    private CompletionStage<HttpResponse> put(AdminRequest call, ConfigService config) {
+    private HttpResponse put(AdminRequest call, ConfigService config) {
         call.allowQuery("ttl", "weight", "zone", "region");
         String upstream = call.segment("upstream");
         ConfigProblems.requireUpstream(config, upstream);
@@ -128,18 +131,17 @@ public final class RegistrationResource implements AdminExtension {
                 upstream,
                 endpoint,
                 clock.instant().truncatedTo(ChronoUnit.MILLIS).plus(ttl));
-        return registrations
-                .put(registration)
-                .thenApply(
-                        spread -> response(registration, registration.expires().toString(), spread));
+        ReplicationResult spread = await(registrations.put(registration));
+        return response(registration, registration.expires().toString(), spread);
     }
 
-    private CompletionStage<HttpResponse> delete(AdminRequest call) {
+    private HttpResponse delete(AdminRequest call) {
         call.allowQuery();
         Registration found = find(call)
                 .orElseThrow(() -> AdminException.notFound(
                         "address", "There is no such registration.", "one of GET /v1/registrations"));
-        return registrations.remove(found).thenApply(spread -> response(found, "", spread));
+        ReplicationResult spread = await(registrations.remove(found));
+        return response(found, "", spread);
     }
 
     /** Finds any spelling of an IPv6 address. Earlier releases may have stored several, so the exact one is preferred. */

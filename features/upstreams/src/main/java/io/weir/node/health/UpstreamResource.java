@@ -1,5 +1,7 @@
 package io.weir.node.health;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Upstream;
@@ -16,11 +18,11 @@ import io.weir.node.admin.ConfigService;
 import io.weir.node.health.HealthService.EndpointHealth;
 import io.weir.node.health.decide.DrainMode;
 import io.weir.node.state.HostResolver;
+import io.weir.node.support.ReplicationResult;
 import io.weir.protocol.admin.UpstreamsReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -54,7 +56,7 @@ public final class UpstreamResource implements AdminExtension {
                         this::undrain);
     }
 
-    CompletionStage<HttpResponse> get(AdminRequest call) {
+    HttpResponse get(AdminRequest call) {
         call.allowQuery();
         Map<String, List<EndpointHealth>> endpoints =
                 health.endpoints().stream().collect(Collectors.groupingBy(EndpointHealth::upstream));
@@ -103,7 +105,7 @@ public final class UpstreamResource implements AdminExtension {
                 last.map(HostResolver.LastLookup::error).orElse(""));
     }
 
-    CompletionStage<HttpResponse> drain(AdminRequest call) {
+    HttpResponse drain(AdminRequest call) {
         call.allowQuery(SESSIONS);
         DrainMode drain = switch (call.query(SESSIONS).orElse("stay")) {
             case "stay" -> DrainMode.SESSIONS_STAY;
@@ -113,7 +115,7 @@ public final class UpstreamResource implements AdminExtension {
         return set(call, drain);
     }
 
-    CompletionStage<HttpResponse> undrain(AdminRequest call) {
+    HttpResponse undrain(AdminRequest call) {
         call.allowQuery();
         return set(call, DrainMode.NO);
     }
@@ -133,28 +135,27 @@ public final class UpstreamResource implements AdminExtension {
         return ValueParsers.hostPort(endpoint, 1).map(HostPort::canonical);
     }
 
-    private CompletionStage<HttpResponse> set(AdminRequest call, DrainMode drain) {
+    private HttpResponse set(AdminRequest call, DrainMode drain) {
         String upstream = call.segment("upstream");
         String endpoint = asListed(upstream, call.segment("endpoint"));
-        return health.drain(upstream, endpoint, drain).thenApply(spread -> {
-            if (spread.isEmpty()) {
-                ConfigProblems.requireUpstream(config, upstream);
-                throw AdminException.notFound(
-                        "endpoint",
-                        "The upstream \"" + upstream + "\" has no endpoint \"" + endpoint + "\".",
-                        "an endpoint of GET /v1/upstreams, host:port");
-            }
-            if (!spread.get().stored()) {
-                throw AdminException.notStored();
-            }
-            return AdminResponses.json(
-                    spread.get().everywhere() ? 200 : 202,
-                    new UpstreamsReport.Drained(
-                            upstream,
-                            endpoint,
-                            drain != DrainMode.NO,
-                            spread.get().applied(),
-                            spread.get().missing()));
-        });
+        Optional<ReplicationResult> spread = await(health.drain(upstream, endpoint, drain));
+        if (spread.isEmpty()) {
+            ConfigProblems.requireUpstream(config, upstream);
+            throw AdminException.notFound(
+                    "endpoint",
+                    "The upstream \"" + upstream + "\" has no endpoint \"" + endpoint + "\".",
+                    "an endpoint of GET /v1/upstreams, host:port");
+        }
+        if (!spread.get().stored()) {
+            throw AdminException.notStored();
+        }
+        return AdminResponses.json(
+                spread.get().everywhere() ? 200 : 202,
+                new UpstreamsReport.Drained(
+                        upstream,
+                        endpoint,
+                        drain != DrainMode.NO,
+                        spread.get().applied(),
+                        spread.get().missing()));
     }
 }

@@ -1,5 +1,7 @@
 package io.weir.node.rollouts;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Route;
 import io.weir.config.model.RouteDescription;
@@ -19,13 +21,12 @@ import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.JsonBody;
 import io.weir.node.configuration.ConfigResource;
 import io.weir.node.configuration.Rollbacks;
+import io.weir.protocol.admin.RolloutsReport;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -57,39 +58,38 @@ public final class RolloutResource implements AdminExtension {
                 .alsoForParts();
     }
 
-    private CompletionStage<HttpResponse> list(AdminRequest call) {
+    private HttpResponse list(AdminRequest call) {
         call.allowQuery();
         ConfigProblems.requireLive(config);
-        return rollouts.report().thenApply(report -> AdminResponses.json(200, report));
+        RolloutsReport report = await(rollouts.report());
+        return AdminResponses.json(200, report);
     }
 
-    private CompletionStage<HttpResponse> start(AdminRequest call, ActorSystem<?> system) {
+    private HttpResponse start(AdminRequest call, ActorSystem<?> system) {
         call.allowQuery("dry-run");
         ConfigProblems.requireLive(config);
-        return JsonBody.read(call, system, "to", "steps", "each", "errorMargin", "latencyMargin")
-                .thenCompose(body -> {
-                    String route = call.segment("route");
-                    String to = body.text("to", MAX_TEXT, "an upstream of GET /v1/upstreams");
-                    ConfigProblems.requireUpstream(config, to);
-                    Rollout.Plan plan = plan(body);
-                    String message = "rollout of " + route + " to " + to + " started at "
-                            + Rollout.percent(plan.steps().get(0));
-                    return changes.submit(call, ChangeOptions.of(call, message).ofRevision(), parts -> {
-                        requireRoom(parts, route);
-                        Rollout rollout = new Rollout(
-                                route,
-                                from(parts, route, to),
-                                to,
-                                plan,
-                                call.caller().name(),
-                                Rollout.State.RUNNING,
-                                0,
-                                rollouts.nowMillis(),
-                                rollouts.nowMillis(),
-                                "");
-                        return rollouts.edits.apply(parts, rollout);
-                    });
-                });
+        JsonBody body = JsonBody.read(call, system, "to", "steps", "each", "errorMargin", "latencyMargin");
+        String route = call.segment("route");
+        String to = body.text("to", MAX_TEXT, "an upstream of GET /v1/upstreams");
+        ConfigProblems.requireUpstream(config, to);
+        Rollout.Plan plan = plan(body);
+        String message = "rollout of " + route + " to " + to + " started at "
+                + Rollout.percent(plan.steps().get(0));
+        return changes.submit(call, ChangeOptions.of(call, message).ofRevision(), parts -> {
+            requireRoom(parts, route);
+            Rollout rollout = new Rollout(
+                    route,
+                    from(parts, route, to),
+                    to,
+                    plan,
+                    call.caller().name(),
+                    Rollout.State.RUNNING,
+                    0,
+                    rollouts.nowMillis(),
+                    rollouts.nowMillis(),
+                    "");
+            return rollouts.edits.apply(parts, rollout);
+        });
     }
 
     private void requireRoom(Parts parts, String route) {
@@ -186,28 +186,30 @@ public final class RolloutResource implements AdminExtension {
                 .findFirst();
     }
 
-    private CompletionStage<HttpResponse> abort(AdminRequest call) {
+    private HttpResponse abort(AdminRequest call) {
         call.allowQuery("dry-run");
         ConfigProblems.requireLive(config);
         String route = call.segment("route");
         ChangeOptions options =
                 ChangeOptions.of(call, "rollout of " + route + " aborted").ofRevision();
         AtomicReference<Rollbacks.Rollback> undone = new AtomicReference<>();
-        return changes.submit(call, options, parts -> {
-                    Rollout rollout = running(parts, route)
-                            .filter(one -> one.controls(model(parts)))
-                            .orElseThrow(() -> AdminException.notFound(
-                                    "route", "No rollout of this route is running.", "a route of GET /v1/rollouts"));
-                    undone.set(rollouts.edits.undoing(parts, rollout));
-                    return rollouts.edits.apply(
-                            parts,
-                            rollout.ended(
-                                    Rollout.State.ABORTED,
-                                    rollouts.nowMillis(),
-                                    "by " + call.caller().name()));
-                })
-                .thenCompose(response -> options.dryRun() || undone.get() == null
-                        ? CompletableFuture.completedFuture(response)
-                        : rollouts.undo(undone.get()).thenApply(done -> response));
+        HttpResponse response = changes.submit(call, options, parts -> {
+            Rollout rollout = running(parts, route)
+                    .filter(one -> one.controls(model(parts)))
+                    .orElseThrow(() -> AdminException.notFound(
+                            "route", "No rollout of this route is running.", "a route of GET /v1/rollouts"));
+            undone.set(rollouts.edits.undoing(parts, rollout));
+            return rollouts.edits.apply(
+                    parts,
+                    rollout.ended(
+                            Rollout.State.ABORTED,
+                            rollouts.nowMillis(),
+                            "by " + call.caller().name()));
+        });
+        if (options.dryRun() || undone.get() == null) {
+            return response;
+        }
+        await(rollouts.undo(undone.get()));
+        return response;
     }
 }

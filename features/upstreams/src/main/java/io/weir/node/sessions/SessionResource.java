@@ -1,5 +1,7 @@
 package io.weir.node.sessions;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.Consumer;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.Upstream;
@@ -18,7 +20,6 @@ import io.weir.protocol.admin.SessionsView;
 import io.weir.protocol.hash.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -48,7 +49,7 @@ public final class SessionResource implements AdminExtension {
         routes.add("GET", "/v1/sessions", AdminRole.VIEWER, "learned sessions of an upstream", this::sessions);
     }
 
-    CompletionStage<HttpResponse> sessions(AdminRequest call) {
+    HttpResponse sessions(AdminRequest call) {
         call.allowQuery("upstream", "limit");
         String upstream = call.requiredQuery("upstream", "the name of an upstream");
         int max = call.number("limit", 0, MAX_SESSIONS, USUAL_SESSIONS);
@@ -61,7 +62,8 @@ public final class SessionResource implements AdminExtension {
                         upstream,
                         config.live().document().upstreams().stream().map(Upstream::name),
                         "a name of GET /v1/upstreams"));
-        return sessions.sessions(upstream, max).thenApply(view -> AdminResponses.json(200, redacted(known, view)));
+        SessionsView view = await(sessions.sessions(upstream, max));
+        return AdminResponses.json(200, redacted(known, view));
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.weir.node.waf;
 
+import static io.weir.node.support.Waits.await;
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminResponses;
 import io.weir.node.admin.AdminRole;
@@ -27,15 +30,15 @@ record TuningResource(ConfigService config, NodeCalls calls, Executor blocking) 
     public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
         routes.add("GET", "/v1/waf/tuning", AdminRole.VIEWER, "exclusions for the false alarms of all nodes", call -> {
             call.allowQuery();
-            return calls.survey(TOPIC, true, TIMEOUT)
-                    .thenApplyAsync(
-                            replies -> AdminResponses.json(
-                                    200,
-                                    Tuning.of(
-                                            WafModule.policies(config.live().document()),
-                                            replies.byNode().values(),
-                                            replies.missing())),
-                            blocking);
+            NodeCalls.Replies<FalseAlarms.Clients> replies = await(calls.survey(TOPIC, true, TIMEOUT));
+            return runOn(
+                    blocking,
+                    () -> AdminResponses.json(
+                            200,
+                            Tuning.of(
+                                    WafModule.policies(config.live().document()),
+                                    replies.byNode().values(),
+                                    replies.missing())));
         });
     }
 }

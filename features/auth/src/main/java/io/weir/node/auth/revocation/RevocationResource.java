@@ -1,5 +1,7 @@
 package io.weir.node.auth.revocation;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.Consumer;
 import io.weir.config.model.EnumNames;
 import io.weir.node.admin.AdminException;
@@ -91,7 +93,7 @@ public final class RevocationResource implements AdminExtension {
                 .add("DELETE", "/v1/revocations/{id}", AdminRole.OPERATOR, "removes a revocation", this::restore);
     }
 
-    CompletionStage<HttpResponse> list(AdminRequest call) {
+    HttpResponse list(AdminRequest call) {
         call.allowQuery("kind", "after", "limit");
         Optional<Kind> kind = call.query("kind").map(word -> kind(word));
         String after = call.query("after").orElse("");
@@ -105,30 +107,27 @@ public final class RevocationResource implements AdminExtension {
         return AdminResponses.ok(new RevocationsReport(revocationService.count(), listed));
     }
 
-    CompletionStage<HttpResponse> revoke(AdminRequest call) {
+    HttpResponse revoke(AdminRequest call) {
         call.allowQuery();
-        return JsonBody.read(call, system, "kind", "value", "expires").thenCompose(body -> {
-            Instant now = NodeScope.clock(system).instant();
-            Kind kind = kind(body.text("kind", MAX_VALUE_LENGTH, KINDS));
-            String value = value(kind, body);
-            Optional<Instant> expires = body.future("expires", now).or(() -> defaultExpiry(kind, now));
-            int max = kind == Kind.TOKEN || kind == Kind.SESSION ? MAX : MAX + RESERVED;
-            if (revocationService.count() >= max
-                    && revocationService
-                            .find(revocationService.idOf(kind, value))
-                            .isEmpty()) {
-                throw AdminException.of(
-                        409,
-                        "too-many-revocations",
-                        "Too many revocations",
-                        "There are " + max
-                                + ". Remove those that are not needed, or rotate the signing key of the tokens.");
-            }
-            call.attempt().changed(List.of("revocation of " + EnumNames.of(kind) + " " + value + ": added"));
-            return revocationService
-                    .revoke(kind, value, expires, call.caller().name())
-                    .thenCompose(spread -> revoked(new Target(kind, value), spread));
-        });
+        JsonBody body = JsonBody.read(call, system, "kind", "value", "expires");
+        Instant now = NodeScope.clock(system).instant();
+        Kind kind = kind(body.text("kind", MAX_VALUE_LENGTH, KINDS));
+        String value = value(kind, body);
+        Optional<Instant> expires = body.future("expires", now).or(() -> defaultExpiry(kind, now));
+        int max = kind == Kind.TOKEN || kind == Kind.SESSION ? MAX : MAX + RESERVED;
+        if (revocationService.count() >= max
+                && revocationService.find(revocationService.idOf(kind, value)).isEmpty()) {
+            throw AdminException.of(
+                    409,
+                    "too-many-revocations",
+                    "Too many revocations",
+                    "There are " + max
+                            + ". Remove those that are not needed, or rotate the signing key of the tokens.");
+        }
+        call.attempt().changed(List.of("revocation of " + EnumNames.of(kind) + " " + value + ": added"));
+        ReplicationResult spread = await(
+                revocationService.revoke(kind, value, expires, call.caller().name()));
+        return revoked(new Target(kind, value), spread);
     }
 
     private record Target(Kind kind, String value) {
@@ -138,23 +137,22 @@ public final class RevocationResource implements AdminExtension {
     }
 
     /** A revocation that matches nothing is kept, because the credential may be configured later, or return with a rollback. */
-    private CompletionStage<HttpResponse> revoked(Target target, ReplicationResult spread) {
+    private HttpResponse revoked(Target target, ReplicationResult spread) {
         String id = revocationService.idOf(target.kind, target.value);
         int status = status(id, "added", spread);
         List<String> configured = matches(Set.of(target)).getOrDefault(target, List.of());
-        return unknown(target, configured).thenApply(unknown -> {
-            boolean undeclared = target.kind == Kind.CONSUMER && unknown.isEmpty();
-            List<String> matches = undeclared ? List.of("consumer " + target.value) : configured;
-            return AdminResponses.json(
-                    status,
-                    new RevocationsReport.Revoked(
-                            id,
-                            spread.applied(),
-                            spread.missing(),
-                            NodeScope.clock(system).instant().toString(),
-                            target.kind == Kind.TOKEN || target.kind == Kind.SESSION ? null : matches,
-                            unknown.stream().toList()));
-        });
+        Optional<String> unknown = await(unknown(target, configured));
+        boolean undeclared = target.kind == Kind.CONSUMER && unknown.isEmpty();
+        List<String> matches = undeclared ? List.of("consumer " + target.value) : configured;
+        return AdminResponses.json(
+                status,
+                new RevocationsReport.Revoked(
+                        id,
+                        spread.applied(),
+                        spread.missing(),
+                        NodeScope.clock(system).instant().toString(),
+                        target.kind == Kind.TOKEN || target.kind == Kind.SESSION ? null : matches,
+                        unknown.stream().toList()));
     }
 
     private CompletionStage<Optional<String>> unknown(Target target, List<String> matches) {
@@ -207,22 +205,21 @@ public final class RevocationResource implements AdminExtension {
         };
     }
 
-    CompletionStage<HttpResponse> restore(AdminRequest call) {
+    HttpResponse restore(AdminRequest call) {
         call.allowQuery();
         String id = call.segment("id");
         if (revocationService.find(id).isEmpty()) {
             throw AdminException.notFound("id", "There is no such revocation.", "an id of GET /v1/revocations");
         }
         call.attempt().changed(List.of("revocation " + id + ": removed"));
-        return revocationService
-                .restore(id)
-                .thenApply(spread -> AdminResponses.json(
-                        status(id, "removed", spread),
-                        new RevocationsReport.Applied(
-                                id,
-                                spread.applied(),
-                                spread.missing(),
-                                NodeScope.clock(system).instant().toString())));
+        ReplicationResult spread = await(revocationService.restore(id));
+        return AdminResponses.json(
+                status(id, "removed", spread),
+                new RevocationsReport.Applied(
+                        id,
+                        spread.applied(),
+                        spread.missing(),
+                        NodeScope.clock(system).instant().toString()));
     }
 
     private static int status(String id, String what, ReplicationResult spread) {

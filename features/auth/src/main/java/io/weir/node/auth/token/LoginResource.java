@@ -1,5 +1,7 @@
 package io.weir.node.auth.token;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
 import io.weir.node.admin.AdminRequest;
@@ -11,7 +13,6 @@ import io.weir.node.admin.JsonBody;
 import io.weir.protocol.admin.LoginReports;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -35,7 +36,7 @@ public record LoginResource(Optional<AdminLogins> logins) implements AdminExtens
                 .add("DELETE", SESSION, AdminRole.VIEWER, "ends the caller's login on all nodes", this::end);
     }
 
-    private CompletionStage<HttpResponse> offer(AdminRequest call) {
+    private HttpResponse offer(AdminRequest call) {
         call.allowQuery();
         return AdminResponses.ok(
                 new LoginReports.Offer(logins.map(AdminLogins::issuer).orElse("")));
@@ -47,11 +48,10 @@ public record LoginResource(Optional<AdminLogins> logins) implements AdminExtens
                 AdminException.notFound("path", "This node has no login.", "a node with weir.admin.oidc.client-id"));
     }
 
-    private CompletionStage<HttpResponse> start(AdminRequest call, ActorSystem<?> system) {
+    private HttpResponse start(AdminRequest call, ActorSystem<?> system) {
         AdminLogins flow = required(call);
-        return JsonBody.read(call, system, "redirectUri")
-                .thenCompose(body -> flow.start(page(call, body)))
-                .thenCompose(AdminResponses::ok);
+        JsonBody body = JsonBody.read(call, system, "redirectUri");
+        return AdminResponses.ok(await(flow.start(page(call, body))));
     }
 
     /** The page names its own URL, because a proxy may serve it below a prefix. */
@@ -64,28 +64,26 @@ public record LoginResource(Optional<AdminLogins> logins) implements AdminExtens
         return page;
     }
 
-    private CompletionStage<HttpResponse> finish(AdminRequest call, ActorSystem<?> system) {
+    private HttpResponse finish(AdminRequest call, ActorSystem<?> system) {
         AdminLogins flow = required(call);
         String expected = "this parameter of the issuer's redirect";
-        return JsonBody.read(call, system, "ticket", "state", "code", "iss")
-                .thenCompose(body -> flow.finish(
-                        body.text("ticket", MAX_LENGTH, "the ticket of POST " + LOGIN),
-                        new LoginFlow.CallbackParameters(
-                                body.text("state", MAX_LENGTH, expected),
-                                body.text("code", MAX_LENGTH, expected),
-                                body.optional("iss", MAX_LENGTH, expected).orElse("")),
-                        call.attempt()))
-                .thenCompose(AdminResponses::ok);
+        JsonBody body = JsonBody.read(call, system, "ticket", "state", "code", "iss");
+        return AdminResponses.ok(await(flow.finish(
+                body.text("ticket", MAX_LENGTH, "the ticket of POST " + LOGIN),
+                new LoginFlow.CallbackParameters(
+                        body.text("state", MAX_LENGTH, expected),
+                        body.text("code", MAX_LENGTH, expected),
+                        body.optional("iss", MAX_LENGTH, expected).orElse("")),
+                call.attempt())));
     }
 
-    private CompletionStage<HttpResponse> end(AdminRequest call) {
+    private HttpResponse end(AdminRequest call) {
         String token = call.header("Authorization")
                 .orElse("")
                 .replaceFirst("^\\S+", "")
                 .strip();
-        return required(call).sessions().end(token, call.caller().name()).thenCompose(id -> {
-            call.attempt().changed(List.of("session " + id + ": ended"));
-            return AdminResponses.ok(new LoginReports.End(id));
-        });
+        String id = await(required(call).sessions().end(token, call.caller().name()));
+        call.attempt().changed(List.of("session " + id + ": ended"));
+        return AdminResponses.ok(new LoginReports.End(id));
     }
 }
