@@ -2,7 +2,6 @@ package io.weir.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.JsonNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,6 +30,7 @@ import java.util.function.Predicate;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Calls the admin API. Follows no redirect and repeats no change. Every failure is a {@link CliException}.
@@ -276,10 +276,10 @@ record Api(Connection connection, Map<String, String> files) {
         }
         for (JsonNode mistake : problem.path("errors")) {
             String part = mistake.path("part").asString("main");
-            details.add(
-                    mistake.path("file").asString(files.getOrDefault(part, part)) + ":" + Json.text(mistake, "line") + ":"
-                            + Json.text(mistake, "column") + optional(": ", mistake, "path")
-                            + optional(": ", mistake, "message") + optional("; expected ", mistake, "expected"));
+            details.add(mistake.path("file").asString(files.getOrDefault(part, part)) + ":" + Json.text(mistake, "line")
+                    + ":"
+                    + Json.text(mistake, "column") + optional(": ", mistake, "path")
+                    + optional(": ", mistake, "message") + optional("; expected ", mistake, "expected"));
         }
         return new CliException(
                 status, Json.text(problem, "title") + asCommands(optional(": ", problem, "detail")), details);

@@ -1,7 +1,5 @@
 package io.weir.cli;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
 import io.weir.cli.Command.Option;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 
 /** {@code backup} and {@code restore}. The passphrase never leaves this process. */
 final class BackupCommands {
@@ -68,7 +68,7 @@ final class BackupCommands {
         Outline outline = new Outline();
         BackupFile.write(path, passphrase, BackupFile.ITERATIONS, file -> {
             try {
-                api.lines("POST", "/v1/backup", Map.of(BackupFile.INCLUDE_SECRET, "true"), response -> true, line -> {
+                api.lines("POST", "/v1/backup", Map.of(BackupFile.INCLUDE_SECRET, "true"), _ -> true, line -> {
                     outline.add(line);
                     file.accept(line);
                     return true;
@@ -94,7 +94,7 @@ final class BackupCommands {
     }
 
     private static int verify(Invocation call) {
-        Outline outline = outline(call, open(call), line -> {});
+        Outline outline = outline(call, open(call), _ -> {});
         call.terminal().print(call.operand(0) + " is intact. It has " + outline + ".");
         return call.warn(outline.head);
     }

@@ -129,7 +129,7 @@ public final class BackupFile {
         file.write(out ->
                 Stream.generate(lines).takeWhile(Optional::isPresent).forEachOrdered(line -> line.ifPresent(out)));
         try {
-            file.read(line -> {});
+            file.read(_ -> {});
         } catch (CliException e) {
             throw new IOException(path + " differs from what was written", e);
         }
@@ -180,7 +180,7 @@ public final class BackupFile {
                         + ", and this release reads format " + VERSION + "; use the release that wrote it");
             }
             byte[] first = file.readNBytes(CHUNK_BYTES + TAG_BYTES);
-            BackupFile backup = new BackupFile(path, header, passphrases.get(0));
+            BackupFile backup = new BackupFile(path, header, passphrases.getFirst());
             for (int i = 1; i < passphrases.size() && !backup.decrypts(first); i++) {
                 backup = new BackupFile(path, header, passphrases.get(i));
             }
@@ -227,7 +227,7 @@ public final class BackupFile {
             cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
             cipher.updateAAD(header);
             return cipher.doFinal(chunk, 0, length);
-        } catch (AEADBadTagException e) {
+        } catch (AEADBadTagException _) {
             throw number == 0 ? new CliException("the passphrase is wrong, or " + path + " is damaged") : damaged();
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this Java runtime lacks AES-GCM", e);

@@ -1,12 +1,12 @@
 package io.weir.cli;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code bill}: what customers owe for a month. A bill can have millions of lines, so only one page is in memory. */
 final class BillCommand {
@@ -47,7 +47,7 @@ final class BillCommand {
             call.terminal().printFile(line + "\n");
             return true;
         });
-        Api.Response csv = head.get(0);
+        Api.Response csv = head.getFirst();
         csv.header("Weir-Crashes").ifPresent(crashes -> TrafficCommands.noteCrashes(call, crashes));
         return warn(
                 call,

@@ -1,6 +1,5 @@
 package io.weir.cli;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.cli.Command.Option;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** A request that changes the configuration, with the options that all of them share. */
 record Change(Invocation call, String method, String target, Map<String, String> headers, String body) {

@@ -112,7 +112,7 @@ public final class Cli {
                     .applyAsInt(new Invocation(
                             command, words.subList(command.words().size(), words.size()), terminal));
         }
-        String name = found.map(Command::name).orElse(words.isEmpty() ? "" : words.get(0));
+        String name = found.map(Command::name).orElse(words.isEmpty() ? "" : words.getFirst());
         List<String> below = commands().stream()
                 .filter(command -> command.name().startsWith(name + " "))
                 .map(command -> String.format(

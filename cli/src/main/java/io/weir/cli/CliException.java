@@ -29,13 +29,14 @@ final class CliException extends RuntimeException {
 
     private static String reason(Exception cause) {
         return switch (cause) {
-case NoSuchFileException _ -> "no such file or folder";
-case AccessDeniedException _ -> "permission denied";
-case FileAlreadyExistsException _ -> "the file exists";
-case UnknownHostException _ -> "unknown host";
-default -> Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
-};
-}
+            case NoSuchFileException _ -> "no such file or folder";
+            case AccessDeniedException _ -> "permission denied";
+            case FileAlreadyExistsException _ -> "the file exists";
+            case UnknownHostException _ -> "unknown host";
+            default ->
+                Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
+        };
+    }
 
     /** 0 if there was no response. */
     int httpStatus() {

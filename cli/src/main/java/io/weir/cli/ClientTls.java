@@ -63,7 +63,7 @@ final class ClientTls {
     /** The SHA-256 of the first certificate, in hex. */
     static String fingerprint(String pem) {
         try {
-            return fingerprint(certificates(pem, "the node's certificate file").get(0));
+            return fingerprint(certificates(pem, "the node's certificate file").getFirst());
         } catch (CertificateException | IllegalArgumentException e) {
             throw new CliException("cannot use the TLS files", e);
         }
@@ -79,9 +79,9 @@ final class ClientTls {
 
     private static KeyManager[] keys(String pem) throws GeneralSecurityException, IOException {
         List<Certificate> chain = certificates(pem, "--cert-file");
-        PrivateKey key = KeyFactory.getInstance(chain.get(0).getPublicKey().getAlgorithm())
+        PrivateKey key = KeyFactory.getInstance(chain.getFirst().getPublicKey().getAlgorithm())
                 .generatePrivate(new PKCS8EncodedKeySpec(
-                        blocks(pem, "PRIVATE KEY", "--cert-file").get(0)));
+                        blocks(pem, "PRIVATE KEY", "--cert-file").getFirst()));
         KeyStore store = emptyStore();
         store.setKeyEntry("client", key, new char[0], chain.toArray(Certificate[]::new));
         KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());

@@ -83,12 +83,12 @@ final class Completion {
             for (Command.Option option : command.options()) {
                 if (begun.startsWith("-")) {
                     found.add("--" + option.name());
-                } else if (option.matches(before.get(before.size() - 1))) {
+                } else if (option.matches(before.getLast())) {
                     found.addAll(Command.choices(option.value()));
                 }
             }
             if (before.equals(command.words()) && !command.labels().isEmpty()) {
-                String label = command.labels().get(0);
+                String label = command.labels().getFirst();
                 found.addAll(label.equals("KIND") ? Kind.names() : Command.choices(label));
             }
         });

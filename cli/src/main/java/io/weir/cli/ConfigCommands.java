@@ -2,8 +2,6 @@ package io.weir.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import io.weir.protocol.bundle.Bundle;
 import java.io.IOException;
@@ -14,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The commands on the text of the configuration and on its revisions. */
 final class ConfigCommands {
@@ -384,7 +384,7 @@ final class ConfigCommands {
                     .toList();
             if (undone.size() > 1 && !call.has("part")) {
                 call.terminal()
-                        .note("This undoes the revisions " + undone.get(undone.size() - 1) + " to " + undone.get(0)
+                        .note("This undoes the revisions " + undone.getLast() + " to " + undone.getFirst()
                                 + ". To undo only one: weir revert REV");
             }
         }

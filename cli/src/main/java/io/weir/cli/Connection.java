@@ -78,7 +78,7 @@ record Connection(String server, String token, Optional<SSLContext> tls) {
                 token,
                 Optional.of(ClientTls.of(
                         authorities,
-                        local.filter(node -> authorities.isEmpty()).map(node -> node.fingerprints(terminal)),
+                        local.filter(_ -> authorities.isEmpty()).map(node -> node.fingerprints(terminal)),
                         identity)));
     }
 
@@ -99,7 +99,7 @@ record Connection(String server, String token, Optional<SSLContext> tls) {
                 throw new CliException("Java cannot verify the certificate of " + uri.getRawAuthority()
                         + ", because the name has an underscore; use another name of the server, or its address");
             }
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             throw invalid;
         }
         return server.endsWith("/") ? server.substring(0, server.length() - 1) : server;

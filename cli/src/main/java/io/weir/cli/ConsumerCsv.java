@@ -1,16 +1,5 @@
 package io.weir.cli;
 
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.exc.JacksonIOException;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.dataformat.csv.CsvReadFeature;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonToken;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.dataformat.csv.CsvFactory;
-import tools.jackson.dataformat.csv.CsvSchema;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Reader;
@@ -27,6 +16,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.csv.CsvFactory;
+import tools.jackson.dataformat.csv.CsvReadFeature;
+import tools.jackson.dataformat.csv.CsvSchema;
 
 /** Consumers as rows of a spreadsheet. A column is a field, and a cell that is a list or an object has it as JSON. A row becomes a merge patch. */
 final class ConsumerCsv {
@@ -181,7 +181,7 @@ final class ConsumerCsv {
 
     /** Throws if the header or a quote is wrong. */
     static void check(BufferedReader text, Options options) throws IOException {
-        read(text, options, (line, json, cause) -> {}, false);
+        read(text, options, (_, _, _) -> {}, false);
     }
 
     static void read(BufferedReader text, Options options, Sink sink) throws IOException {
@@ -207,7 +207,7 @@ final class ConsumerCsv {
         List<String> cells = new ArrayList<>();
         boolean quoted = false;
         for (String piece : line.split(Pattern.quote(String.valueOf(separator)), -1)) {
-            cells.add((quoted ? cells.remove(cells.size() - 1) + separator : "") + piece.replace("\"", ""));
+            cells.add((quoted ? cells.removeLast() + separator : "") + piece.replace("\"", ""));
             quoted ^= piece.chars().filter(c -> c == '"').count() % 2 == 1;
         }
         if (quoted && cells.stream().map(ConsumerCsv::column).anyMatch("name"::equals)) {
@@ -233,18 +233,22 @@ final class ConsumerCsv {
     private void readRows(Reader text, char separator, long linesBefore, boolean converts) throws IOException {
         long line = linesBefore + 1;
         // Otherwise the quotes of a cell that follows a space become a part of its value.
-        CsvFactory factory = CsvFactory.builder().enable(CsvReadFeature.TRIM_SPACES).build();
- ObjectReadContext context = new ObjectReadContext.Base() {
- @Override
- public CsvSchema getSchema() { return CsvSchema.emptySchema().withColumnSeparator(separator); } };
- try (JsonParser parser = factory.createParser(context, text)) {
+        CsvFactory factory =
+                CsvFactory.builder().enable(CsvReadFeature.TRIM_SPACES).build();
+        ObjectReadContext context = new ObjectReadContext.Base() {
+            @Override
+            public CsvSchema getSchema() {
+                return CsvSchema.emptySchema().withColumnSeparator(separator);
+            }
+        };
+        try (JsonParser parser = factory.createParser(context, text)) {
             while (parser.nextToken() != null) {
                 List<String> cells = new ArrayList<>();
                 while (parser.nextToken() == JsonToken.VALUE_STRING) {
                     cells.add(parser.getString());
                 }
                 List<String> trimmed = cells.stream().map(ConsumerCsv::trim).toList();
-                if (!trimmed.isEmpty() && FENCE.matcher(trimmed.get(0)).matches()) {
+                if (!trimmed.isEmpty() && FENCE.matcher(trimmed.getFirst()).matches()) {
                     if (hasMoreText(parser)) {
                         sink.warn("the table ends in line " + line + ", and the text after it is not imported");
                     }
@@ -258,7 +262,9 @@ final class ConsumerCsv {
                                 .mapToLong(cell -> (cell + ".").lines().count() - 1)
                                 .sum();
             }
-        } catch (JacksonIOException e) { throw e.getCause(); } catch (JacksonException e) {
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        } catch (JacksonException _) {
             throw new CliException("line " + line + " is not valid CSV: a quote is missing or in the wrong place");
         }
     }
@@ -275,7 +281,9 @@ final class ConsumerCsv {
                 }
             }
             return false;
-        } catch (JacksonIOException e) { throw e.getCause(); } catch (JacksonException noCsv) {
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        } catch (JacksonException noCsv) {
             return true;
         }
     }
@@ -472,7 +480,7 @@ final class ConsumerCsv {
     private static JsonNode json(String column, String cell) {
         try {
             return Json.parseStrictly(cell);
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw new CliException(
                     "The " + column + " is not valid JSON (expected one value, without repeated names).");
         }

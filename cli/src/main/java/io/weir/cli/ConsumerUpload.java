@@ -1,7 +1,5 @@
 package io.weir.cli;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -30,6 +28,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * {@code consumer import}: sends a file in batches, so that it can show progress and name every rejected line. The node defers lines that
@@ -152,7 +152,7 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
         if (call.has("encoding")) {
             try {
                 return Charset.forName(call.option("encoding").orElseThrow());
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 throw call.usage("--encoding is not known; expected a name such as windows-1252");
             }
         }
@@ -250,7 +250,7 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
     private static String name(String json) {
         try {
             return Normalizer.normalize(Json.text(Json.parse(json), "name"), Normalizer.Form.NFC);
-        } catch (CliException e) {
+        } catch (CliException _) {
             return "";
         }
     }
@@ -294,7 +294,7 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
         causes.forEach((line, cause) -> call.terminal().note(file + ":" + line + ": " + cause));
         if (System.nanoTime() - shownNanos >= PROGRESS_NANOS && !last) {
             shownNanos = System.nanoTime();
-            call.terminal().note("line " + next.get(next.size() - 1).number + ": " + summary());
+            call.terminal().note("line " + next.getLast().number + ": " + summary());
         }
         causes.clear();
     }
@@ -315,8 +315,8 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
             } catch (CliException e) {
                 if (e.httpStatus() != 503 || attempt == MAX_ATTEMPTS) {
                     call.terminal()
-                            .note("Stopped " + (last ? "before the end" : "at line " + lines.get(0).number) + " with "
-                                    + summary() + ". The import can be repeated.");
+                            .note("Stopped " + (last ? "before the end" : "at line " + lines.getFirst().number)
+                                    + " with " + summary() + ". The import can be repeated.");
                     throw e;
                 }
                 call.terminal().note(e.getMessage() + " Trying again.");

@@ -2,8 +2,6 @@ package io.weir.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -18,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** API keys, revocations, admin tokens and certificates. */
 final class CredentialCommands {
@@ -267,7 +267,7 @@ final class CredentialCommands {
                         .plus(Duration.parse((text.endsWith("d") ? "P" : "PT") + text));
             }
             return Instant.parse(text.contains("T") ? text : text + "T00:00:00Z");
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             throw new CliException(
                     "--expires: '" + text + "' is not a time; expected 90d, 2027-01-31 or 2027-01-31T12:00:00Z");
         }

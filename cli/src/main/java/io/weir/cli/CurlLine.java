@@ -2,7 +2,6 @@ package io.weir.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads a pasted curl command as a request for {@code POST /v1/explain}. Nothing is run or expanded. */
 final class CurlLine {
@@ -168,7 +168,7 @@ final class CurlLine {
         if (urls.size() != 1) {
             throw new CliException("expected one URL, found " + urls.size());
         }
-        String url = urls.get(0).matches("(?s)(/|[a-zA-Z]+://).*") ? urls.get(0) : "http://" + urls.get(0);
+        String url = urls.getFirst().matches("(?s)(/|[a-zA-Z]+://).*") ? urls.getFirst() : "http://" + urls.getFirst();
         ObjectNode request = Json.object();
         if (!form.isEmpty() && !data.isEmpty()) {
             throw new CliException("curl takes either --form or --data");

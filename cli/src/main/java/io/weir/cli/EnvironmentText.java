@@ -120,7 +120,7 @@ public record EnvironmentText(Map<String, String> environment) {
         List<String> values = new ArrayList<>();
         String whole = masked.replace(scalar.getValue(), variable -> {
             values.add(masked.value(variable, unescape));
-            return values.get(values.size() - 1);
+            return values.getLast();
         });
         if (values.isEmpty()) {
             return asWritten(masked, source);
@@ -189,6 +189,6 @@ public record EnvironmentText(Map<String, String> environment) {
     /** Text that double quotes cannot hold stays as it is. */
     private static String unescaped(String text) {
         List<String> read = text.contains("\\") ? scalars('"' + text + '"') : List.of();
-        return read.size() == 1 ? read.get(0) : text;
+        return read.size() == 1 ? read.getFirst() : text;
     }
 }

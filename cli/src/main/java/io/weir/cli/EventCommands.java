@@ -1,8 +1,8 @@
 package io.weir.cli;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.cli.Command.Option;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** Events, and their delivery to the receivers of {@code webhooks}. */
 final class EventCommands {

@@ -1,13 +1,13 @@
 package io.weir.cli;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code explain} and {@code what-if}. */
 final class ExplainCommands {
@@ -48,9 +48,9 @@ final class ExplainCommands {
         List<String> words = new ArrayList<>(
                 pasted ? CurlLine.split(first.equals("-") ? call.terminal().read("-") : first) : call.operands());
         if (words.indexOf("curl") == 0) {
-            words.remove(0);
+            words.removeFirst();
         } else if (words.size() == 2) {
-            words.addAll(0, List.of("-X", words.remove(0).toUpperCase(Locale.ROOT)));
+            words.addAll(0, List.of("-X", words.removeFirst().toUpperCase(Locale.ROOT)));
         } else if (first.matches("[A-Z]+")) {
             throw call.usage("expected one URL after " + first);
         }

@@ -1,7 +1,5 @@
 package io.weir.cli;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import io.weir.protocol.bundle.Bundle;
 import io.weir.protocol.bundle.BundleFolder;
@@ -21,6 +19,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A folder, compared with the live revision. Making it uploads the files that the cluster lacks. */
 final class FolderChange {

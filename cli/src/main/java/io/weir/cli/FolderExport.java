@@ -2,7 +2,6 @@ package io.weir.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.protocol.bundle.Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** {@code weir show --to FOLDER}: writes the parts of a revision and their bundled files, so that {@code weir apply} takes them. */
 final class FolderExport {
@@ -104,7 +104,7 @@ final class FolderExport {
                 .toList();
         if (ofSource.isEmpty()) {
             throw new CliException(
-                    "no part has the source " + call.all("source").get(0) + "; see weir get parts");
+                    "no part has the source " + call.all("source").getFirst() + "; see weir get parts");
         }
         return ofSource;
     }

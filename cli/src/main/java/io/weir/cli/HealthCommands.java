@@ -2,9 +2,6 @@ package io.weir.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -19,6 +16,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code status}, {@code doctor} and {@code debug bundle}. */
 final class HealthCommands {
@@ -128,7 +128,7 @@ final class HealthCommands {
             if (problems.isEmpty()) {
                 terminal.print("No problems.");
             } else {
-                new Table("severity kind name PROBLEM=text since | id").print(call, problems, problem -> true);
+                new Table("severity kind name PROBLEM=text since | id").print(call, problems, _ -> true);
             }
         });
         return problems.isEmpty() ? 0 : 1;
@@ -139,7 +139,8 @@ final class HealthCommands {
         String path = Api.path("verifications", Json.text(latest, "id"));
         // A node that is too busy to reply may still be reading.
         for (int polls = 0, silent = 0;
-                latest.path("running").asBoolean(false) || !latest.path("missing").isEmpty() && silent++ < MAX_SILENT_POLLS;
+                latest.path("running").asBoolean(false)
+                        || !latest.path("missing").isEmpty() && silent++ < MAX_SILENT_POLLS;
                 polls++) {
             if (polls == QUICK_POLLS) {
                 call.terminal().note("The nodes are reading their files. This can take minutes.");

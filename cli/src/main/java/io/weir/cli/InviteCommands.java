@@ -1,7 +1,5 @@
 package io.weir.cli;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Invitations for new nodes, and the authority that signs their certificates. */
 final class InviteCommands {
@@ -97,7 +97,7 @@ final class InviteCommands {
                     .isPresent()) {
                 layout.requireCluster();
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             call.warnOnce(
                     "add weir.profile = static to " + layout.settings() + ", so that the node never starts alone");
         }

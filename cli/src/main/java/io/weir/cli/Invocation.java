@@ -1,7 +1,5 @@
 package io.weir.cli;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One run of a command: its checked arguments, its terminal and its connection. */
 final class Invocation {
@@ -152,7 +152,7 @@ final class Invocation {
     }
 
     Optional<String> option(String name) {
-        return has(name) ? Optional.of(all(name).get(0)) : Optional.empty();
+        return has(name) ? Optional.of(all(name).getFirst()) : Optional.empty();
     }
 
     /** Adds those of the options that were given to a path, as query parameters of the same names. */

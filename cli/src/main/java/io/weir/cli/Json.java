@@ -1,22 +1,6 @@
 package io.weir.cli;
 
-import tools.jackson.core.PrettyPrinter;
-import tools.jackson.core.StreamReadFeature;
 import io.weir.protocol.json.JsonFactories;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.util.DefaultIndenter;
-import tools.jackson.core.util.DefaultPrettyPrinter;
-import tools.jackson.core.util.Separators;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigDecimal;
@@ -30,11 +14,29 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.PrettyPrinter;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.Separators;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** JSON trees by the streaming API. Creating an {@code ObjectMapper} would take longer than most commands do. */
 final class Json {
     private static final JsonFactory FACTORY = JsonFactories.PLAIN;
-private static final JsonFactory STRICT = JsonFactories.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+    private static final JsonFactory STRICT = JsonFactories.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     private Json() {}
@@ -56,7 +58,8 @@ private static final JsonFactory STRICT = JsonFactories.builder().enable(StreamR
     static JsonNode parse(String text) {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             return parser.nextToken() == null ? object() : read(parser);
-        } catch (JacksonException e) { throw new CliException("the response is not JSON; is this the address of an admin API?");
+        } catch (JacksonException _) {
+            throw new CliException("the response is not JSON; is this the address of an admin API?");
         }
     }
 
@@ -67,7 +70,11 @@ private static final JsonFactory STRICT = JsonFactories.builder().enable(StreamR
             if (value == null || parser.nextToken() != null) {
                 throw new IOException("expected one JSON value");
             }
-            return value; } catch (JacksonException e) { throw new IOException(e.getOriginalMessage(), e); } }
+            return value;
+        } catch (JacksonException e) {
+            throw new IOException(e.getOriginalMessage(), e);
+        }
+    }
 
     private static JsonNode read(JsonParser parser) {
         return switch (parser.currentToken()) {

@@ -1,9 +1,9 @@
 package io.weir.cli;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The existing API keys of a consumer. */
 final class KeyCommands {
@@ -62,7 +62,7 @@ final class KeyCommands {
                             ", ",
                             all.stream().map(key -> Json.text(key, "name")).toList()) + ")");
         }
-        return found.get(0);
+        return found.getFirst();
     }
 
     private static int revoke(Invocation call) {

@@ -1,8 +1,5 @@
 package io.weir.cli;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
@@ -14,6 +11,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What {@code get}, {@code describe} and {@code delete} work on. */
 enum Kind {
@@ -200,7 +200,7 @@ enum Kind {
     /** The name of an upstream or API selects all that belongs to it. */
     boolean selects(String name, JsonNode item) {
         return nameOf(item).equals(name)
-                || Json.text(item, nameFields.get(0)).equals(name)
+                || Json.text(item, nameFields.getFirst()).equals(name)
                 || this == TOKENS && Json.text(item, "name").equals(name);
     }
 
@@ -279,10 +279,7 @@ enum Kind {
                 JsonNode page;
                 do {
                     page = call.api()
-                            .get(
-                                    items.isEmpty()
-                                            ? target
-                                            : Api.query(target, "after", nameOf(items.get(items.size() - 1))))
+                            .get(items.isEmpty() ? target : Api.query(target, "after", nameOf(items.getLast())))
                             .path(field);
                     page.forEach(items::add);
                 } while (page.size() == PAGE);
@@ -341,13 +338,13 @@ enum Kind {
     private List<JsonNode> fetchBelow(Invocation call, JsonNode parent) {
         return below(
                 parent,
-                fetch(call, target.replace("{" + nameFields.get(0) + "}", Api.encode(Json.text(parent, "name")))));
+                fetch(call, target.replace("{" + nameFields.getFirst() + "}", Api.encode(Json.text(parent, "name")))));
     }
 
     private List<JsonNode> below(JsonNode parent, JsonNode items) {
         return Json.list(items).stream()
                 .<JsonNode>map(item -> Json.object()
-                        .put(nameFields.get(0), Json.text(parent, "name"))
+                        .put(nameFields.getFirst(), Json.text(parent, "name"))
                         .setAll((ObjectNode) item))
                 .toList();
     }

@@ -43,8 +43,8 @@ record LocalNode(Path place, Path folder, String url, String certificate, String
                     "no running node found in " + named.orElse("./weir-data, " + PACKAGED + " or a demo"),
                     List.of("Run this as the node's user, or use --server URL with --token-file FILE."));
         }
-        LocalNode first = nodes.get(0);
-        LocalNode last = nodes.get(nodes.size() - 1);
+        LocalNode first = nodes.getFirst();
+        LocalNode last = nodes.getLast();
         if (!first.place.equals(last.place)) {
             throw new CliException(
                     0,
@@ -118,13 +118,13 @@ record LocalNode(Path place, Path folder, String url, String certificate, String
     private static boolean isOwn(Path folder) {
         try {
             return Files.getOwner(folder, LinkOption.NOFOLLOW_LINKS).getName().equals(System.getProperty("user.name"));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
 
     private static List<Path> children(Path folder, String prefix) {
-        String[] names = folder.toFile().list((parent, name) -> name.startsWith(prefix));
+        String[] names = folder.toFile().list((_, name) -> name.startsWith(prefix));
         return names == null
                 ? List.of()
                 : Arrays.stream(names).sorted().map(folder::resolve).toList();
@@ -137,7 +137,7 @@ record LocalNode(Path place, Path folder, String url, String certificate, String
                     ? Optional.of(new LocalNode(
                             place, folder, lines.get(0), lines.get(1), lines.size() > 2 ? lines.get(2) : ""))
                     : Optional.empty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

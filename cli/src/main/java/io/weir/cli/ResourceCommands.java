@@ -1,7 +1,5 @@
 package io.weir.cli;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.util.EnumSet;
 import java.util.List;
@@ -9,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code get}, {@code describe} and {@code delete}, and their other names. */
 final class ResourceCommands {
@@ -116,7 +116,7 @@ final class ResourceCommands {
         try {
             Thread.sleep(WATCH_MILLIS);
             return true;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }
@@ -155,7 +155,7 @@ final class ResourceCommands {
             throw new CliException(
                     0, "choose one of these:", items.stream().map(kind::nameOf).toList());
         }
-        return (ObjectNode) items.get(0);
+        return (ObjectNode) items.getFirst();
     }
 
     private static int describe(Invocation call) {
@@ -181,7 +181,7 @@ final class ResourceCommands {
             item.set(
                     "lastHour",
                     api.get(Api.query("/v1/usage", kind.singular(), name)).get("total"));
-            item.set("errors", errors(api, kind.singular(), name, group -> true));
+            item.set("errors", errors(api, kind.singular(), name, _ -> true));
         } else if (kind == Kind.ENDPOINTS) {
             String usage = Api.query(
                     Api.query("/v1/usage", "upstream", Json.text(item, "upstream")),

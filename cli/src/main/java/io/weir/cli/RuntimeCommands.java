@@ -1,9 +1,9 @@
 package io.weir.cli;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.cli.Command.Option;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /** The commands that steer traffic: endpoints, maintenance, caches and limits. */
 final class RuntimeCommands {
@@ -137,7 +137,8 @@ final class RuntimeCommands {
         return applied(
                 call,
                 result,
-                call.operand(0) + (result.path("draining").asBoolean(false) ? " is draining" : " is no longer draining"));
+                call.operand(0)
+                        + (result.path("draining").asBoolean(false) ? " is draining" : " is no longer draining"));
     }
 
     static int applied(Invocation call, JsonNode result, String what) {
@@ -181,12 +182,14 @@ final class RuntimeCommands {
                             ? "the configuration has no maintenance policy"
                             : "name one of the policies " + String.join(", ", policies));
         }
-        String path = Api.path("maintenance", policies.get(0));
+        String path = Api.path("maintenance", policies.getFirst());
         JsonNode result = call.operand(0).equals("reset")
                 ? call.api().send("DELETE", path)
                 : call.api().send("POST", path + "/" + call.operand(0));
         return applied(
-                call, result, policies.get(0) + (result.path("enabled").asBoolean(false) ? " is enabled" : " is disabled"));
+                call,
+                result,
+                policies.getFirst() + (result.path("enabled").asBoolean(false) ? " is enabled" : " is disabled"));
     }
 
     private static int hold(Invocation call) {

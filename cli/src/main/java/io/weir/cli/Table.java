@@ -1,10 +1,10 @@
 package io.weir.cli;
 
-import tools.jackson.databind.JsonNode;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Aligned columns of JSON objects.
@@ -17,7 +17,7 @@ record Table(String columns) {
     private static final int MAX_WIDTH = 60;
 
     void print(Invocation call, Iterable<JsonNode> items) {
-        print(call, items, item -> false);
+        print(call, items, _ -> false);
     }
 
     void print(Invocation call, Iterable<JsonNode> items, Predicate<JsonNode> bad) {

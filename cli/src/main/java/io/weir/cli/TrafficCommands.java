@@ -1,7 +1,5 @@
 package io.weir.cli;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.cli.Command.Option;
 import java.math.BigDecimal;
 import java.net.URLDecoder;
@@ -11,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicBoolean;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code logs}, {@code top}, {@code usage} and {@code errors}: the traffic of all nodes. */
 final class TrafficCommands {
@@ -365,7 +365,7 @@ final class TrafficCommands {
                         .put(
                                 "affected",
                                 names.size() > 2
-                                        ? names.get(0) + " and " + (names.size() - 1) + " more"
+                                        ? names.getFirst() + " and " + (names.size() - 1) + " more"
                                         : String.join(",", names));
             }
             String counts = (call.has("consumer") ? "OF-CONSUMER=countOfConsumer " : "")

@@ -1,12 +1,12 @@
 package io.weir.cli;
 
-import tools.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Sends the contents of bundled files. The cluster deletes those that no change then names. */
 final class Uploads {

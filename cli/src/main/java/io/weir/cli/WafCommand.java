@@ -1,9 +1,9 @@
 package io.weir.cli;
 
-import tools.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** {@code weir waf tune}. Its standard output is YAML for the field {@code exclude}. */
 final class WafCommand {

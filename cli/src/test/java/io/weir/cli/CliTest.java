@@ -44,7 +44,7 @@ class CliTest {
     private final Map<String, String> environment = new HashMap<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final List<String> bodies = new CopyOnWriteArrayList<>();
-    private volatile UnaryOperator<String> responses = target -> "{}";
+    private volatile UnaryOperator<String> responses = _ -> "{}";
     private volatile int status = 200;
     private volatile String notFound = "";
     private String typed = "";
@@ -112,16 +112,15 @@ class CliTest {
 
     @Test
     void listsALostNode() {
-        responses =
-                target -> "{'members': [{'name': 'a', 'status': 'up', 'reachable': true}], 'lost': [{'name': 'b'}]}";
+        responses = _ -> "{'members': [{'name': 'a', 'status': 'up', 'reachable': true}], 'lost': [{'name': 'b'}]}";
         assertThat(run("get nodes").out()).containsPattern("(?m)^a .* up ").containsPattern("(?m)^b .* lost ");
     }
 
     @Test
     void releaseSaysIfThereWasNoHold() {
-        responses = target -> "{'wasHeld': true, 'applied': ['a'], 'missing': []}";
+        responses = _ -> "{'wasHeld': true, 'applied': ['a'], 'missing': []}";
         assertThat(run("release shop")).isEqualTo(new Result(0, "shop is released on a\n", ""));
-        responses = target -> "{'wasHeld': false, 'applied': ['a'], 'missing': []}";
+        responses = _ -> "{'wasHeld': false, 'applied': ['a'], 'missing': []}";
         assertThat(run("release shop")).isEqualTo(new Result(0, "shop was not on hold\n", ""));
     }
 
@@ -177,7 +176,7 @@ class CliTest {
     @Test
     void showsTheNodesSuggestionForAMistypedName() {
         notFound = "/v1/config/routes/al";
-        responses = target -> "{'title': 'Not found', 'detail': 'There is no al in routes; did you mean all?'}";
+        responses = _ -> "{'title': 'Not found', 'detail': 'There is no al in routes; did you mean all?'}";
 
         assertThat(run("get routes al").err).contains("there is no route 'al'; did you mean all?");
         assertThat(run("get routes other").err).contains("there is no route 'other'; see weir get routes");
@@ -185,7 +184,7 @@ class CliTest {
 
     @Test
     void encodesNamesAndReportsMissingNodes() {
-        responses = target -> "{'missing': ['c']}";
+        responses = _ -> "{'missing': ['c']}";
         assertThat(run("limit reset p 'ë &+'").err).contains("no reply from c");
         assertThat(run("drain a/unix:/run/x --sessions=move").status).isOne();
         assertThat(requests)
@@ -198,9 +197,8 @@ class CliTest {
 
     @Test
     void escapesControlCharactersInEveryFormat() {
-        responses =
-                target -> "{'path': '@', 'summary': '@', 'warnings': ['@'], 'routes': [{'name': '@', 'priority': 1}]}"
-                        .replace("@", Terminal.safe(HOSTILE));
+        responses = _ -> "{'path': '@', 'summary': '@', 'warnings': ['@'], 'routes': [{'name': '@', 'priority': 1}]}"
+                .replace("@", Terminal.safe(HOSTILE));
         for (String line : List.of(
                 "logs",
                 "logs -o json",
@@ -220,7 +218,7 @@ class CliTest {
 
     @Test
     void coloursProblemsOnTerminalsOnly() {
-        responses = target -> "{'members': [], 'problems': [{'text': 'down'}]}";
+        responses = _ -> "{'members': [], 'problems': [{'text': 'down'}]}";
         assertThat(run("status").status).isOne();
         assertThat(run("status").out).contains("down").doesNotContain("\033");
         typed = "\n";
@@ -307,7 +305,7 @@ class CliTest {
     @Test
     void watchPrintsChangesOnly() {
         Iterator<String> names = List.of("'a'", "'a'", "'b'", "broken").iterator();
-        responses = target -> "{'routes': [{'name': " + names.next() + "}]}";
+        responses = _ -> "{'routes': [{'name': " + names.next() + "}]}";
         assertThat(run("get routes -w -o name").out).isEqualTo("a\nb\n");
     }
 
@@ -349,7 +347,7 @@ class CliTest {
 
     @Test
     void proposedExclusionsArePrintedAsYaml() {
-        responses = target -> """
+        responses = _ -> """
                 {'detecting': ['fw'], 'requests': 9, 'detected': 2, 'considered': 1, 'others': [], 'missing': [], 'proposals': [
                   {'policy': 'fw', 'route': 'wiki', 'target': 'ARGS:a: b', 'requests': 1, 'clients': 1, 'freeText': true, 'rules': [{'id': 941100, 'message': 'XSS'}]}]}""";
 
@@ -381,7 +379,7 @@ class CliTest {
         assertThat(requests).isEmpty();
 
         environment.put("WEIR_BACKUP_PASSPHRASE", "a passphrase for tests");
-        responses = target -> "{'head':{'format':1}}\n";
+        responses = _ -> "{'head':{'format':1}}\n";
         assertThat(run("backup saved").err).contains("no complete backup");
         assertThat(folder).isDirectoryNotContaining("glob:**{saved,.new}");
     }
@@ -408,7 +406,7 @@ class CliTest {
         String manual = Files.readString(Path.of("../docs/reference/cli.md"));
         for (Command command : Cli.commands()) {
             assertThat(launcher.substring(launcher.indexOf("case $command")))
-                    .containsPattern(" " + command.words().get(0) + "( \\||\\))");
+                    .containsPattern(" " + command.words().getFirst() + "( \\||\\))");
             assertThat(manual).contains("`" + command.name());
             assertThat(run(command.name() + " --help").out).startsWith("usage: weir " + command.name());
         }
@@ -418,7 +416,7 @@ class CliTest {
     @Test
     void applyFillsInVariablesOnlyWithEnv() throws IOException {
         Files.writeString(folder.resolve("a.yaml"), "a: ${PORT}");
-        responses = target -> "{'diff': '+a'}";
+        responses = _ -> "{'diff': '+a'}";
 
         assertThat(run("apply a.yaml --env -y").err).contains("a.yaml:1: the environment variable PORT is not set");
         assertThat(requests).noneMatch(request -> request.startsWith("PUT"));
@@ -432,7 +430,7 @@ class CliTest {
     @Test
     void asksBeforeItAppliesAViewersCopy() throws IOException {
         Files.writeString(folder.resolve("a.yaml"), "weir: 1");
-        responses = target -> "{'diff': '+a', 'hiddenValues': ['routes/a.request-headers.set.X-Key']}";
+        responses = _ -> "{'diff': '+a', 'hiddenValues': ['routes/a.request-headers.set.X-Key']}";
 
         assertThat(run("apply a.yaml").err).contains("--yes to set values to \"hidden\"");
         assertThat(requests)
@@ -445,7 +443,7 @@ class CliTest {
     @ParameterizedTest
     @CsvSource({"5, /v1/config/revisions/4/restore", "7, does not have the revision before 9"})
     void rollsBackPastTheControllerButNoMissingRevision(int previousManual, String expected) {
-        responses = target -> "{'revisions': [{'id': '9', 'byController': true, 'previousManual': " + previousManual
+        responses = _ -> "{'revisions': [{'id': '9', 'byController': true, 'previousManual': " + previousManual
                 + "}, {'id': '5', 'by': 'kubernetes'}, {'id': '4'}], 'from': '4', 'diff': '--- a/main'}";
 
         assertThat(run("rollback --yes").err + requests).contains(expected);
@@ -453,7 +451,7 @@ class CliTest {
 
     @Test
     void doesNotUndoTheControllerOfTheLastRelease() {
-        responses = target ->
+        responses = _ ->
                 "{'revisions': [{'id': '6', 'by': 'kubernetes'}, {'id': '5'}], 'from': '5', 'diff': '--- a/kubernetes'}";
 
         assertThat(run("rollback --yes").err).contains("revision 6 may be one of the Kubernetes controller");
@@ -462,7 +460,7 @@ class CliTest {
 
     @Test
     void rollsBackToNoRevisionButTheBase() {
-        responses = target -> "{'revisions': [{'id': '3'}, {'id': '2'}], 'from': '1', 'diff': '+a'}";
+        responses = _ -> "{'revisions': [{'id': '3'}, {'id': '2'}], 'from': '1', 'diff': '+a'}";
 
         assertThat(run("rollback").err).contains("does not have the revision before 3");
         assertThat(requests).allMatch(request -> request.startsWith("GET"));
@@ -473,7 +471,7 @@ class CliTest {
             delimiter = ';',
             value = {"revoke consumer c8", "usage --consumer c8", "errors --consumer c8", "top --consumer c8"})
     void failsForAnUnknownName(String line) {
-        responses = target -> "{'unknown': ['There is no consumer c8']}";
+        responses = _ -> "{'unknown': ['There is no consumer c8']}";
 
         Result result = run(line);
         assertThat(result.status).isEqualTo(1);
@@ -486,8 +484,8 @@ class CliTest {
             value = {"rollback 3", "rollback", "apply a.yaml", "delete revocation x"})
     void asksBeforeAccessIsGivenBack(String line) throws IOException {
         Files.writeString(folder.resolve("a.yaml"), "weir: 1");
-        responses = target ->
-                "{'diff': '+a', 'pending': {'parts': ['main']}, 'restoredAccess': ['make the key valid again'],"
+        responses =
+                _ -> "{'diff': '+a', 'pending': {'parts': ['main']}, 'restoredAccess': ['make the key valid again'],"
                         + " 'revocations': [{'id': 'x', 'matches': ['key']}]}";
 
         assertThat(run(line).err).contains("add --yes to", "make the key valid again");

@@ -144,7 +144,7 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
                         LinkedHashMap::new,
                         Collectors.toList()));
         return alike.values().stream()
-                .map(lines -> lines.get(0) + (lines.size() == 1 ? "" : " (" + lines.size() + " times)"))
+                .map(lines -> lines.getFirst() + (lines.size() == 1 ? "" : " (" + lines.size() + " times)"))
                 .toList();
     }
 

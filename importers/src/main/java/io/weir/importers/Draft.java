@@ -57,7 +57,7 @@ final class Draft {
     }
 
     private List<Item> section(String name) {
-        return sections.computeIfAbsent(name, any -> new ArrayList<>());
+        return sections.computeIfAbsent(name, _ -> new ArrayList<>());
     }
 
     /** Of names and values in turn. Empty texts and lists are left out. */
@@ -92,7 +92,7 @@ final class Draft {
     static Map<String, Object> nested(Map<String, Object> fields, String path) {
         Map<String, Object> inner = fields;
         for (String name : path.split("\\.", -1)) {
-            inner = (Map<String, Object>) inner.computeIfAbsent(name, any -> map());
+            inner = (Map<String, Object>) inner.computeIfAbsent(name, _ -> map());
         }
         return inner;
     }
@@ -148,7 +148,7 @@ final class Draft {
     String share(String section, String wanted, Statement origin, Map<String, Object> fields) {
         origin.taken();
         return shared.computeIfAbsent(
-                List.of(section, wanted, fields.toString()), any -> add(section, wanted, origin, fields));
+                List.of(section, wanted, fields.toString()), _ -> add(section, wanted, origin, fields));
     }
 
     String policy(String kind, Statement origin, Map<String, Object> fields) {
@@ -228,7 +228,7 @@ final class Draft {
                     .filter(name ->
                             mistakes.stream().anyMatch(mistake -> mistake.path().startsWith(name + "[")))
                     .findFirst()
-                    .orElseThrow(() -> new IOException("the result is not valid: " + mistakes.get(0)));
+                    .orElseThrow(() -> new IOException("the result is not valid: " + mistakes.getFirst()));
             List<Item> before = List.copyOf(section(first));
             Set<String> handled = new HashSet<>();
             for (ParseResult.Mistake mistake : mistakes) {

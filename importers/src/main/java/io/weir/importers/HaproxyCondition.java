@@ -128,7 +128,7 @@ final class HaproxyCondition {
                 } else if (flag.equals("-f") && at + 1 < words.size()) {
                     try {
                         values.addAll(HaproxyParser.entries(words.get(++at)));
-                    } catch (IOException e) {
+                    } catch (IOException _) {
                         return Optional.empty();
                     }
                 } else if (!flag.equals("-n")) {
@@ -138,7 +138,7 @@ final class HaproxyCondition {
             values.addAll(words.subList(at, words.size()));
             // HAProxy puts in the value of an environment variable.
             return Optional.of(new Patterns(method, values, anyCase))
-                    .filter(any -> values.stream().noneMatch(value -> value.matches(".*\\$\\{?[A-Za-z_].*")));
+                    .filter(_ -> values.stream().noneMatch(value -> value.matches(".*\\$\\{?[A-Za-z_].*")));
         }
 
         /** Empty if there is no equivalent. */
@@ -181,7 +181,7 @@ final class HaproxyCondition {
 
     /** @param origin gets the differences */
     private Condition acl(List<String> words, Statement origin) {
-        String expression = words.isEmpty() ? "" : words.get(0);
+        String expression = words.isEmpty() ? "" : words.getFirst();
         if (moment != Moment.REQUEST && expression.equals("status")) {
             return status(words.subList(1, words.size()));
         }
@@ -274,13 +274,13 @@ final class HaproxyCondition {
                         : patterns.regex()
                                 .map(regex ->
                                         Regexes.compile(regex).matcher(value).find()));
-        holds.ifPresent(any -> origin.differs("it has the value that " + name + " had during the import"));
+        holds.ifPresent(_ -> origin.differs("it has the value that " + name + " had during the import"));
         return holds.map(Condition::of).orElse(Condition.UNKNOWN);
     }
 
     /** An operator applies to all numbers after it. */
     private static Condition status(List<String> words) {
-        IntPredicate any = status -> false;
+        IntPredicate any = _ -> false;
         String operator = "eq";
         for (String word : words.subList(String.join(" ", words).startsWith("-m int ") ? 2 : 0, words.size())) {
             if (word.matches("eq|[gl][et]")) {

@@ -145,7 +145,7 @@ final class HaproxyImport {
         return Stream.of(defaults.getOrDefault(section, section), section)
                 .flatMap(level -> level.all("disabled", "enabled").stream())
                 .map(Statement::taken)
-                .reduce((first, last) -> last)
+                .reduce((_, last) -> last)
                 .filter(last -> last.name.equals("disabled"))
                 .isPresent();
     }
@@ -263,8 +263,8 @@ final class HaproxyImport {
             for (String test : tests.isEmpty() ? List.of("") : tests) {
                 List<String> words = List.of(test.split(" ", -1));
                 Optional<HaproxyCondition.Patterns> patterns = HaproxyCondition.Patterns.of(
-                                words.get(0).endsWith("_end") ? "end" : "str", words.subList(1, words.size()))
-                        .filter(found -> words.get(0).matches("req[._]ssl_sni|ssl_fc_sni(_end)?")
+                                words.getFirst().endsWith("_end") ? "end" : "str", words.subList(1, words.size()))
+                        .filter(found -> words.getFirst().matches("req[._]ssl_sni|ssl_fc_sni(_end)?")
                                 && found.method().matches("str|end"));
                 if (patterns.isEmpty()) {
                     return Optional.empty();

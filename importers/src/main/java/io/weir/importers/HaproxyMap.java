@@ -56,7 +56,7 @@ record HaproxyMap(List<Entry> entries, String otherwise) {
                 .map(keys -> new Entry(
                         Stream.concat(Stream.of(sample, "-m", method, "--"), keys.stream())
                                 .toList(),
-                        lookup.group("before") + values.get(keys.get(0)) + lookup.group("after")))
+                        lookup.group("before") + values.get(keys.getFirst()) + lookup.group("after")))
                 .toList();
         return Optional.of(new HaproxyMap(
                 entries,

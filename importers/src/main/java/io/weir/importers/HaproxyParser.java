@@ -110,7 +110,7 @@ final class HaproxyParser {
             if (open.isEmpty()) {
                 throw new IOException(line.place + ": has no .if before it");
             }
-            Branch last = open.remove(open.size() - 1);
+            Branch last = open.removeLast();
             if (line.name.equals(".elif") && last.decided && !last.done) {
                 add(new Statement(
                         line.place,
@@ -144,7 +144,7 @@ final class HaproxyParser {
                     line.place + ": is outside a section (expected global, defaults, frontend, backend or listen)");
         } else {
             environment.apply(line);
-            root.children.get(root.children.size() - 1).children.add(line);
+            root.children.getLast().children.add(line);
         }
     }
 }

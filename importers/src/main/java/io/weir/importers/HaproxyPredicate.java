@@ -41,7 +41,7 @@ record HaproxyPredicate(Function<String, Optional<String>> variables) {
             return Optional.empty();
         }
         Optional<Boolean> holds = term.group(2) != null
-                ? variables.apply(term.group(2)).map(value -> true)
+                ? variables.apply(term.group(2)).map(_ -> true)
                 : text(term.group(4))
                         .flatMap(left -> text(term.group(5))
                                 .map(right ->

@@ -93,7 +93,7 @@ final class HaproxyResponses {
             alike.put(condition.given(RequestTest.STATUS, status.orElse("")), STATUSES);
         } else {
             STATUSES.forEach(
-                    one -> alike.computeIfAbsent(condition.given(RequestTest.STATUS, one), any -> new ArrayList<>())
+                    one -> alike.computeIfAbsent(condition.given(RequestTest.STATUS, one), _ -> new ArrayList<>())
                             .add(one));
         }
         return alike.entrySet().stream()
@@ -109,7 +109,7 @@ final class HaproxyResponses {
         if (edits.isEmpty()) {
             return List.of(route.apply(before, applied));
         }
-        Edit edit = edits.get(0);
+        Edit edit = edits.getFirst();
         List<Edit> later = edits.subList(1, edits.size());
         Requests.Split split = before.requests.split(edit.condition);
         HaproxyState state = before.copy(before.requests);

@@ -149,7 +149,7 @@ final class HaproxyRoute {
         if (cache.size() == 2 && cache.stream().allMatch(line -> line.arguments.size() == 1)) {
             cache.forEach(
                     line -> line.differs("64 MiB of memory; only responses with a lifetime of their own are stored"));
-            policies.add(draft.policy("cache", cache.get(0), map("heuristic", 0)));
+            policies.add(draft.policy("cache", cache.getFirst(), map("heuristic", 0)));
         }
         Map<String, Object> pages = map();
         lines("errorfile").forEach(line -> page(line).ifPresent(page -> pages.putIfAbsent(line.value(), page)));
@@ -173,7 +173,7 @@ final class HaproxyRoute {
                     line.value().equals("503") ? List.of(502, 503) : Draft.number(line.value()),
                     "body",
                     parts[parts.length - 1]));
-        } catch (IOException e) {
+        } catch (IOException _) {
             line.differs(line.argument(1) + " cannot be read here, so clients get Weir's own error");
             return Optional.empty();
         }

@@ -86,7 +86,7 @@ final class HaproxyRules {
         if (choices.isEmpty()) {
             return named(state, "");
         }
-        Statement choice = choices.get(0).taken();
+        Statement choice = choices.getFirst().taken();
         return state.requests
                 .split(HaproxyCondition.of(choice, frontend, state))
                 .map(
@@ -137,7 +137,7 @@ final class HaproxyRules {
         if (rules.isEmpty()) {
             return end.apply(before);
         }
-        Statement rule = rules.get(0).taken();
+        Statement rule = rules.getFirst().taken();
         HaproxyState state = before.copy(before.requests);
         List<Statement> later = rules.subList(1, rules.size());
         Function<HaproxyState, List<Leaf>> next = changed -> run(changed, section, later, end);
@@ -197,7 +197,7 @@ final class HaproxyRules {
                 .toList();
         Matcher rate = RATE.matcher(
                 acls.size() == 1
-                        ? String.join(" ", acls.get(0).arguments).replaceFirst("^\\S+", "{") + " }"
+                        ? String.join(" ", acls.getFirst().arguments).replaceFirst("^\\S+", "{") + " }"
                         : condition);
         Statement table = section.child("stick-table");
         Matcher period =
@@ -339,7 +339,7 @@ final class HaproxyRules {
     private static void changePath(HaproxyState state, String template) {
         if (state.path.isUnchanged()) {
             state.variables.replaceAll(
-                    (name, expression) -> expression.equals("path") ? HaproxyState.FIRST_PATH : expression);
+                    (_, expression) -> expression.equals("path") ? HaproxyState.FIRST_PATH : expression);
         }
         state.path = new PathTemplate(template);
         state.variables.values().removeIf(expression -> expression.matches("(path|url).*"));
@@ -373,7 +373,7 @@ final class HaproxyRules {
                 .map(
                         matched -> {
                             Optional<PathTemplate.Groups> groups =
-                                    test.filter(any -> matched.exact()).map(regex -> state.path.groups(regex, matched));
+                                    test.filter(_ -> matched.exact()).map(regex -> state.path.groups(regex, matched));
                             Optional<String> path = groups.flatMap(found -> state.template(format)
                                             .map(template -> Pattern.compile("\\\\(\\d)")
                                                     .matcher(template)

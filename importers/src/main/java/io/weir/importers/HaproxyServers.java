@@ -154,7 +154,7 @@ final class HaproxyServers {
 
     /** Weir has TLS and checks for a whole upstream: those of the first server that has them. */
     private void adopt(Statement server, Map<String, Object> own, Map<String, Object> upstream) {
-        boolean first = server.equals(backend.all("server", "server-template").get(0));
+        boolean first = server.equals(backend.all("server", "server-template").getFirst());
         if (!first && !Objects.equals(own.get("tls"), upstream.get("tls"))) {
             close(server, "its TLS settings are not those of the first server");
         }
@@ -255,12 +255,12 @@ final class HaproxyServers {
     private Statement single(String name) {
         List<Statement> lines = lines(name);
         lines.stream().skip(1).forEach(line -> close(line, "a check is one request with one condition"));
-        return lines.isEmpty() ? new Statement(backend.place, List.of(name)) : lines.get(0);
+        return lines.isEmpty() ? new Statement(backend.place, List.of(name)) : lines.getFirst();
     }
 
     private Map<String, Object> httpProbe() {
         List<Statement> options = lines("option httpchk");
-        Statement option = options.get(options.size() - 1);
+        Statement option = options.getLast();
         boolean pathOnly = option.arguments.size() < 2 && !option.value().matches("[A-Z]+");
         Statement send = single("http-check send");
         List<String> words = send.arguments;

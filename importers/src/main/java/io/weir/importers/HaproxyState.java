@@ -155,6 +155,6 @@ final class HaproxyState {
                 .map(value)
                 .distinct()
                 .toList();
-        return values.size() == 1 ? values.get(0) : otherwise;
+        return values.size() == 1 ? values.getFirst() : otherwise;
     }
 }

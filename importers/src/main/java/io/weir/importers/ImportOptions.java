@@ -60,7 +60,7 @@ public record ImportOptions(
         MaskedText reference = masked("${" + name + "}", file);
         String value = reference.unmask(reference.text());
         reference.end();
-        return environment.filter(all -> all.containsKey(name)).map(all -> value);
+        return environment.filter(all -> all.containsKey(name)).map(_ -> value);
     }
 
     MaskedText masked(String text, Path file) {

@@ -124,8 +124,8 @@ final class KongConsumers {
         if (limits.isEmpty()) {
             return "";
         }
-        String owner = limits.get(limits.size() - 1).group().orElse(consumer);
-        return plans.computeIfAbsent(limits, any -> draft.unusedName("plans", owner));
+        String owner = limits.getLast().group().orElse(consumer);
+        return plans.computeIfAbsent(limits, _ -> draft.unusedName("plans", owner));
     }
 
     /** Those that may be used and have all these fields. */
@@ -266,7 +266,7 @@ final class KongConsumers {
                         .isEmpty());
         fields.put("forward", map("X-Consumer-Username", "{consumer.name}"));
         plugins.forEach(plugin -> plugin.differs("backends get the consumer's name and groups, but not Kong's ids"));
-        return Optional.of(draft.policy("authenticate", plugins.get(0), fields));
+        return Optional.of(draft.policy("authenticate", plugins.getFirst(), fields));
     }
 
     private List<Object> accepted(Statement plugin) {

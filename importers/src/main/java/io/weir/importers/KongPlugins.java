@@ -2,7 +2,6 @@ package io.weir.importers;
 
 import static io.weir.importers.Draft.map;
 
-import tools.jackson.databind.node.JsonNodeFactory;
 import io.weir.importers.KongScopes.Attached;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Converts the plugins of one Kong route into policies. */
 final class KongPlugins {
@@ -209,7 +209,7 @@ final class KongPlugins {
                 }
                 plugin.child("protocols").notNeeded("policies apply to all protocols");
                 if (KongLimits.NAMES.contains(one.name())) {
-                    limits.computeIfAbsent(one.name(), any -> new LinkedHashMap<>())
+                    limits.computeIfAbsent(one.name(), _ -> new LinkedHashMap<>())
                             .put(holder.plan(), one);
                 } else if (terminates(plugin)) {
                     plugin.takenWhole().differs("the consumer gets 403, and anonymous callers get 401");

@@ -75,7 +75,7 @@ final class LitellmBudgets {
         Optional<BigDecimal> ceiling = PriceFields.number(amount, 0);
         // For the whole proxy, 0 means no budget.
         if (ceiling.isEmpty() || key.equals("all") && ceiling.get().signum() == 0) {
-            ceiling.ifPresent(zero -> amount.notNeeded("it sets no ceiling"));
+            ceiling.ifPresent(_ -> amount.notNeeded("it sets no ceiling"));
             return;
         }
         Map<String, Object> fields = map("key", key);

@@ -276,7 +276,7 @@ record LitellmDeployment(
                     : provider.keyVariable;
             if (!text.isEmpty() && !text.startsWith(FROM_ENVIRONMENT)) {
                 variable = variables.computeIfAbsent(
-                        text, any -> name.toUpperCase(Locale.ROOT) + "_API_KEY_" + (variables.size() + 1));
+                        text, _ -> name.toUpperCase(Locale.ROOT) + "_API_KEY_" + (variables.size() + 1));
                 key.differs("the key is not copied; give it to the nodes in the variable " + variable);
             }
             String header = name.equals("anthropic") ? "x-api-key" : name.equals("azure") ? "api-key" : "";

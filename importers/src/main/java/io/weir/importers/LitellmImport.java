@@ -78,7 +78,7 @@ final class LitellmImport {
         for (Statement item : root.items("model_list")) {
             reader.read(item)
                     .filter(budgets::addPrices)
-                    .ifPresent(one -> groups.computeIfAbsent(one.group(), any -> new ArrayList<>())
+                    .ifPresent(one -> groups.computeIfAbsent(one.group(), _ -> new ArrayList<>())
                             .add(one));
         }
         Stream.of(settings, router, general)
@@ -164,7 +164,9 @@ final class LitellmImport {
                 .distinct()
                 .toList();
         if (providers.size() > MAX_PROVIDERS) {
-            chain.get(0).origin().differs("only the first " + MAX_PROVIDERS + " providers of " + group + " are tried");
+            chain.getFirst()
+                    .origin()
+                    .differs("only the first " + MAX_PROVIDERS + " providers of " + group + " are tried");
         }
         return providers.stream().limit(MAX_PROVIDERS).toList();
     }

@@ -101,7 +101,7 @@ final class NginxAccess {
                 && (rest.equals("deny") ? !allow.isEmpty() : !deny.isEmpty())) {
             route.policy(
                     "address",
-                    rules.get(0),
+                    rules.getFirst(),
                     map(
                             "allow",
                             rest.equals("deny")

@@ -76,7 +76,7 @@ final class NginxConditions {
                 }
             });
             if (withQuery) {
-                state.variables.computeIfPresent("1", (name, group) -> group + "?{request.query}");
+                state.variables.computeIfPresent("1", (_, group) -> group + "?{request.query}");
             }
             return state;
         }
@@ -86,7 +86,7 @@ final class NginxConditions {
     static void captureFrom(RequestTest test, NginxState state) {
         com.google.re2j.Pattern pattern = Regexes.compile(test.value());
         List<String> values = state.requests.values(test.subject());
-        com.google.re2j.Matcher fixed = pattern.matcher(values.size() == 1 ? values.get(0) : "");
+        com.google.re2j.Matcher fixed = pattern.matcher(values.size() == 1 ? values.getFirst() : "");
         boolean constant = values.size() == 1 && fixed.find();
         pattern.namedGroups().forEach((name, number) -> {
             String value = constant
@@ -106,14 +106,12 @@ final class NginxConditions {
             return new Test(Condition.UNKNOWN);
         }
         words.set(0, words.get(0).replaceFirst("^\\(", ""));
-        words.set(words.size() - 1, words.get(words.size() - 1).replaceFirst("\\)$", ""));
+        words.set(words.size() - 1, words.getLast().replaceFirst("\\)$", ""));
         if (words.get(0).isEmpty()) {
             words.remove(0);
         }
-        if (words.size() % 2 == 0
-                && !words.isEmpty()
-                && words.get(words.size() - 1).isEmpty()) {
-            words.remove(words.size() - 1);
+        if (words.size() % 2 == 0 && !words.isEmpty() && words.getLast().isEmpty()) {
+            words.removeLast();
         }
         if (words.size() == 1) {
             return new Test(compare(state.expand(words.get(0)), "~", "^0?$", state)
@@ -173,7 +171,7 @@ final class NginxConditions {
         boolean equal = operator.equals("=");
         boolean ofPath = template.equals(state.path.text());
         Optional<String> regex = equal
-                ? Optional.of("^" + Draft.quoted(operand) + "$").filter(any -> !operand.contains("{"))
+                ? Optional.of("^" + Draft.quoted(operand) + "$").filter(_ -> !operand.contains("{"))
                 : Regexes.of(ofPath ? Regexes.forEncodedPaths(operand) : operand, operator.equals("~*"));
         if (regex.isEmpty()) {
             String start = operand.replaceFirst("\\(\\?[!=<].*", "");
@@ -193,7 +191,7 @@ final class NginxConditions {
                     ? RequestTest.of(RequestTest.PATH, Kind.ONE_OF, Regexes.encoded(operand))
                     : RequestTest.of(RequestTest.PATH, Kind.REGEX, regex.get());
             return new Test(
-                    state.path.passes(test, state.requests), Optional.of(test).filter(any -> !equal));
+                    state.path.passes(test, state.requests), Optional.of(test).filter(_ -> !equal));
         }
         if (!template.contains("{")) {
             return new Test(Condition.of(holds.test(template)));

@@ -88,7 +88,7 @@ final class NginxCountries {
         List<Statement> others = new ArrayList<>();
         for (Statement entry : entries) {
             if (entry.name.matches("\\w\\w")) {
-                codes.computeIfAbsent(entry.value(), any -> new StringJoiner("|", "~*^(?:", ")$"))
+                codes.computeIfAbsent(entry.value(), _ -> new StringJoiner("|", "~*^(?:", ")$"))
                         .add(entry.name);
             } else {
                 others.add(entry);
@@ -97,7 +97,7 @@ final class NginxCountries {
         return Stream.concat(
                         codes.entrySet().stream()
                                 .map(same -> new Statement(
-                                        entries.get(0).place,
+                                        entries.getFirst().place,
                                         List.of(same.getValue().toString(), same.getKey()))),
                         others.stream())
                 .toList();

@@ -22,8 +22,8 @@ final class NginxFileTests {
             List<Statement> others = location.children.stream()
                     .filter(line -> !NEUTRAL.matcher(line.name).matches())
                     .toList();
-            if (others.size() == 1 && others.get(0).name.equals("if")) {
-                replace(server, location, others.get(0));
+            if (others.size() == 1 && others.getFirst().name.equals("if")) {
+                replace(server, location, others.getFirst());
             }
         }
     }
@@ -35,10 +35,11 @@ final class NginxFileTests {
                 .toList();
         if (!missing.matches()
                 || body.size() != 1
-                || !test.children.get(0).equals(body.get(0)) && body.get(0).name.equals("rewrite")) {
+                || !test.children.getFirst().equals(body.getFirst())
+                        && body.getFirst().name.equals("rewrite")) {
             return;
         }
-        Statement action = body.get(0);
+        Statement action = body.getFirst();
         Matcher file = TO_ONE_FILE.matcher(String.join(" ", action.arguments));
         List<String> words = new ArrayList<>(List.of("try_files", "$uri"));
         if (missing.group(1).equals("e")) {

@@ -98,7 +98,7 @@ final class NginxFiles {
             return List.of(route.blocked(links.get(), "Weir follows links that stay within the root"));
         }
         if (!ownPath && !items.isEmpty()) {
-            state.path = new PathTemplate(state.expand(items.get(0)));
+            state.path = new PathTemplate(state.expand(items.getFirst()));
         }
         Map<String, String> types = NginxTypes.of(scope);
         if (!useRoot(root.get(), !ownPath, types)) {
@@ -227,8 +227,8 @@ final class NginxFiles {
                                                     .equals(scope.location())
                                             && !isStatic(inner + name)))
                     .toList();
-            if (!elsewhere.isEmpty() && elsewhere.get(0).equals(index.get(0))) {
-                Statement origin = lines.isEmpty() ? scope.own() : lines.get(0);
+            if (!elsewhere.isEmpty() && elsewhere.getFirst().equals(index.getFirst())) {
+                Statement origin = lines.isEmpty() ? scope.own() : lines.getFirst();
                 Requests.Split split = state.requests.split(state.path.passes(
                         RequestTest.of(RequestTest.PATH, RequestTest.Kind.REGEX, "/$"), state.requests));
                 if (!split.isExact() || split.rest().isEmpty()) {
@@ -242,7 +242,7 @@ final class NginxFiles {
             }
             index.removeAll(elsewhere);
             for (String name : index) {
-                followIndex(name, start, elsewhere.isEmpty() && name.equals(index.get(0)));
+                followIndex(name, start, elsewhere.isEmpty() && name.equals(index.getFirst()));
             }
             files.put("forbid-folders", true);
         }

@@ -67,7 +67,7 @@ final class NginxFirewall {
             }
             conversion.endUnit();
         }
-        Statement first = rules.get(0);
+        Statement first = rules.getFirst();
         if (conversion.isOff() || !conversion.hasRules()) {
             return new Result(first, Map.of(), "");
         }
@@ -113,11 +113,11 @@ final class NginxFirewall {
                                     Path.of(pattern).resolveSibling(included).toString(), line, conversion, seen));
                 }
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             line.differs(
                     pattern
                             + " cannot be read, so it is assumed to have SecRuleEngine On and SecResponseBodyAccess On: check the policy's mode");
-            conversion.examine("SecRuleEngine On\nSecResponseBodyAccess On", included -> {});
+            conversion.examine("SecRuleEngine On\nSecResponseBodyAccess On", _ -> {});
         }
     }
 }

@@ -84,7 +84,7 @@ final class NginxImport {
             clientHeaders(socket, http);
             if (socket.tls) {
                 Draft.set(socket.fields, "tls.certificates", List.copyOf(socket.certificates));
-                clientCertificates(socket.servers.get(0))
+                clientCertificates(socket.servers.getFirst())
                         .ifPresent(client -> Draft.set(socket.fields, "tls.client", client));
             }
             socket.quic.forEach(listen -> Draft.addHttp3(socket.fields, listen));
@@ -247,12 +247,11 @@ final class NginxImport {
                                         RequestTest.HOSTS,
                                         Kind.REGEX,
                                         Regexes.named(regex.orElse(host.substring(1)), "host")))
-                                .filter(any -> regex.isPresent()),
+                                .filter(_ -> regex.isPresent()),
                         host.startsWith("~") ? 2000 : 1999 - host.length()));
             } else {
                 byOrder.computeIfAbsent(
-                                host.startsWith("*") ? 1000 - host.split("\\.", -1).length : 0,
-                                any -> new ArrayList<>())
+                                host.startsWith("*") ? 1000 - host.split("\\.", -1).length : 0, _ -> new ArrayList<>())
                         .add(host);
             }
         }
@@ -279,7 +278,7 @@ final class NginxImport {
             routes.add(label, List.of(Leaf.blocked(requests, site.server.own(), "RE2 cannot express its name")));
         } else if (site.sockets.stream()
                 .anyMatch(socket -> socket.tls
-                        && !clientCertificates(socket.servers.get(0)).equals(clientCertificates(site.server)))) {
+                        && !clientCertificates(socket.servers.getFirst()).equals(clientCertificates(site.server)))) {
             routes.add(
                     label,
                     List.of(Leaf.blocked(

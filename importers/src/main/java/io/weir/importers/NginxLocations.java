@@ -37,7 +37,7 @@ final class NginxLocations {
             return List.of();
         };
         new NginxLocations(note, note).select(probe);
-        return found.isEmpty() ? state.scope.server() : found.get(0);
+        return found.isEmpty() ? state.scope.server() : found.getFirst();
     }
 
     static Optional<NginxScope> named(String name, NginxScope scope) {

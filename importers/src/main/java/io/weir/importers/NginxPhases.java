@@ -129,7 +129,7 @@ final class NginxPhases {
         if (steps.isEmpty()) {
             return end.apply(state);
         }
-        Statement step = steps.get(0).taken();
+        Statement step = steps.getFirst().taken();
         List<Statement> later = steps.subList(1, steps.size());
         Function<NginxState, List<Leaf>> next = changed -> run(changed, later, end, stay);
         if (step.name.equals("set")) {

@@ -258,8 +258,7 @@ final class NginxProxy {
                 } else if (key.length < 2) {
                     obstacles.add(rule);
                 } else {
-                    bypass.computeIfAbsent(
-                                    key[0].equals("query") ? "query" : key[0] + "s", any -> new LinkedHashSet<>())
+                    bypass.computeIfAbsent(key[0].equals("query") ? "query" : key[0] + "s", _ -> new LinkedHashSet<>())
                             .add(key[1]);
                     headers.addAll(
                             key[0].equals("cookie")
@@ -288,7 +287,7 @@ final class NginxProxy {
                 .filter(header -> state.expand(header.argument(1)).matches(".*\\{(client\\.address|request\\.id)}.*"))
                 .filter(header -> !header.value().matches("(?i)X-Real-IP|X-Forwarded-For")
                         || !header.argument(1).equals("$remote_addr"))
-                .forEach(header -> obstacles.add(cache));
+                .forEach(_ -> obstacles.add(cache));
         if (!obstacles.isEmpty() || cache.value().contains("$")) {
             obstacles.add(cache);
             obstacles.forEach(line -> line.impossible(

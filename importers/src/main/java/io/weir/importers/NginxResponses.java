@@ -115,7 +115,7 @@ final class NginxResponses {
         List<String> caching = new ArrayList<>();
         expires.flatMap(line -> lifetime(line, state)).ifPresent(caching::add);
         boolean replaces = !caching.isEmpty();
-        expires.filter(any -> replaces).ifPresent(line -> line.differs("it sets Cache-Control, but not Expires"));
+        expires.filter(_ -> replaces).ifPresent(line -> line.differs("it sets Cache-Control, but not Expires"));
         for (Statement header : headers) {
             String name = header.taken().value();
             String value = state.expand(header.argument(1))

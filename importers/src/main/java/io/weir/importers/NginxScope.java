@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /** A block of nginx and those around it, the innermost first. */
 record NginxScope(List<Statement> levels) {
     Statement own() {
-        return levels.get(0);
+        return levels.getFirst();
     }
 
     /** The innermost block that is not an {@code if} or a {@code limit_except}. */
@@ -16,7 +16,7 @@ record NginxScope(List<Statement> levels) {
     }
 
     Statement http() {
-        return levels.get(levels.size() - 1);
+        return levels.getLast();
     }
 
     NginxScope server() {

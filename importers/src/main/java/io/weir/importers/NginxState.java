@@ -173,6 +173,6 @@ final class NginxState {
                 .map(value)
                 .distinct()
                 .toList();
-        return values.size() == 1 ? values.get(0) : otherwise;
+        return values.size() == 1 ? values.getFirst() : otherwise;
     }
 }

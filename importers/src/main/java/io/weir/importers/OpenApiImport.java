@@ -230,7 +230,7 @@ final class OpenApiImport {
         if (servers.children.isEmpty()) {
             return "";
         }
-        Statement first = servers.differs("the first one applies").children.get(0);
+        Statement first = servers.differs("the first one applies").children.getFirst();
         String url = first.text("url", "");
         for (Statement variable : first.items("variables")) {
             url = url.replace("{" + variable.name + "}", variable.text("default", ""));

@@ -113,7 +113,7 @@ final class OpenApiSecurity {
                     .map(scheme -> credential(scheme.name, security))
                     .toList();
             if (!all.isEmpty() && all.stream().noneMatch(Map::isEmpty)) {
-                alternatives.add(all.size() == 1 ? all.get(0) : map("all-of", all));
+                alternatives.add(all.size() == 1 ? all.getFirst() : map("all-of", all));
                 tokens |= all.stream().anyMatch(credential -> credential.containsKey("jwt"));
                 scopes.add(alternative.children.stream()
                         .flatMap(scheme -> alternative.texts(scheme.name).stream())

@@ -23,7 +23,7 @@ record PathTemplate(String text) {
     /** The path, if all these requests have the same. */
     Optional<String> constant(Requests requests) {
         List<String> paths = requests.values(RequestTest.PATH);
-        return Optional.of(paths.size() == 1 ? text.replace(OWN, paths.get(0)) : text)
+        return Optional.of(paths.size() == 1 ? text.replace(OWN, paths.getFirst()) : text)
                 .filter(path -> !path.contains("{"));
     }
 

@@ -68,7 +68,7 @@ final class PriceCatalogue {
     }
 
     private Map<String, Statement> of(String provider) {
-        return models.computeIfAbsent(canonical(provider), any -> new LinkedHashMap<>());
+        return models.computeIfAbsent(canonical(provider), _ -> new LinkedHashMap<>());
     }
 
     private void addOfLitellm(Statement entry) {
@@ -94,7 +94,7 @@ final class PriceCatalogue {
                     String size = "/" + variant.group(2) + "x" + variant.group(3);
                     String quality = Objects.requireNonNullElse(variant.group(1), "standard");
                     Map<String, BigDecimal> prices =
-                            images.computeIfAbsent(List.of(provider, variant.group(4)), any -> new TreeMap<>());
+                            images.computeIfAbsent(List.of(provider, variant.group(4)), _ -> new TreeMap<>());
                     prices.put(quality + size, price);
                     if (quality.matches("standard|hd") && size.equals("/1024x1024")) { // their default size
                         prices.put(quality + "/auto", price);

@@ -215,7 +215,7 @@ final class PriceFields {
     }
 
     private Map<String, BigDecimal> at(String tier, long above) {
-        return rates.computeIfAbsent(tier, any -> new TreeMap<>()).computeIfAbsent(above, any -> new TreeMap<>());
+        return rates.computeIfAbsent(tier, _ -> new TreeMap<>()).computeIfAbsent(above, _ -> new TreeMap<>());
     }
 
     private Map<String, Object> fields(Statement maxInput, Statement maxOutput) {

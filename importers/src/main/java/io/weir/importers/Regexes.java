@@ -39,7 +39,7 @@ final class Regexes {
                 : pcre;
         try {
             return Optional.of(compile((anyCase ? "(?i)" : "") + regex).pattern());
-        } catch (com.google.re2j.PatternSyntaxException e) {
+        } catch (com.google.re2j.PatternSyntaxException _) {
             return Optional.empty();
         }
     }
@@ -57,7 +57,7 @@ final class Regexes {
         if (COMPILED.size() > MAX_COMPILED) {
             COMPILED.clear();
         }
-        return COMPILED.computeIfAbsent(regex, any -> {
+        return COMPILED.computeIfAbsent(regex, _ -> {
             com.google.re2j.Pattern pattern = com.google.re2j.Pattern.compile(regex);
             return new Compiled(pattern, RegexReader.literalPrefix(pattern));
         });
@@ -68,7 +68,7 @@ final class Regexes {
         Map<String, List<String>> byFirst = new TreeMap<>();
         words.stream()
                 .filter(word -> !word.isEmpty())
-                .forEach(word -> byFirst.computeIfAbsent(word.substring(0, 1), any -> new ArrayList<>())
+                .forEach(word -> byFirst.computeIfAbsent(word.substring(0, 1), _ -> new ArrayList<>())
                         .add(word.substring(1)));
         StringBuilder regex =
                 new StringBuilder("(?:$|[^" + String.join("", byFirst.keySet()).replace("-", "\\-") + "]");

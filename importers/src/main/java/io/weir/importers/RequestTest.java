@@ -50,7 +50,7 @@ record RequestTest(String subject, Kind kind, List<String> values) {
     }
 
     String value() {
-        return values.get(0);
+        return values.getFirst();
     }
 
     String regex() {

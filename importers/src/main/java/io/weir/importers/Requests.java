@@ -69,8 +69,8 @@ record Requests(
             if (open.isEmpty()) {
                 rest = Optional.empty();
             } else if (open.size() == 1 && alternative.exact()) {
-                RequestTest test = open.get(0).test();
-                rest = open.get(0).holds()
+                RequestTest test = open.getFirst().test();
+                rest = open.getFirst().holds()
                         ? before.without(test, true)
                         : before.values(test.subject()).isEmpty() ? rest : before.with(test);
             }

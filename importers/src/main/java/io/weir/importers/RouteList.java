@@ -58,7 +58,7 @@ final class RouteList {
 
     void add(String label, List<Leaf> more) {
         leaves.addAll(more);
-        more.forEach(leaf -> labels.add(label));
+        more.forEach(_ -> labels.add(label));
     }
 
     /** @param listeners all for HTTP; a route for all of them names none */

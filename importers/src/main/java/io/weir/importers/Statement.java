@@ -32,7 +32,7 @@ final class Statement {
 
     Statement(String place, List<String> words) {
         this.place = place;
-        this.name = words.get(0);
+        this.name = words.getFirst();
         this.arguments = List.copyOf(words.subList(1, words.size()));
     }
 
@@ -57,9 +57,7 @@ final class Statement {
 
     /** The last child of that name, or an empty statement. */
     Statement child(String wanted) {
-        return all(wanted).stream()
-                .reduce((first, last) -> last)
-                .orElseGet(() -> new Statement(place, List.of(wanted)));
+        return all(wanted).stream().reduce((_, last) -> last).orElseGet(() -> new Statement(place, List.of(wanted)));
     }
 
     /** Takes a child's value. */

@@ -101,7 +101,7 @@ class ImportComparisonTest {
         Files.writeString(folder.resolve("root/users"), RandomProxyConfigs.USERS);
         long first = Long.getLong("weir.seed", 0);
         int seeds = Integer.getInteger("weir.seeds", Scale.of(12, 1000));
-        int port = Ports.lasting(1).get(0);
+        int port = Ports.lasting(1).getFirst();
         List<String> differences = new ArrayList<>();
         try (TestBackend one = backend("one");
                 TestBackend two = backend("two")) {
@@ -129,7 +129,7 @@ class ImportComparisonTest {
 
     @Test
     void anExactLocationDecidesAboutTheRedirectToItsPrefix() throws Exception {
-        int port = Ports.lasting(1).get(0);
+        int port = Ports.lasting(1).getFirst();
         String source = """
                 server {
                   listen 127.0.0.1:%1$d;
@@ -157,7 +157,7 @@ class ImportComparisonTest {
                 "location /internal/ { internal; deny all; }"
             })
     void backendsHandRequestsOverToInternalLocations(String location) throws Exception {
-        int port = Ports.lasting(1).get(0);
+        int port = Ports.lasting(1).getFirst();
         Path root = Files.createDirectory(folder.resolve("root"));
         Files.writeString(root.resolve("x.css"), "file=x.css");
         List<String> requests = Stream.of(RandomProxyConfigs.DOWNLOAD, "/internal/x.css")
@@ -206,7 +206,7 @@ class ImportComparisonTest {
             NGINX # location / { if (!-e $request_filename) { rewrite ^(.*)$ /a.css last; } }
             """)
     void usualRulesGiveTheSameResponses(Format format, String rules) throws Exception {
-        int port = Ports.lasting(1).get(0);
+        int port = Ports.lasting(1).getFirst();
         Path root = Files.createDirectory(folder.resolve("root"));
         Files.writeString(root.resolve("a.css"), "file=a.css");
         Files.writeString(root.resolve("a"), "file=a");
@@ -239,7 +239,7 @@ class ImportComparisonTest {
         String listener = ConfigReader.read(result.yaml(), "weir.yaml")
                 .orThrow()
                 .listeners()
-                .get(0)
+                .getFirst()
                 .name();
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         List<String> differences = new ArrayList<>();
@@ -288,7 +288,7 @@ class ImportComparisonTest {
         Map<String, String> expected = new HashMap<>(original);
         Map<String, String> actual = new HashMap<>(weir);
         if (request.contains(RandomProxyConfigs.DOWNLOAD) && report.contains("drops the request's body")) {
-            expected.computeIfPresent("body", (part, body) -> "");
+            expected.computeIfPresent("body", (_, _) -> "");
         }
         if (explainsCaching(weir, report)) {
             expected.remove("Cache-Control");
@@ -301,7 +301,7 @@ class ImportComparisonTest {
         for (Announced one : ANNOUNCED) {
             if (report.contains(one.text)) {
                 Stream.of(expected, actual)
-                        .forEach(side -> side.computeIfPresent(one.part, (part, value) -> one.change.apply(value)));
+                        .forEach(side -> side.computeIfPresent(one.part, (_, value) -> one.change.apply(value)));
             }
         }
         if (report.contains("a header is always removed")) {

@@ -254,7 +254,7 @@ class ImportCredentialsTest {
     void theSummaryHasEachLossOnceAndFirst() throws IOException {
         String twice = API.replace("/a: { get: {}", "/a: { get: { security: [{ oauth: [] }] }");
 
-        assertThat(convert(Format.OPENAPI, twice, openApi("", false)).summary().get(0))
+        assertThat(convert(Format.OPENAPI, twice, openApi("", false)).summary().getFirst())
                 .contains(":4: security: not possible")
                 .endsWith("(2 times)");
     }

@@ -1,9 +1,8 @@
 package io.weir.importers;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
 
 /** The order of rules and settings is that of nginx's module 1.0.3 with libmodsecurity 3.0.9. */
 class ImportFirewallTest {

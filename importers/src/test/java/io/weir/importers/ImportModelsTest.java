@@ -157,7 +157,7 @@ class ImportModelsTest {
     void aProxyKeepsItsKeyItsFallbacksAndItsBudget() throws IOException {
         ImportOptions.Prices prices = new ImportOptions.Prices(
                 Optional.of(Files.writeString(folder.resolve("prices"), LITELLM_PRICES)), List.of(), List.of());
-        try (TestBackend azure = TestBackend.answering(request -> "HTTP/1.1 500 X\r\nContent-Length: 0\r\n\r\n");
+        try (TestBackend azure = TestBackend.answering(_ -> "HTTP/1.1 500 X\r\nContent-Length: 0\r\n\r\n");
                 TestBackend groq =
                         TestBackend.saying("{\"usage\":{\"prompt_tokens\":100000,\"completion_tokens\":50000}}")) {
             Conversion result = convert(Format.LITELLM, PROXY.formatted(azure.address(), groq.address()), prices);

@@ -113,7 +113,7 @@ class ImportTest {
             String listener = ConfigReader.read(yaml, "weir.yaml")
                     .orThrow()
                     .listeners()
-                    .get(0)
+                    .getFirst()
                     .name();
             try (TestGateway gateway = TestGateway.start(
                     AuthFakes.asking(

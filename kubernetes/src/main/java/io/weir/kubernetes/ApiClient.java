@@ -1,13 +1,5 @@
 package io.weir.kubernetes;
 
-import tools.jackson.core.exc.JacksonIOException;
-import io.weir.protocol.json.DataFormat;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonToken;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
@@ -16,6 +8,7 @@ import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.fabric8.kubernetes.client.utils.Utils;
 import io.weir.config.parse.NamedFiles;
 import io.weir.kubernetes.translate.Kind;
+import io.weir.protocol.json.DataFormat;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +26,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * JSON over HTTP to the API server. The library reads the credentials, and reads tokens again after a minute or a 401.
@@ -159,7 +159,10 @@ final class ApiClient implements AutoCloseable {
                     parser.skipChildren();
                 }
             }
-        } catch (JacksonIOException e) { throw e.getCause(); } catch (JacksonException e) { throw new IOException(INCOMPLETE); // its message may quote a Secret
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        } catch (JacksonException _) {
+            throw new IOException(INCOMPLETE); // its message may quote a Secret
         }
         return metadata;
     }
@@ -236,7 +239,7 @@ final class ApiClient implements AutoCloseable {
         JsonNode status;
         try {
             status = DataFormat.JSON.readTree(body);
-        } catch (IOException e) {
+        } catch (IOException _) {
             status = MissingNode.getInstance();
         }
         String retryAfter = response.headers().entrySet().stream()
@@ -250,7 +253,7 @@ final class ApiClient implements AutoCloseable {
     private static JsonNode parse(String text) throws IOException {
         try {
             return DataFormat.JSON.readTree(text);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Its message may quote a Secret.
             throw new IOException(INCOMPLETE);
         }

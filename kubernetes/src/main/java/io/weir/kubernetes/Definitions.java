@@ -1,7 +1,5 @@
 package io.weir.kubernetes;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.kubernetes.translate.Kind;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +8,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The names of the custom resource definitions, so that a kind is watched as soon as it is installed. Thread-safe. */
 final class Definitions implements Reflector.Sink<JsonNode> {

@@ -1,12 +1,12 @@
 package io.weir.kubernetes;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.kubernetes.translate.Kind;
 import io.weir.kubernetes.translate.ObjectKey;
 import io.weir.kubernetes.translate.Resource;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Takes what the watch of one kind finds, and tells the {@link Reconciler} whether its objects are known. */
 abstract class KindSink<T> implements Reflector.Sink<T> {

@@ -71,7 +71,7 @@ final class Kubeconfig {
                     last = token;
                 }
                 return last;
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return last;
             }
         }

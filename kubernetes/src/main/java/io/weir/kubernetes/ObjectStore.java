@@ -1,6 +1,5 @@
 package io.weir.kubernetes;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.kubernetes.translate.Capacity;
 import io.weir.kubernetes.translate.Kind;
 import io.weir.kubernetes.translate.LiveRoutes;
@@ -21,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The objects that are translated, within their share of the heap. Thread-safe. */
 final class ObjectStore {
@@ -229,7 +229,7 @@ final class ObjectStore {
         if (object.equals(before)) {
             return;
         }
-        objects.compute(key, (same, any) -> object.orElse(null));
+        objects.compute(key, (_, _) -> object.orElse(null));
         bytes.merge(
                 key.kind(),
                 (long) object.map(Resource::bytes).orElse(0)

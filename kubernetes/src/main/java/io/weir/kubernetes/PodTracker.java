@@ -1,6 +1,5 @@
 package io.weir.kubernetes;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.controller.ControllerHost;
 import io.weir.config.model.Endpoint;
 import io.weir.config.model.HostPort;
@@ -20,6 +19,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Publishes the pods of the Service ports that are in use, on the thread that reads the EndpointSlices. Thread-safe. */
 final class PodTracker {
@@ -52,7 +52,7 @@ final class PodTracker {
         lastFollowed = ports;
         List<ServicePort> added = ports.stream().filter(followed::add).toList();
         added.forEach(port -> portsByService
-                .computeIfAbsent(service(port), any -> new HashSet<>())
+                .computeIfAbsent(service(port), _ -> new HashSet<>())
                 .add(port));
         publish(added.stream());
     }
@@ -95,14 +95,14 @@ final class PodTracker {
         ObjectKey key = slice.key();
         EndpointSlices.service(slice.node()).ifPresent(service -> {
             serviceBySlice.put(key, service);
-            slicesByService.computeIfAbsent(service, any -> new HashMap<>(2)).put(key, slice);
+            slicesByService.computeIfAbsent(service, _ -> new HashMap<>(2)).put(key, slice);
         });
     }
 
     /** Returns the Service that it belonged to. */
     private Optional<ObjectKey> take(ObjectKey key) {
         Optional<ObjectKey> service = Optional.ofNullable(serviceBySlice.remove(key));
-        service.ifPresent(owner -> slicesByService.computeIfPresent(owner, (same, slices) -> {
+        service.ifPresent(owner -> slicesByService.computeIfPresent(owner, (_, slices) -> {
             slices.remove(key);
             return slices.isEmpty() ? null : slices;
         }));

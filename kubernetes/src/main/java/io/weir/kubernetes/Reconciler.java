@@ -1,7 +1,5 @@
 package io.weir.kubernetes;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.controller.ControllerHost;
 import io.weir.config.controller.ControllerHost.Result;
 import io.weir.kubernetes.translate.Capacity;
@@ -25,6 +23,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Translates the objects whenever they change, applies the result and has the status written. Changes that arrive meanwhile share the next
@@ -226,37 +226,39 @@ final class Reconciler {
         }
         Result result = host.apply(translation.part(), translation.secrets(), message());
         return switch (result) {
-case Result.Invalid invalid -> rejections.blame(invalid.mistakes(), translation, translator::object)
-                    || failed(invalid.mistakes().get(0).toString());
-case Result.Rejected rejected -> rejections.blame(rejected.reason(), host.part(), translation, translator::object)
-                    || failed(rejected.node() + ": " + rejected.reason());
-case Result.TooLarge refused -> {
-tooLarge = Optional.of(new TooLarge(length, System.nanoTime(), !hasRoom));
-            if (!hasRoom) {
-                forgetChanged();
-                report(Problems.refused(refused.reason()));
+            case Result.Invalid invalid ->
+                rejections.blame(invalid.mistakes(), translation, translator::object)
+                        || failed(invalid.mistakes().getFirst().toString());
+            case Result.Rejected rejected ->
+                rejections.blame(rejected.reason(), host.part(), translation, translator::object)
+                        || failed(rejected.node() + ": " + rejected.reason());
+            case Result.TooLarge refused -> {
+                tooLarge = Optional.of(new TooLarge(length, System.nanoTime(), !hasRoom));
+                if (!hasRoom) {
+                    forgetChanged();
+                    report(Problems.refused(refused.reason()));
+                }
+                yield hasRoom;
             }
-            yield hasRoom;
-}
-case Result.Failed failed -> failed(failed.reason());
-case Result.Applied _ -> {
-applied = translation.part();
-        changed.clear();
-        tooLarge = tooLarge.filter(any -> !hasRoom);
-        problems.succeeded(APPLYING);
-        boolean isFull = reportRoom(translation);
-        failure = "";
-        backoff.reset();
-        pods.retain(translation.servicePorts());
-        if (rejections.accepted()) {
-            yield true;
-        }
-        writer.submit(translation, translator::object);
-        // What this revision has deleted makes room.
-        yield isFull && !applied.equals(live) || !store.withRoom().isEmpty();
-}
-};
-}
+            case Result.Failed failed -> failed(failed.reason());
+            case Result.Applied _ -> {
+                applied = translation.part();
+                changed.clear();
+                tooLarge = tooLarge.filter(_ -> !hasRoom);
+                problems.succeeded(APPLYING);
+                boolean isFull = reportRoom(translation);
+                failure = "";
+                backoff.reset();
+                pods.retain(translation.servicePorts());
+                if (rejections.accepted()) {
+                    yield true;
+                }
+                writer.submit(translation, translator::object);
+                // What this revision has deleted makes room.
+                yield isFull && !applied.equals(live) || !store.withRoom().isEmpty();
+            }
+        };
+    }
 
     /** Returns whether routes are left out. */
     private boolean reportRoom(Translation translation) {

@@ -1,7 +1,5 @@
 package io.weir.kubernetes;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.kubernetes.translate.Capacity;
 import java.io.IOException;
 import java.time.Duration;
@@ -11,6 +9,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Lists one resource in all namespaces, then watches it, until its thread is interrupted. A failure leaves the sink as it is. */
 final class Reflector<T> {

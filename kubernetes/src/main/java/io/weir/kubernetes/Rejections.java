@@ -1,11 +1,5 @@
 package io.weir.kubernetes;
 
-import io.weir.protocol.json.JsonFactories;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.TokenStreamContext;
-import tools.jackson.core.JsonToken;
 import io.weir.config.controller.Controller;
 import io.weir.config.parse.ParseResult;
 import io.weir.kubernetes.translate.Item;
@@ -13,6 +7,7 @@ import io.weir.kubernetes.translate.Kind;
 import io.weir.kubernetes.translate.ObjectKey;
 import io.weir.kubernetes.translate.Resource;
 import io.weir.kubernetes.translate.Translation;
+import io.weir.protocol.json.JsonFactories;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +20,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.TokenStreamContext;
 
 /** The items that the cluster has rejected, which the translation leaves out. Confined to one thread. */
 final class Rejections {
@@ -212,7 +212,7 @@ final class Rejections {
                                     start, (int) parser.currentTokenLocation().getCharOffset() + 1)));
                 }
             }
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             return List.of(); // an operator has replaced the part
         }
         return lines;

@@ -1,10 +1,5 @@
 package io.weir.kubernetes;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.util.RawValue;
 import io.weir.kubernetes.translate.Event;
 import io.weir.kubernetes.translate.ObjectKey;
 import io.weir.kubernetes.translate.Resource;
@@ -29,6 +24,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /** Writes the status and the events of the latest translation, on the threads that call {@link #run}. Thread-safe. */
 final class StatusWriter {
@@ -168,7 +168,8 @@ final class StatusWriter {
         String uid = object.get().at("/metadata/uid").asString("");
         String namespace = key.namespace().isEmpty() ? "default" : key.namespace();
         String now = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
-        ObjectNode body = JsonNodeFactory.instance.objectNode()
+        ObjectNode body = JsonNodeFactory.instance
+                .objectNode()
                 .put("type", "Warning")
                 .put("reason", event.reason())
                 .put(

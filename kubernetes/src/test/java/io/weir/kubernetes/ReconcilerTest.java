@@ -1,10 +1,8 @@
 package io.weir.kubernetes;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.controller.Controller;
 import io.weir.config.controller.ControllerHost;
 import io.weir.config.controller.ControllerProblem;
@@ -16,6 +14,7 @@ import io.weir.kubernetes.translate.Capacity;
 import io.weir.kubernetes.translate.Kind;
 import io.weir.kubernetes.translate.ObjectKey;
 import io.weir.kubernetes.translate.Settings;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What the controller does when the objects do not fit. It needs no API server, because no status is written. */
 class ReconcilerTest implements ControllerHost {
@@ -85,8 +85,10 @@ class ReconcilerTest implements ControllerHost {
     }
 
     private void put(Kind kind, String namespace, String name, String spec) {
-        ObjectNode object = DataFormat.JSON.mapper().valueToTree(
-                Map.of("metadata", Map.of("namespace", namespace, "name", name), "spec", new Yaml().load(spec)));
+        ObjectNode object = DataFormat.JSON
+                .mapper()
+                .valueToTree(Map.of(
+                        "metadata", Map.of("namespace", namespace, "name", name), "spec", new Yaml().load(spec)));
         reconciler.store().put(reconciler.store().trim(kind, object));
     }
 

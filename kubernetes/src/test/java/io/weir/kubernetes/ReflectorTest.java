@@ -3,8 +3,6 @@ package io.weir.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.weir.config.controller.ControllerProblem;
@@ -31,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a real API server does only under load or after minutes, played by a script. */
 class ReflectorTest implements Reflector.Sink<JsonNode> {
@@ -257,7 +257,7 @@ class ReflectorTest implements Reflector.Sink<JsonNode> {
                 exchange.getResponseBody().write(pieces[i].getBytes(StandardCharsets.UTF_8));
                 exchange.getResponseBody().flush();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

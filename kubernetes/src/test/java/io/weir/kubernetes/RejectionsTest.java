@@ -1,15 +1,14 @@
 package io.weir.kubernetes;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.parse.ParseResult.Mistake;
 import io.weir.kubernetes.translate.Item;
 import io.weir.kubernetes.translate.Kind;
 import io.weir.kubernetes.translate.ObjectKey;
 import io.weir.kubernetes.translate.Resource;
 import io.weir.kubernetes.translate.Translation;
+import io.weir.protocol.json.DataFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 class RejectionsTest {
     private static final String PART = """
@@ -41,14 +41,14 @@ class RejectionsTest {
             Set.of(),
             Map.of(),
             List.of(),
-            item -> Optional.of(SECRET).filter(any -> item.equals(SITE)));
+            item -> Optional.of(SECRET).filter(_ -> item.equals(SITE)));
 
     private final Rejections rejections = new Rejections();
 
     private static Function<ObjectKey, Optional<Resource>> secret(String content) {
         ObjectNode secret = DataFormat.JSON.mapper().createObjectNode();
         secret.putObject("data").put("tls.crt", content);
-        return key -> Optional.of(Resource.of(Kind.SECRET, secret)).filter(any -> key.equals(SECRET));
+        return key -> Optional.of(Resource.of(Kind.SECRET, secret)).filter(_ -> key.equals(SECRET));
     }
 
     private boolean blame(String reason) {
@@ -77,7 +77,7 @@ class RejectionsTest {
         String part = "{'policies':[{'name':'a','waf':{}},{'name':'b','waf':{}},{'name':'waf','cors':{}}]}"
                 .replace('\'', '"');
         Translation translation =
-                new Translation(part, Map.of(), Set.of(), Set.of(), Map.of(), List.of(), item -> Optional.empty());
+                new Translation(part, Map.of(), Set.of(), Set.of(), Map.of(), List.of(), _ -> Optional.empty());
         rejections.blame("policy a: ModSecurity cannot be loaded: no such file", LIVE, translation, secret("7"));
         assertThat(rejections.reasons()).containsOnlyKeys(new Item("policies", "a"), new Item("policies", "b"));
     }

@@ -1,9 +1,7 @@
 package io.weir.kubernetes;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
 import io.weir.kubernetes.translate.Capacity;
 import io.weir.kubernetes.translate.Event;
@@ -11,6 +9,7 @@ import io.weir.kubernetes.translate.Kind;
 import io.weir.kubernetes.translate.LiveRoutes;
 import io.weir.kubernetes.translate.ObjectKey;
 import io.weir.kubernetes.translate.Translation;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,10 +30,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 class StatusWriterTest {
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    private final ObjectStore store = new ObjectStore(Capacity.ofProcess(), () -> new LiveRoutes(""), delay -> {});
+    private final ObjectStore store = new ObjectStore(Capacity.ofProcess(), () -> new LiveRoutes(""), _ -> {});
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
 
     StatusWriterTest() throws IOException {}
@@ -61,7 +61,8 @@ class StatusWriterTest {
         BlockingQueue<String> written = new LinkedBlockingQueue<>();
         server.createContext("/apis", exchange -> {
             try (exchange) {
-                written.add(DataFormat.JSON.mapper()
+                written.add(DataFormat.JSON
+                        .mapper()
                         .readTree(exchange.getRequestBody())
                         .at("/1/value/of")
                         .asString());
@@ -74,16 +75,17 @@ class StatusWriterTest {
                 .forEach((kind, namespace) -> {
                     ObjectStore.Trimmed object = store.trim(
                             kind,
-                            DataFormat.JSON.mapper().valueToTree(
-                                    Map.of("metadata", Map.of("namespace", namespace, "name", "a"))));
+                            DataFormat.JSON
+                                    .mapper()
+                                    .valueToTree(Map.of("metadata", Map.of("namespace", namespace, "name", "a"))));
                     store.put(object);
                     statuses.put(object.key(), "{\"of\": \"" + kind.kind() + "\"}");
                 });
         try (ApiClient api = start(folder)) {
             StatusWriter writer =
-                    new StatusWriter(api, store, delay -> {}, StatusWriter.REPEAT_EVENTS, InstantSource.system());
+                    new StatusWriter(api, store, _ -> {}, StatusWriter.REPEAT_EVENTS, InstantSource.system());
             writer.submit(
-                    new Translation("", Map.of(), Set.of(), Set.of(), statuses, List.of(), item -> Optional.empty()),
+                    new Translation("", Map.of(), Set.of(), Set.of(), statuses, List.of(), _ -> Optional.empty()),
                     store::get);
             var _ = thread.submit(() -> {
                 writer.run();
@@ -101,7 +103,8 @@ class StatusWriterTest {
 
         server.createContext("/api/v1/namespaces/shop/events", exchange -> {
             try (exchange) {
-                names.add(DataFormat.JSON.mapper()
+                names.add(DataFormat.JSON
+                        .mapper()
                         .readTree(exchange.getRequestBody())
                         .at("/metadata/name")
                         .asString());
@@ -110,16 +113,14 @@ class StatusWriterTest {
             }
         });
 
-        store.put(store.trim(Kind.INGRESS, (ObjectNode) 
+        store.put(store.trim(Kind.INGRESS, (ObjectNode)
                 DataFormat.JSON.mapper().readTree("{\"metadata\": {\"namespace\": \"shop\", \"name\": \"a\"}}")));
         Event event = new Event(new ObjectKey(Kind.INGRESS, "shop", "a"), "PathClosed", "why");
 
         try (ApiClient api = start(folder)) {
-            StatusWriter writer =
-                    new StatusWriter(api, store, delay -> {}, Duration.ofMillis(20), InstantSource.system());
+            StatusWriter writer = new StatusWriter(api, store, _ -> {}, Duration.ofMillis(20), InstantSource.system());
             writer.submit(
-                    new Translation(
-                            "", Map.of(), Set.of(), Set.of(), Map.of(), List.of(event), item -> Optional.empty()),
+                    new Translation("", Map.of(), Set.of(), Set.of(), Map.of(), List.of(event), _ -> Optional.empty()),
                     store::get);
             var _ = thread.submit(() -> {
                 writer.run();

@@ -30,7 +30,7 @@ final class ActorRules {
             Set<String> handled = handledIn(classes, protocol.getPackageName());
             leaves(protocol.reflect()).stream()
                     .filter(path -> path.stream().map(Class::getName).noneMatch(handled::contains))
-                    .forEach(path -> unhandled.add(path.get(path.size() - 1).getName()));
+                    .forEach(path -> unhandled.add(path.getLast().getName()));
         }
         assertThat(unhandled).isEmpty();
     }
@@ -42,7 +42,7 @@ final class ActorRules {
         for (JavaClass message : classes.that(isSealedMessage())) {
             leaves(message.reflect()).stream()
                     .filter(path -> path.stream().map(Class::getName).noneMatch(handled::contains))
-                    .forEach(path -> unhandled.add(path.get(path.size() - 1).getName()));
+                    .forEach(path -> unhandled.add(path.getLast().getName()));
         }
         assertThat(unhandled).isEmpty();
     }
@@ -56,7 +56,7 @@ final class ActorRules {
                 assertThat(Arrays.stream(named.value()).map(JsonSubTypes.Type::value))
                         .as(message.getName())
                         .containsExactlyInAnyOrderElementsOf(leaves(message.reflect()).stream()
-                                .map(way -> way.get(way.size() - 1))
+                                .map(way -> way.getLast())
                                 .toList());
             }
         }

@@ -108,7 +108,7 @@ final class LintingCompiler {
                     .toList();
             compiled = CompletableFuture.allOf(used.toArray(CompletableFuture<?>[]::new))
                     .thenApplyAsync(
-                            done -> update(
+                            _ -> update(
                                     sources,
                                     used.stream().map(CompletableFuture::join).toList()),
                             threads);

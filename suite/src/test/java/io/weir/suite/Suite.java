@@ -49,8 +49,8 @@ final class Suite {
                 .stream()
                         .filter(entry -> entry.tags().stream().noneMatch(excluded::contains))
                         .toList();
-        int count = Math.max(
-                1, Math.min(MAX_WORKERS, Integer.getInteger("weir.test.workers", classes.size() / CLASSES_PER_WORKER)));
+        int count = Math.clamp(
+                Integer.getInteger("weir.test.workers", classes.size() / CLASSES_PER_WORKER), 1, MAX_WORKERS);
         List<WorkerProcess> workers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             workers.add(

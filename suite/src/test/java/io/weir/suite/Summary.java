@@ -47,7 +47,7 @@ final class Summary {
 
     /** They count for the class that the worker runs now. */
     synchronized void sawJvms(WorkerProcess worker, List<Long> running) {
-        running.stream().filter(pids::add).forEach(pid -> newJvms.merge(worker, 1, Integer::sum));
+        running.stream().filter(pids::add).forEach(_ -> newJvms.merge(worker, 1, Integer::sum));
     }
 
     synchronized void add(Entry entry, ClassResult reported, WorkerProcess worker) {

@@ -34,7 +34,7 @@ final class TestClasses {
         Kind kind() {
             return Stream.of(Kind.values())
                     .filter(kind -> tags.contains(kind.toString()))
-                    .reduce(Kind.UNIT, (cheaper, dearer) -> dearer);
+                    .reduce(Kind.UNIT, (_, dearer) -> dearer);
         }
 
         boolean isSlow() {

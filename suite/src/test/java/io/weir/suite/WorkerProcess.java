@@ -1,8 +1,8 @@
 package io.weir.suite;
 
-import io.weir.protocol.json.DataFormat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.weir.protocol.json.DataFormat;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -97,7 +97,7 @@ public final class Access {
                         route.needsRuleForCustomers(),
                         needsToken(route),
                         guards.stream().map(Policy::name).anyMatch(readingRoute::contains) ? route.name() : ""),
-                any -> compile(route, guards, place));
+                _ -> compile(route, guards, place));
     }
 
     /** One for each route that nobody can reach, because it has no token to exchange. */

@@ -45,7 +45,7 @@ public final class AccessGains {
 
     void add(String who, boolean conditional, String reason, Collection<String> names) {
         if (!names.isEmpty()) {
-            routes.computeIfAbsent(new Heading(who, conditional, reason), any -> new LinkedHashSet<>())
+            routes.computeIfAbsent(new Heading(who, conditional, reason), _ -> new LinkedHashSet<>())
                     .addAll(names);
         }
     }
@@ -62,8 +62,8 @@ public final class AccessGains {
 
     List<Grant> difference(List<Grant> grants, List<Grant> former) {
         return differences
-                .computeIfAbsent(grants, any -> new IdentityHashMap<>())
-                .computeIfAbsent(former, any -> subtract(shown(grants), shown(former)));
+                .computeIfAbsent(grants, _ -> new IdentityHashMap<>())
+                .computeIfAbsent(former, _ -> subtract(shown(grants), shown(former)));
     }
 
     private List<Grant> shown(List<Grant> grants) {

@@ -83,7 +83,7 @@ final class AliasPaths {
         return pathsOf(alias.route())
                 .samples(pieces(targets, BackendPaths.template(alias.route())))
                 .filter(paths ->
-                        !paths.isEmpty() && received(alias, paths.get(0)).isPresent())
+                        !paths.isEmpty() && received(alias, paths.getFirst()).isPresent())
                 .map(paths -> paths.stream()
                         .filter(path -> received(alias, path).filter(wanted).isPresent()));
     }

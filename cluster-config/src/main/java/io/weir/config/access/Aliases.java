@@ -114,12 +114,12 @@ public final class Aliases {
                             route.match().listeners(),
                             ownGuards.kinds(),
                             ownGuards.units()),
-                    any -> new ArrayList<>(1));
+                    _ -> new ArrayList<>(1));
             // The first with equal guards may be a neighbour of the route that is compared with it.
             if (others.size() < MAX_ALIKE && Collections.frequency(others, ownGuards) < 2) {
                 others.add(ownGuards);
-                guarded.computeIfAbsent(group, any -> new TreeMap<>())
-                        .computeIfAbsent(own.received(), any -> new ArrayList<>(1))
+                guarded.computeIfAbsent(group, _ -> new TreeMap<>())
+                        .computeIfAbsent(own.received(), _ -> new ArrayList<>(1))
                         .add(own);
             }
         }

@@ -87,7 +87,7 @@ final class BackendGains {
             gains.before
                     .routes()
                     .forEach(route -> servers(route, oldUpstreams)
-                            .forEach(one -> byServer.computeIfAbsent(one, any -> new LinkedHashSet<>())
+                            .forEach(one -> byServer.computeIfAbsent(one, _ -> new LinkedHashSet<>())
                                     .add(gains.before.exact(route))));
         }
         return byServer.getOrDefault(server, Set.of()).stream();
@@ -139,7 +139,7 @@ final class BackendGains {
                 .map(FieldEdits::secrets)
                 .forEach(secrets -> powers.addAll(secrets.keySet()));
         for (Upstream upstream : used(route, all)) {
-            upstream.credentials().ifPresent(any -> powers.add(List.of("credentials", upstream.name())));
+            upstream.credentials().ifPresent(_ -> powers.add(List.of("credentials", upstream.name())));
             upstream.tls()
                     .flatMap(Upstream.UpstreamTls::certificate)
                     .ifPresent(name -> powers.add(List.of("certificate", name)));
@@ -159,7 +159,7 @@ final class BackendGains {
         Map<Object, Set<String>> byKind = new HashMap<>();
         route.allPolicies()
                 .forEach(policy -> policy.confinement()
-                        .ifPresent(names -> byKind.computeIfAbsent(policy.getClass(), any -> new HashSet<>())
+                        .ifPresent(names -> byKind.computeIfAbsent(policy.getClass(), _ -> new HashSet<>())
                                 .addAll(names)));
         route.allPolicies().forEach(policy -> byKind.putAll(policy.allowedByCaller()));
         return byKind;

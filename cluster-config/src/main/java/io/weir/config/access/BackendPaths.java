@@ -70,7 +70,7 @@ record BackendPaths(RouteDescription route, String pattern, Set<String> upstream
                 .flatMap(policy -> policy instanceof RewritePolicy rewrite
                         ? rewrite.request().path().stream()
                         : Optional.<Template>empty().stream())
-                .reduce((earlier, later) -> later);
+                .reduce((_, later) -> later);
     }
 
     private static Set<String> backendsOf(RouteDescription route) {

@@ -74,7 +74,7 @@ public final class Bypasses {
     /** How the routes of a team lead around the guards of other routes, whichever policies they have in their place. */
     public static Set<String> ofTeam(GatewayConfig config, Predicate<RouteDescription> team) {
         Set<String> reasons = new LinkedHashSet<>();
-        search(config, true, team, (route, way) -> reasons.add(way.reason()));
+        search(config, true, team, (_, way) -> reasons.add(way.reason()));
         return reasons;
     }
 
@@ -159,7 +159,7 @@ public final class Bypasses {
         String part =
                 RoutePaths.pattern(other.match()) + ", with the other conditions and the priority of this one, and";
         return choice(route, other, Optional.of(part))
-                .filter(any -> OvertakenRoutes.hasPathsOf(route.match(), other.match()));
+                .filter(_ -> OvertakenRoutes.hasPathsOf(route.match(), other.match()));
     }
 
     private Stream<ClosedRoute> choice(RouteDescription route, RouteDescription other, Optional<String> part) {
@@ -173,7 +173,7 @@ public final class Bypasses {
             route.version()
                     .filter(version -> version.api().versioning().by() != Api.By.PATH && !version.isAdapted())
                     .ifPresent(version -> BackendPaths.of(route)
-                            .ifPresent(byApi.computeIfAbsent(version.api().name(), any -> new ArrayList<>())::add));
+                            .ifPresent(byApi.computeIfAbsent(version.api().name(), _ -> new ArrayList<>())::add));
         }
         byApi.values()
                 .forEach(versions -> versions.stream()
@@ -214,7 +214,7 @@ public final class Bypasses {
                                             other,
                                             "its paths can lack the version",
                                             Optional.of(bare.sentFor(paths)))
-                                    .filter(any -> samples().leadsTo(bare, paths)))
+                                    .filter(_ -> samples().leadsTo(bare, paths)))
                             .stream();
                 })
                 .findFirst();
@@ -241,7 +241,7 @@ public final class Bypasses {
                                 closes,
                                 other -> ofPathRules(own, other)
                                         .or(() -> way(own, other)
-                                                .filter(any -> samples().leadsTo(own, other))))
+                                                .filter(_ -> samples().leadsTo(own, other))))
                         .or(() -> guards.of(own.route()).readsPath()
                                 ? aliases.around(own)
                                         .flatMap(other -> ofPathRules(own, other).stream())
@@ -267,8 +267,8 @@ public final class Bypasses {
                                         + other.route().label()
                                 : own.sent() + " as " + own.received()),
                 Optional.of(own.sentFor(other))
-                        .filter(part -> !own.isVague())
-                        .filter(part -> !RoutePaths.covers(other.pattern(), own.pattern())));
+                        .filter(_ -> !own.isVague())
+                        .filter(_ -> !RoutePaths.covers(other.pattern(), own.pattern())));
     }
 
     /** @param part the paths of the route that lead to the other one, unless all do */

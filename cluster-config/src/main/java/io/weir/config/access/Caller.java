@@ -74,7 +74,7 @@ public record Caller(
 
     /** Keys that have expired do not count, and those that will become valid do. */
     static Caller of(Consumer consumer, Instant now) {
-        return of(consumer, now, hash -> false, id -> false);
+        return of(consumer, now, _ -> false, _ -> false);
     }
 
     public static Caller of(
@@ -153,7 +153,7 @@ public record Caller(
         if (logins.isEmpty() || role == Role.MEMBER) {
             return left(grant, Set.of()).stream();
         }
-        Login first = logins.get(0);
+        Login first = logins.getFirst();
         Set<Set<String>> held = first.type() == CredentialType.TOKEN
                 ? declares(first.source()) ? NO_SCOPES : Set.of()
                 : credentials.getOrDefault(
@@ -204,7 +204,10 @@ public record Caller(
             case GROUP ->
                 groups.stream().anyMatch(condition::has)
                         ? Truth.YES
-                        : !logins.isEmpty() && logins.get(0).mapping().groups().isPresent() ? Truth.OPEN : Truth.NO;
+                        : !logins.isEmpty()
+                                        && logins.getFirst().mapping().groups().isPresent()
+                                ? Truth.OPEN
+                                : Truth.NO;
             case SCOPE ->
                 scopes.stream().anyMatch(condition::has)
                         ? Truth.YES

@@ -44,7 +44,7 @@ final class ConsumerGains {
         this.now = now;
         gains.after
                 .routes()
-                .forEach(route -> byGrants.computeIfAbsent(gains.after.exact(route), any -> new ArrayList<>())
+                .forEach(route -> byGrants.computeIfAbsent(gains.after.exact(route), _ -> new ArrayList<>())
                         .add(route.name()));
         named = byGrants.keySet().stream()
                 .flatMap(List::stream)
@@ -92,8 +92,7 @@ final class ConsumerGains {
 
     private void compare(List<Consumer> before, List<Consumer> after) {
         Map<String, Consumer> known = before.stream()
-                .collect(
-                        Collectors.toMap(Consumer::name, Function.identity(), (one, other) -> one, LinkedHashMap::new));
+                .collect(Collectors.toMap(Consumer::name, Function.identity(), (one, _) -> one, LinkedHashMap::new));
         Map<String, Consumer> holders = new HashMap<>();
         before.forEach(consumer -> consumer.apiKeys().forEach(key -> holders.put(key.sha256(), consumer)));
         Map<Object, Consumer> signers = new HashMap<>();
@@ -229,7 +228,7 @@ final class ConsumerGains {
                 .map(key -> Optional.ofNullable(holders.get(key.sha256())))
                 .distinct()
                 .toList();
-        return all.size() == 1 ? all.get(0) : Optional.empty();
+        return all.size() == 1 ? all.getFirst() : Optional.empty();
     }
 
     private void note(String name, Caller next, Caller former) {
@@ -237,8 +236,8 @@ final class ConsumerGains {
                 Stream.of(next, former)
                         .map(caller -> named.contains(caller.name()) ? caller : caller.unnamed())
                         .toList(),
-                any -> new ArrayList<>());
-        if (names.isEmpty() || !names.get(names.size() - 1).equals(name)) {
+                _ -> new ArrayList<>());
+        if (names.isEmpty() || !names.getLast().equals(name)) {
             names.add(name);
         }
     }

@@ -41,33 +41,40 @@ final class CredentialChecks {
 
     private static boolean isWithin(Credential credential, Credential former) {
         return switch (credential) {
-case Credential.Jwt now when former instanceof Credential.Jwt old -> isAtMost(now.leeway(), old.leeway())
-                    && old.maxAge().stream()
-                            .allMatch(most -> now.maxAge()
-                                    .filter(age -> isAtMost(age, most))
-                                    .isPresent())
-                    && keeps(now.type(), old.type())
-                    && (old.keys().getClass() != now.keys().getClass()
-                            || RoutePaths.hasAll(old.algorithms(), now.algorithms()));
-case Credential.Signature now when former instanceof Credential.Signature old -> now.components().containsAll(old.components())
-                    && old.algorithms().containsAll(now.algorithms())
-                    && isAtMost(now.maxAge(), old.maxAge())
-                    && isAtMost(now.leeway(), old.leeway())
-                    && keeps(now.tag(), old.tag())
-                    && keeps(now.label(), old.label())
-                    && (now.needsNonce() || !old.needsNonce())
-                    && now.replay().compareTo(old.replay()) >= 0;
-case Credential.Hmac now when former instanceof Credential.Hmac old -> now.headers().containsAll(old.headers())
-                    && old.algorithms().containsAll(now.algorithms())
-                    && isAtMost(now.clockSkew(), old.clockSkew())
-                    && now.replay().compareTo(old.replay()) >= 0;
-default -> {
-// Without the name, a disabled or revoked consumer gets in.
-        yield !(credential instanceof Credential.ForwardAuth now && former instanceof Credential.ForwardAuth old)
-                || keeps(now.consumerField(), old.consumerField());
-}
-};
-}
+            case Credential.Jwt now
+            when former instanceof Credential.Jwt old ->
+                isAtMost(now.leeway(), old.leeway())
+                        && old.maxAge().stream()
+                                .allMatch(most -> now.maxAge()
+                                        .filter(age -> isAtMost(age, most))
+                                        .isPresent())
+                        && keeps(now.type(), old.type())
+                        && (old.keys().getClass() != now.keys().getClass()
+                                || RoutePaths.hasAll(old.algorithms(), now.algorithms()));
+            case Credential.Signature now
+            when former instanceof Credential.Signature old ->
+                now.components().containsAll(old.components())
+                        && old.algorithms().containsAll(now.algorithms())
+                        && isAtMost(now.maxAge(), old.maxAge())
+                        && isAtMost(now.leeway(), old.leeway())
+                        && keeps(now.tag(), old.tag())
+                        && keeps(now.label(), old.label())
+                        && (now.needsNonce() || !old.needsNonce())
+                        && now.replay().compareTo(old.replay()) >= 0;
+            case Credential.Hmac now
+            when former instanceof Credential.Hmac old ->
+                now.headers().containsAll(old.headers())
+                        && old.algorithms().containsAll(now.algorithms())
+                        && isAtMost(now.clockSkew(), old.clockSkew())
+                        && now.replay().compareTo(old.replay()) >= 0;
+            default -> {
+                // Without the name, a disabled or revoked consumer gets in.
+                yield !(credential instanceof Credential.ForwardAuth now
+                                && former instanceof Credential.ForwardAuth old)
+                        || keeps(now.consumerField(), old.consumerField());
+            }
+        };
+    }
 
     /** A rule may admit a user for a claim that arrives now, or for one that no longer does. */
     private static boolean hasOtherClaims(Credential credential, Credential former) {

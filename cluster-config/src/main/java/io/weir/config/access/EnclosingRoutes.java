@@ -30,7 +30,7 @@ final class EnclosingRoutes {
                         ? List.of()
                         : fields(match).limit(1).toList();
                 for (String host : RoutePaths.hostsOf(match.hosts())) {
-                    routes.computeIfAbsent(new Key(host, shape(match), first), any -> new ArrayList<>(1))
+                    routes.computeIfAbsent(new Key(host, shape(match), first), _ -> new ArrayList<>(1))
                             .add(route);
                 }
             }

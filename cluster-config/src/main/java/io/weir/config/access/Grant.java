@@ -136,7 +136,7 @@ public final class Grant {
         if (open.isEmpty()) {
             return Optional.empty();
         }
-        Condition missing = open.get(0);
+        Condition missing = open.getFirst();
         boolean disjoint = open.size() == 1 && and(missing).isEmpty();
         // Two provisos may differ only in terms that are never shown.
         boolean readsAlike = missing.kind() == Kind.PROVISO

@@ -21,7 +21,7 @@ final class GrantText {
         List<Login> logins = grant.logins();
         String name = subject != null
                 ? subject(subject)
-                : logins.isEmpty() ? "anyone" : logins.get(0).isOnlyForConsumers() ? "consumers" : "callers";
+                : logins.isEmpty() ? "anyone" : logins.getFirst().isOnlyForConsumers() ? "consumers" : "callers";
         List<Condition> rest = sorted(grant)
                 .filter(condition -> !condition.equals(subject) && !condition.equals(Condition.DECLARED))
                 .sorted(Comparator.comparing(

@@ -37,11 +37,11 @@ final class ListenerGains {
                 continue;
             }
             if (former == null) {
-                add(gains, listener, "the listener is new", any -> true);
+                add(gains, listener, "the listener is new", _ -> true);
                 continue;
             }
             if (isWider(listener.address().host(), former.address().host())) {
-                add(gains, listener, "the listener has the address " + listener.address(), any -> true);
+                add(gains, listener, "the listener has the address " + listener.address(), _ -> true);
             }
             compareSites(gains, listener, former);
             if (!namesClientsAlike(listener, former)) {
@@ -110,14 +110,14 @@ final class ListenerGains {
             site.map(Listener.Site::name)
                     .filter(name -> !earlier.map(Listener.Site::name).equals(Optional.of(name)))
                     .ifPresent(name ->
-                            joined.computeIfAbsent(name, any -> new HashSet<>()).add(host));
+                            joined.computeIfAbsent(name, _ -> new HashSet<>()).add(host));
         }
         add(
                 gains,
                 listener,
                 "the listener admits other client certificates, or none",
                 route -> mayServe(route, opened, hosts),
-                any -> true);
+                _ -> true);
         add(
                 gains,
                 listener,
@@ -131,7 +131,7 @@ final class ListenerGains {
                     "a site has other hosts",
                     route -> route.match().extras().sites().stream()
                             .anyMatch(name -> mayServe(route, joined.getOrDefault(name, Set.of()), hosts)),
-                    any -> true);
+                    _ -> true);
         }
     }
 
@@ -188,7 +188,7 @@ final class ListenerGains {
     }
 
     private static void add(AccessGains gains, Listener listener, String reason, Predicate<Grant> affected) {
-        add(gains, listener, reason, any -> true, affected);
+        add(gains, listener, reason, _ -> true, affected);
     }
 
     /** New routes are reported by themselves. */

@@ -45,14 +45,14 @@ final class LoginGrants {
         if (policy.namesNoConsumers()
                 && !grant.logins().isEmpty()
                 && !Set.of(CredentialType.API_KEY, CredentialType.SIGNATURE, CredentialType.PASSWORD)
-                        .contains(grant.logins().get(0).type())) {
+                        .contains(grant.logins().getFirst().type())) {
             return grant.and(Condition.DECLARED.not()).stream();
         }
         if (groups.isEmpty() || grant.logins().isEmpty()) {
             return Stream.of(grant);
         }
         Optional<Grant> members = grant.and(Condition.of(Kind.GROUP, groups));
-        return grant.logins().get(0).isOnlyForConsumers()
+        return grant.logins().getFirst().isOnlyForConsumers()
                 ? members.stream()
                 : Stream.of(members.flatMap(one -> one.and(Condition.DECLARED)), grant.and(Condition.DECLARED.not()))
                         .flatMap(Optional::stream);
@@ -60,74 +60,83 @@ final class LoginGrants {
 
     private static List<Entry> of(Policy.Requirement requirement) {
         return switch (requirement) {
-case Policy.Requirement.AnyOf any -> any.items().stream().flatMap(item -> of(item).stream()).toList();
-case Policy.Requirement.AllOf all -> {
-List<Entry> known = List.of(Entry.ANONYMOUS);
-            for (Policy.Requirement item : all.items()) {
-                known = known.stream()
-                        .flatMap(one -> of(item).stream()
-                                .flatMap(next -> one
-                                        .grant
-                                        .and(next.grant)
-                                        .map(both -> new Entry(
-                                                both, one.assumed.or(next::assumed), one.hasToken || next.hasToken))
-                                        .stream()))
-                        .toList();
+            case Policy.Requirement.AnyOf any ->
+                any.items().stream().flatMap(item -> of(item).stream()).toList();
+            case Policy.Requirement.AllOf all -> {
+                List<Entry> known = List.of(Entry.ANONYMOUS);
+                for (Policy.Requirement item : all.items()) {
+                    known = known.stream()
+                            .flatMap(one -> of(item).stream()
+                                    .flatMap(next -> one
+                                            .grant
+                                            .and(next.grant)
+                                            .map(both -> new Entry(
+                                                    both, one.assumed.or(next::assumed), one.hasToken || next.hasToken))
+                                            .stream()))
+                            .toList();
+                }
+                yield known;
             }
-            yield known;
-}
-case Policy.Requirement.One one -> {
-Credential credential = one.credential();
-        yield credential instanceof Credential.Anonymous anonymous
-                ? List.of(new Entry(Grant.ANYONE, anonymous.consumer(), false))
-                : of(credential).stream()
-                        .map(grant -> new Entry(
-                                grant,
-                                Optional.empty(),
-                                credential instanceof Credential.Jwt || credential instanceof Credential.Introspection))
-                        .toList();
-}
-};
-}
+            case Policy.Requirement.One one -> {
+                Credential credential = one.credential();
+                yield credential instanceof Credential.Anonymous anonymous
+                        ? List.of(new Entry(Grant.ANYONE, anonymous.consumer(), false))
+                        : of(credential).stream()
+                                .map(grant -> new Entry(
+                                        grant,
+                                        Optional.empty(),
+                                        credential instanceof Credential.Jwt
+                                                || credential instanceof Credential.Introspection))
+                                .toList();
+            }
+        };
+    }
 
     private static List<Grant> of(Credential credential) {
         return switch (credential) {
-case Credential.ApiKey key -> List.of(
-                    key.keys().map(LoginGrants::listed).orElseGet(() -> own("an API key", CredentialType.API_KEY)));
-case Credential.Basic basic -> Stream.concat(
-                            Stream.of(own("a password", CredentialType.PASSWORD)),
-                            basic
-                                    .users()
-                                    .map(file -> Grant.of(Condition.of(
-                                            Kind.CREDENTIAL,
-                                            "a password of " + file,
-                                            Login.of(CredentialType.NAME, file))))
-                                    .stream())
-                    .toList();
-case Credential.Mtls mtls -> List.of(own(
-                    "a client certificate",
-                    mtls.by() == Credential.By.SUBJECT_CN ? CredentialType.COMMON_NAME : CredentialType.CERTIFICATE));
-case Credential.Signature _, Credential.Hmac _ -> List.of(own("a signature", CredentialType.SIGNATURE));
-case Credential.Jwt jwt -> jwt.issuers().stream()
-                    .map(issuer -> token(
-                            "a token of ",
-                            issuer,
-                            keyServer(jwt.keys()),
-                            jwt.mapping(),
-                            jwt.audience(),
-                            jwt.requiredClaims()))
-                    .toList();
-case Credential.Introspection asked -> List.of(token(
-                    "a token of ",
-                    asked.issuer().orElse(server(asked.endpoint())),
-                    asked.endpoint().toString(),
-                    asked.mapping(),
-                    asked.audience(),
-                    asked.requiredClaims()));
-case Credential.Oidc oidc -> List.of(token("a login at ", oidc.issuer(), "", oidc.mapping(), List.of(oidc.clientId()), Map.of()));
-case Credential.ForwardAuth _, Credential.Anonymous _ -> of((Credential.ForwardAuth) credential);
-};
-}
+            case Credential.ApiKey key ->
+                List.of(key.keys().map(LoginGrants::listed).orElseGet(() -> own("an API key", CredentialType.API_KEY)));
+            case Credential.Basic basic ->
+                Stream.concat(
+                                Stream.of(own("a password", CredentialType.PASSWORD)),
+                                basic
+                                        .users()
+                                        .map(file -> Grant.of(Condition.of(
+                                                Kind.CREDENTIAL,
+                                                "a password of " + file,
+                                                Login.of(CredentialType.NAME, file))))
+                                        .stream())
+                        .toList();
+            case Credential.Mtls mtls ->
+                List.of(own(
+                        "a client certificate",
+                        mtls.by() == Credential.By.SUBJECT_CN
+                                ? CredentialType.COMMON_NAME
+                                : CredentialType.CERTIFICATE));
+            case Credential.Signature _, Credential.Hmac _ -> List.of(own("a signature", CredentialType.SIGNATURE));
+            case Credential.Jwt jwt ->
+                jwt.issuers().stream()
+                        .map(issuer -> token(
+                                "a token of ",
+                                issuer,
+                                keyServer(jwt.keys()),
+                                jwt.mapping(),
+                                jwt.audience(),
+                                jwt.requiredClaims()))
+                        .toList();
+            case Credential.Introspection asked ->
+                List.of(token(
+                        "a token of ",
+                        asked.issuer().orElse(server(asked.endpoint())),
+                        asked.endpoint().toString(),
+                        asked.mapping(),
+                        asked.audience(),
+                        asked.requiredClaims()));
+            case Credential.Oidc oidc ->
+                List.of(token("a login at ", oidc.issuer(), "", oidc.mapping(), List.of(oidc.clientId()), Map.of()));
+            case Credential.ForwardAuth _, Credential.Anonymous _ -> of((Credential.ForwardAuth) credential);
+        };
+    }
 
     private static List<Grant> of(Credential.ForwardAuth forward) {
         String server = server(forward.url());

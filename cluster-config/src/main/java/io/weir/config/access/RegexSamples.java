@@ -74,7 +74,7 @@ final class RegexSamples {
         Pattern whole = Pattern.compile("(?i)" + regex.substring(start, at));
         return Stream.of(
                         once.stream().map(text -> text.repeat(least)),
-                        once.stream().filter(any -> least == 0),
+                        once.stream().filter(_ -> least == 0),
                         fillers.stream().filter(whole::matches))
                 .flatMap(some -> some)
                 .distinct()

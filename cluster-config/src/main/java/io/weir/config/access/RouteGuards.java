@@ -65,7 +65,7 @@ final class RouteGuards {
     Guards of(RouteDescription route) {
         boolean isUsual =
                 route.version().isEmpty() && route.match().extras().addresses().isEmpty() && !blocks(route);
-        return isUsual ? known.computeIfAbsent(route.policies(), any -> describe(route)) : describe(route);
+        return isUsual ? known.computeIfAbsent(route.policies(), _ -> describe(route)) : describe(route);
     }
 
     private Guards describe(RouteDescription route) {
@@ -244,7 +244,7 @@ final class RouteGuards {
                 .filter(policy -> !Policy.isImplied(policy.name()))
                 .toList();
         List<String> written = route.version()
-                .filter(any -> whole)
+                .filter(_ -> whole)
                 .map(version -> version.own().policies())
                 .orElseGet(route::policyNames);
         Stream<Policy> kept = route.policies().stream()

@@ -21,7 +21,7 @@ final class RoutePaths {
     private final NavigableMap<String, List<RouteDescription>> byPrefix = new TreeMap<>();
 
     RoutePaths(List<RouteDescription> routes) {
-        routes.forEach(route -> byPrefix.computeIfAbsent(prefix(route.match()), any -> new ArrayList<>(1))
+        routes.forEach(route -> byPrefix.computeIfAbsent(prefix(route.match()), _ -> new ArrayList<>(1))
                 .add(route));
     }
 

@@ -66,34 +66,41 @@ final class RuleGrants {
     /** @param names false below {@code not} */
     private List<Alternative> of(AccessRule rule, boolean negated, boolean names) {
         return switch (rule) {
-case AccessRule.Not not -> of(not.item(), !negated, false);
-case AccessRule.AllOf all -> negated ? any(all.items(), true, names) : all(rule, all.items(), false, names);
-case AccessRule.AnyOf any -> negated ? all(rule, any.items(), true, names) : any(any.items(), false, names);
-case AccessRule.Anyone _ -> negated ? List.of() : List.of(new Alternative(Grant.ANYONE, names, false));
-case AccessRule.Authenticated _ -> negated ? List.of() : List.of(new Alternative(Grant.ANYONE, false, true));
-case AccessRule.Cel cel -> {
-boolean ofCaller = cel.variables().stream()
-                    .anyMatch(variable -> Variables.isOfConsumer(variable)
-                            && !variable.equals(Variables.CLAIMS)
-                            && !variable.equals(Variables.CREDENTIAL));
-            Map<String, Object> read = new HashMap<>(context);
-            read.keySet().retainAll(cel.variables());
-            yield single(
-                    Condition.of(Kind.EXPRESSION, "an expression is true", new Expression(cel, read)),
-                    negated,
-                    names && ofCaller);
-}
-case AccessRule.Group _, AccessRule.Scope _, AccessRule.Claim _, AccessRule.ConsumerNamed _, AccessRule.Plan _, AccessRule.Method _, AccessRule.Certificate _ -> {
-Condition condition = conditionOf(rule);
-        yield single(
-                condition,
-                negated,
-                names
-                        && List.of(Kind.CONSUMER, Kind.GROUP, Kind.PLAN, Kind.SCOPE)
-                                .contains(condition.kind()));
-}
-};
-}
+            case AccessRule.Not not -> of(not.item(), !negated, false);
+            case AccessRule.AllOf all -> negated ? any(all.items(), true, names) : all(rule, all.items(), false, names);
+            case AccessRule.AnyOf any -> negated ? all(rule, any.items(), true, names) : any(any.items(), false, names);
+            case AccessRule.Anyone _ -> negated ? List.of() : List.of(new Alternative(Grant.ANYONE, names, false));
+            case AccessRule.Authenticated _ ->
+                negated ? List.of() : List.of(new Alternative(Grant.ANYONE, false, true));
+            case AccessRule.Cel cel -> {
+                boolean ofCaller = cel.variables().stream()
+                        .anyMatch(variable -> Variables.isOfConsumer(variable)
+                                && !variable.equals(Variables.CLAIMS)
+                                && !variable.equals(Variables.CREDENTIAL));
+                Map<String, Object> read = new HashMap<>(context);
+                read.keySet().retainAll(cel.variables());
+                yield single(
+                        Condition.of(Kind.EXPRESSION, "an expression is true", new Expression(cel, read)),
+                        negated,
+                        names && ofCaller);
+            }
+            case AccessRule.Group _,
+                    AccessRule.Scope _,
+                    AccessRule.Claim _,
+                    AccessRule.ConsumerNamed _,
+                    AccessRule.Plan _,
+                    AccessRule.Method _,
+                    AccessRule.Certificate _ -> {
+                Condition condition = conditionOf(rule);
+                yield single(
+                        condition,
+                        negated,
+                        names
+                                && List.of(Kind.CONSUMER, Kind.GROUP, Kind.PLAN, Kind.SCOPE)
+                                        .contains(condition.kind()));
+            }
+        };
+    }
 
     private static List<Alternative> single(Condition condition, boolean negated, boolean names) {
         return List.of(new Alternative(Grant.of(negated ? condition.not() : condition), names, false));
@@ -101,26 +108,33 @@ Condition condition = conditionOf(rule);
 
     private static Condition conditionOf(AccessRule rule) {
         return switch (rule) {
-case AccessRule.Group group -> Condition.of(Kind.GROUP, List.of(group.name()));
-case AccessRule.Plan plan -> Condition.of(Kind.PLAN, List.of(plan.name()));
-case AccessRule.ConsumerNamed consumer -> Condition.of(Kind.CONSUMER, List.of(Unicode.normalize(consumer.name())));
-case AccessRule.Scope scope -> Condition.of(Kind.SCOPE, List.of(scope.name()));
-case AccessRule.Claim claim -> claim(claim.name(), claim.value());
-case AccessRule.Method method -> methods(method.names(), false);
-case AccessRule.AllOf _, AccessRule.AnyOf _, AccessRule.Not _, AccessRule.Anyone _, AccessRule.Authenticated _, AccessRule.Certificate _, AccessRule.Cel _ -> {
-AccessRule.Certificate certificate = (AccessRule.Certificate) rule;
-        yield Condition.of(
-                Kind.CERTIFICATE,
-                Stream.of(
-                                certificate.san(),
-                                certificate.subject(),
-                                certificate.issuer().map(issuer -> "an issuer " + issuer))
-                        .flatMap(Optional::stream)
-                        .collect(Collectors.joining(" and ", "a client certificate of ", "")),
-                certificate);
-}
-};
-}
+            case AccessRule.Group group -> Condition.of(Kind.GROUP, List.of(group.name()));
+            case AccessRule.Plan plan -> Condition.of(Kind.PLAN, List.of(plan.name()));
+            case AccessRule.ConsumerNamed consumer ->
+                Condition.of(Kind.CONSUMER, List.of(Unicode.normalize(consumer.name())));
+            case AccessRule.Scope scope -> Condition.of(Kind.SCOPE, List.of(scope.name()));
+            case AccessRule.Claim claim -> claim(claim.name(), claim.value());
+            case AccessRule.Method method -> methods(method.names(), false);
+            case AccessRule.AllOf _,
+                    AccessRule.AnyOf _,
+                    AccessRule.Not _,
+                    AccessRule.Anyone _,
+                    AccessRule.Authenticated _,
+                    AccessRule.Certificate _,
+                    AccessRule.Cel _ -> {
+                AccessRule.Certificate certificate = (AccessRule.Certificate) rule;
+                yield Condition.of(
+                        Kind.CERTIFICATE,
+                        Stream.of(
+                                        certificate.san(),
+                                        certificate.subject(),
+                                        certificate.issuer().map(issuer -> "an issuer " + issuer))
+                                .flatMap(Optional::stream)
+                                .collect(Collectors.joining(" and ", "a client certificate of ", "")),
+                        certificate);
+            }
+        };
+    }
 
     static Condition claim(String name, String value) {
         return Condition.of(Kind.CLAIM, List.of(name + "=" + value));
@@ -155,11 +169,11 @@ AccessRule.Certificate certificate = (AccessRule.Certificate) rule;
             for (Alternative one : of(item, negated, names)) {
                 List<Condition> conditions = List.copyOf(one.grant.conditions());
                 if (conditions.size() == 1
-                        && !conditions.get(0).negated()
+                        && !conditions.getFirst().negated()
                         && !one.authenticated
-                        && conditions.get(0).kind() != Kind.EXPRESSION) {
-                    merged.computeIfAbsent(Map.entry(conditions.get(0).kind(), one.names), any -> new ArrayList<>())
-                            .addAll(conditions.get(0).values());
+                        && conditions.getFirst().kind() != Kind.EXPRESSION) {
+                    merged.computeIfAbsent(Map.entry(conditions.getFirst().kind(), one.names), _ -> new ArrayList<>())
+                            .addAll(conditions.getFirst().values());
                 } else {
                     others.add(one);
                 }

@@ -35,7 +35,7 @@ public final class SharedCounts {
             RouteDescription.of(config)
                     .forEach(other -> other.allPolicies().stream()
                             .filter(SharedCounts::countsByClaim)
-                            .forEach(used -> places.computeIfAbsent(used.name(), any -> new HashSet<>())
+                            .forEach(used -> places.computeIfAbsent(used.name(), _ -> new HashSet<>())
                                     .add(placeOf(other))));
         }
         return places.getOrDefault(policy.name(), Set.of()).size() > 1 ? CallerNames.suffix(place) : "";

@@ -61,7 +61,7 @@ public final class SharedSubjects {
     }
 
     private static Map<String, ClosedRoute> undecided(GatewayConfig config, Map<String, List<Source>> sources) {
-        sources.replaceAll((policy, own) ->
+        sources.replaceAll((_, own) ->
                 own.stream().filter(source -> source.perIssuer.isEmpty()).toList());
         Set<String> issuers = sources.values().stream()
                 .flatMap(List::stream)
@@ -76,7 +76,7 @@ public final class SharedSubjects {
                 .filter(use -> !use.policy.requestKeys().contains(ISSUER))
                 .forEach(use -> {
                     String issuer = use.source.issuer;
-                    String other = first.computeIfAbsent(use.counts(), any -> issuer);
+                    String other = first.computeIfAbsent(use.counts(), _ -> issuer);
                     if (isPattern(issuer) || !other.equals(issuer)) {
                         String whose = other.equals(issuer)
                                 ? "all issuers " + issuer
@@ -154,7 +154,7 @@ public final class SharedSubjects {
                             .filter(mapping -> !mapping.declaredOnly())
                             .ifPresent(mapping -> issuers(credential)
                                     .filter(issuer -> !own.contains(issuer))
-                                    .forEach(issuer -> sources.computeIfAbsent(login.name(), any -> new ArrayList<>())
+                                    .forEach(issuer -> sources.computeIfAbsent(login.name(), _ -> new ArrayList<>())
                                             .add(new Source(issuer, place, mapping.perIssuer()))));
                 }
             }

@@ -92,7 +92,7 @@ public final class AdaptationChain {
 
     /** Whether a rule may need the request body. The path is ignored for later versions, where it may depend on the body. */
     public boolean readsRequest(VersionOperation operation) {
-        if (reads(steps.get(0).request, operation)) {
+        if (reads(steps.getFirst().request, operation)) {
             return true;
         }
         for (Step step : steps.subList(1, steps.size())) {

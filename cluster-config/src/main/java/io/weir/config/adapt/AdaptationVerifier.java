@@ -1,9 +1,5 @@
 package io.weir.config.adapt;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.json.JsonPointer;
@@ -18,6 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Verifies an adaptation against its examples and by round trip. Pure. */
 public final class AdaptationVerifier {
@@ -81,13 +81,13 @@ public final class AdaptationVerifier {
     }
 
     private AdaptedMessage request(VersionOperation operation, JsonNode body) throws AdaptationException {
-        AdaptedMessage message = AdaptedMessage.request(operation, "", name -> null, body, true);
+        AdaptedMessage message = AdaptedMessage.request(operation, "", _ -> null, body, true);
         chain.request(message);
         return message;
     }
 
     private AdaptedMessage response(VersionOperation operation, int status, JsonNode body) throws AdaptationException {
-        AdaptedMessage message = AdaptedMessage.response(List.of(operation), status, name -> null, body);
+        AdaptedMessage message = AdaptedMessage.response(List.of(operation), status, _ -> null, body);
         chain.response(message);
         return message;
     }

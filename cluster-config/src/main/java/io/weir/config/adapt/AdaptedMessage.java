@@ -1,8 +1,5 @@
 package io.weir.config.adapt;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.WildcardPointer.JsonSlot;
 import io.weir.protocol.http.value.PercentEncoding;
@@ -19,6 +16,9 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** A request or response being adapted. Mutable, not thread-safe. */
 public final class AdaptedMessage {
@@ -131,7 +131,7 @@ public final class AdaptedMessage {
 
     /** The operation in the version whose rules are running. */
     VersionOperation operation() {
-        return operations.get(operations.size() - 1);
+        return operations.getLast();
     }
 
     boolean isPartial() {
@@ -168,7 +168,7 @@ public final class AdaptedMessage {
         if (isRequest() && slot instanceof JsonSlot.Member member) {
             Map<JsonNode, Set<String>> all = used == null ? new IdentityHashMap<>() : used;
             used = all;
-            all.computeIfAbsent(member.object(), object -> new HashSet<>()).add(member.name());
+            all.computeIfAbsent(member.object(), _ -> new HashSet<>()).add(member.name());
         }
     }
 

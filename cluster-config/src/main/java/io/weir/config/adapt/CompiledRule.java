@@ -1,9 +1,5 @@
 package io.weir.config.adapt;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.StringNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.WildcardPointer.JsonSlot;
 import io.weir.config.model.AdaptationRule.Form;
@@ -13,6 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.StringNode;
 
 /** One rule, compiled. Immutable. */
 interface CompiledRule {
@@ -300,7 +300,7 @@ interface CompiledRule {
 
         private static @Nullable JsonNode node(List<String> values) {
             if (values.size() < 2) {
-                return values.isEmpty() ? null : StringNode.valueOf(values.get(0));
+                return values.isEmpty() ? null : StringNode.valueOf(values.getFirst());
             }
             ArrayNode array = JsonNodeFactory.instance.arrayNode(values.size());
             values.forEach(array::add);
@@ -334,7 +334,7 @@ interface CompiledRule {
                     if (values.size() != 1) {
                         throw new AdaptationException("the value for " + place + " is not a single value");
                     }
-                    message.pathText().set(place.name(), values.get(0));
+                    message.pathText().set(place.name(), values.getFirst());
                 }
             }
         }

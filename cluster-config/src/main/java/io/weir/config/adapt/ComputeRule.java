@@ -1,7 +1,5 @@
 package io.weir.config.adapt;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.StringNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.CompiledRule.ParameterPlace;
 import io.weir.config.adapt.WildcardPointer.JsonSlot;
@@ -10,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /** The {@code compute} rule: builds a string from other values. Immutable. */
 final class ComputeRule implements CompiledRule {

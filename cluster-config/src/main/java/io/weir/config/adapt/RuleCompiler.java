@@ -1,6 +1,5 @@
 package io.weir.config.adapt;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.adapt.AdaptedPath.PathRule;
@@ -14,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Compiles the validated adaptation rules of the configuration. */
 final class RuleCompiler {
@@ -71,16 +71,18 @@ final class RuleCompiler {
 
     private static CompiledRule rule(AdaptationRule rule) {
         return switch (rule) {
-case AdaptationRule.Move move -> move(move);
-case AdaptationRule.Default by -> put(by.at(), by.json(), true);
-case AdaptationRule.SetValue set -> put(set.at(), set.json(), false);
-case AdaptationRule.Compute compute -> new ComputeRule(compute.at(), compute.template());
-case AdaptationRule.Convert convert -> replace(convert.at(), new CompiledRule.Conversion(convert.to(), convert.at()));
-case AdaptationRule.MapValues map -> replace(map.at(), table(map));
-case AdaptationRule.Status status -> new CompiledRule.Statuses(status.statuses());
-case AdaptationRule.Conditional _, AdaptationRule.Drop _, AdaptationRule.Path _ -> throw new IllegalStateException("unsupported rule " + rule);
-};
-}
+            case AdaptationRule.Move move -> move(move);
+            case AdaptationRule.Default by -> put(by.at(), by.json(), true);
+            case AdaptationRule.SetValue set -> put(set.at(), set.json(), false);
+            case AdaptationRule.Compute compute -> new ComputeRule(compute.at(), compute.template());
+            case AdaptationRule.Convert convert ->
+                replace(convert.at(), new CompiledRule.Conversion(convert.to(), convert.at()));
+            case AdaptationRule.MapValues map -> replace(map.at(), table(map));
+            case AdaptationRule.Status status -> new CompiledRule.Statuses(status.statuses());
+            case AdaptationRule.Conditional _, AdaptationRule.Drop _, AdaptationRule.Path _ ->
+                throw new IllegalStateException("unsupported rule " + rule);
+        };
+    }
 
     private static CompiledRule move(AdaptationRule.Move move) {
         boolean stays = move.word() == AdaptationRule.Word.COPY;

@@ -13,20 +13,20 @@ public final class RulePlaces {
     public static List<ValuePlace> of(AdaptationRule conditional) {
         AdaptationRule rule = conditional.action();
         return switch (rule) {
-case AdaptationRule.Move move -> List.of(move.from(), move.to());
-case AdaptationRule.Default by -> List.of(by.at());
-case AdaptationRule.SetValue set -> List.of(set.at());
-case AdaptationRule.Compute compute -> {
-List<ValuePlace> places = new ArrayList<>(read(compute.template()));
-            places.add(compute.at());
-            yield places;
-}
-case AdaptationRule.Drop drop -> drop.places();
-case AdaptationRule.Convert convert -> List.of(convert.at());
-case AdaptationRule.MapValues map -> List.of(map.at());
-case AdaptationRule.Conditional _, AdaptationRule.Status _, AdaptationRule.Path _ -> List.of();
-};
-}
+            case AdaptationRule.Move move -> List.of(move.from(), move.to());
+            case AdaptationRule.Default by -> List.of(by.at());
+            case AdaptationRule.SetValue set -> List.of(set.at());
+            case AdaptationRule.Compute compute -> {
+                List<ValuePlace> places = new ArrayList<>(read(compute.template()));
+                places.add(compute.at());
+                yield places;
+            }
+            case AdaptationRule.Drop drop -> drop.places();
+            case AdaptationRule.Convert convert -> List.of(convert.at());
+            case AdaptationRule.MapValues map -> List.of(map.at());
+            case AdaptationRule.Conditional _, AdaptationRule.Status _, AdaptationRule.Path _ -> List.of();
+        };
+    }
 
     /** The location that a rule fills with a value from elsewhere. A default leaves the client's value alone. */
     public static Optional<ValuePlace> filled(AdaptationRule conditional) {

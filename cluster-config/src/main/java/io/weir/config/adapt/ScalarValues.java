@@ -1,13 +1,13 @@
 package io.weir.config.adapt;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.BooleanNode;
-import tools.jackson.databind.node.DecimalNode;
-import tools.jackson.databind.node.StringNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.model.AdaptationRule.Form;
 import java.math.BigDecimal;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Converts scalar values between types. */
 final class ScalarValues {

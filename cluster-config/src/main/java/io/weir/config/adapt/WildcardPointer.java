@@ -1,13 +1,13 @@
 package io.weir.config.adapt;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.json.JsonPointer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A JSON Pointer (RFC 6901) in which {@code *} selects every array element. The prefix up to the last {@code *} selects

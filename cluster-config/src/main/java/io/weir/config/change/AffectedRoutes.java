@@ -27,7 +27,7 @@ public final class AffectedRoutes {
 
     private AffectedRoutes(List<ResourceChange> changes) {
         changes.forEach(change ->
-                changed.computeIfAbsent(change.kind(), any -> new HashSet<>()).add(change.name()));
+                changed.computeIfAbsent(change.kind(), _ -> new HashSet<>()).add(change.name()));
     }
 
     /** Sorted names as usage has them: a version of an API is {@code API/VERSION}. Includes removed routes, whose requests others take over. */

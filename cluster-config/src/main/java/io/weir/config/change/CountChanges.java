@@ -201,7 +201,7 @@ public final class CountChanges {
         for (RouteDescription route : byPolicy.isEmpty() ? List.<RouteDescription>of() : RouteDescription.of(config)) {
             route.allPolicies()
                     .forEach(policy -> byPolicy.getOrDefault(policy.name(), List.of())
-                            .forEach(counts -> routes.computeIfAbsent(counts, any -> new LinkedHashSet<>())
+                            .forEach(counts -> routes.computeIfAbsent(counts, _ -> new LinkedHashSet<>())
                                     .add(route.name())));
         }
         return routes;

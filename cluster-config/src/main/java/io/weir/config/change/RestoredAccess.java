@@ -66,7 +66,7 @@ public final class RestoredAccess {
         }
     }
 
-    private static final Revoked NONE = new Revoked(name -> false, hash -> false, id -> false);
+    private static final Revoked NONE = new Revoked(_ -> false, _ -> false, _ -> false);
 
     public RestoredAccess(GatewayConfig live, GatewayConfig next, Revoked revoked, Instant now) {
         ChangedRange<Consumer> consumers = ChangedRange.of(live.consumers(), next.consumers());
@@ -98,7 +98,7 @@ public final class RestoredAccess {
     /** A revocation goes by the name, so it does not follow the credentials that leave a revoked consumer. */
     private void addEscapes(Consumer consumer, List<Consumer> after, Revoked revoked) {
         grants(consumer, NONE)
-                .filter(grant -> grant.id.get(0).equals(SECRET))
+                .filter(grant -> grant.id.getFirst().equals(SECRET))
                 .flatMap(grant -> Stream.ofNullable(open.remove(grant.id)))
                 .forEach(restored::add);
         consumer.tokens().stream()
@@ -172,7 +172,7 @@ public final class RestoredAccess {
 
     /** From now on it looks only for the {@link #credentials}, which takes fewer earlier configurations. */
     public RestoredAccess ofCredentials() {
-        open.keySet().removeIf(id -> !id.get(0).equals(SECRET));
+        open.keySet().removeIf(id -> !id.getFirst().equals(SECRET));
         return this;
     }
 
@@ -228,7 +228,7 @@ public final class RestoredAccess {
     /** Those of the {@link #actions} that make a secret valid again. */
     public List<String> credentials() {
         return restored.stream()
-                .filter(grant -> grant.id.get(0).equals(SECRET))
+                .filter(grant -> grant.id.getFirst().equals(SECRET))
                 .map(Grant::action)
                 .toList();
     }

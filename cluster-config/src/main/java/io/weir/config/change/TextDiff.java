@@ -60,15 +60,15 @@ public final class TextDiff {
                     .computeDiff(old, now, new Limit()).stream()
                             .sorted(Comparator.comparingInt(change -> change.startOriginal))
                             .toList();
-        } catch (CancellationException e) {
+        } catch (CancellationException _) {
             return List.of(new Change(DeltaType.CHANGE, 0, old.size(), 0, now.size()));
         }
     }
 
     private static void hunk(
             StringBuilder diff, List<Change> changes, List<String> old, List<String> now, int skipped) {
-        Change first = changes.get(0);
-        Change last = changes.get(changes.size() - 1);
+        Change first = changes.getFirst();
+        Change last = changes.getLast();
         int lead = Math.min(CONTEXT, first.startOriginal);
         int trail = Math.min(CONTEXT, old.size() - last.endOriginal);
         diff.append("@@ -")

@@ -105,7 +105,7 @@ public record TextEdit(int start, int end, String text) {
             hash = 31 * hash + c;
             if (c == '\n' || c == '}') {
                 if (((hash * 0x9E3779B1) >>> 16) % stride == 0) {
-                    lines.merge(hash, at + 1, (first, again) -> -1);
+                    lines.merge(hash, at + 1, (_, _) -> -1);
                 }
                 hash = 0;
             }

@@ -71,8 +71,8 @@ public final class Expression {
             .setOptions(OPTIONS)
             .setStandardEnvironmentEnabled(false)
             .setStandardFunctions(CelStandardFunctions.newBuilder()
-                    .filterFunctions((function, overload) ->
-                            overload != AddOverload.ADD_STRING && overload != AddOverload.ADD_LIST)
+                    .filterFunctions(
+                            (_, overload) -> overload != AddOverload.ADD_STRING && overload != AddOverload.ADD_LIST)
                     .build())
             .build();
 
@@ -260,7 +260,7 @@ public final class Expression {
                 excesses.add("has a regular expression within a loop");
             }
             List<CelExpr> arguments = node.expr().call().args();
-            CelExpr last = arguments.get(arguments.size() - 1);
+            CelExpr last = arguments.getLast();
             if (last.getKind() != Kind.CONSTANT || last.constant().getKind() != CelConstant.Kind.STRING_VALUE) {
                 excesses.add("has a regular expression that is not a literal");
                 return 0;

@@ -110,7 +110,7 @@ public final class AccessLogSettingsReader {
         if (url.length == 2) {
             return SettingTypes.server(url[1])
                     .or(() -> SettingTypes.server(url[1] + ":514"))
-                    .filter(server -> url[0].matches("syslog(\\+tcp|\\+framed|\\+udp)?"))
+                    .filter(_ -> url[0].matches("syslog(\\+tcp|\\+framed|\\+udp)?"))
                     .map(server -> new Target.Syslog(
                             server, url[0].endsWith("tcp") || url[0].endsWith("framed"), url[0].endsWith("framed")));
         }

@@ -78,7 +78,7 @@ public record InvitedSettings(Path dataDir) {
         try (Stream<Path> folders = Files.list(parent)) {
             List<Path> found = folders.filter(folder -> new InvitedSettings(folder).exists())
                     .toList();
-            return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+            return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
         } catch (IOException noFolder) {
             return Optional.empty();
         }

@@ -286,7 +286,7 @@ public final class NodeSettingsReader {
 
     private static String kernelHostName() {
         try {
-            return Files.readAllLines(Path.of("/proc/sys/kernel/hostname")).get(0);
+            return Files.readAllLines(Path.of("/proc/sys/kernel/hostname")).getFirst();
         } catch (IOException notLinux) {
             return UNRESOLVED;
         }
@@ -339,7 +339,7 @@ public final class NodeSettingsReader {
         private static String localName() {
             try {
                 return InetAddress.getLocalHost().getHostName();
-            } catch (UnknownHostException e) {
+            } catch (UnknownHostException _) {
                 return UNRESOLVED;
             }
         }

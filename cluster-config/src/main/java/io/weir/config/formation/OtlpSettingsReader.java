@@ -248,7 +248,7 @@ final class OtlpSettingsReader {
                     ? Optional.of(new URI(text))
                             .filter(url -> !ServerUrls.host(url).isEmpty() && ServerUrls.port(url) <= 65_535)
                     : Optional.empty();
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             return Optional.empty();
         }
     }

@@ -123,7 +123,7 @@ final class SettingLayers {
         said.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .filter(entry ->
-                        !FOREIGN.contains(ConfigUtil.splitPath(entry.getKey()).get(0)))
+                        !FOREIGN.contains(ConfigUtil.splitPath(entry.getKey()).getFirst()))
                 .filter(entry -> !known.contains(entry.getKey()))
                 .forEach(entry -> problems.add(entry.getValue().origin().description() + ": " + entry.getKey()
                         + ": is not a known setting" + Suggestion.didYouMean(entry.getKey(), known)));

@@ -1,13 +1,21 @@
 package io.weir.config.json;
 
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.Problem.Fault;
+import io.weir.protocol.http.value.Utf8;
 import io.weir.protocol.json.JsonFactories;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.TokenStreamLocation;
-import tools.jackson.core.JsonParser;
+import java.math.BigDecimal;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.BooleanNode;
@@ -18,14 +26,6 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
-import io.weir.protocol.http.Problem;
-import io.weir.protocol.http.Problem.Fault;
-import io.weir.protocol.http.value.Utf8;
-import java.math.BigDecimal;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Parses JSON (RFC 8259) within limits in one pass, building a tree only on request. Strict, so that backends cannot
@@ -97,7 +97,7 @@ public final class BoundedJsonParser {
             reading.read(parser);
         } catch (JacksonException e) {
             reading.refused = malformed(e.getLocation());
-        } 
+        }
         return new Result(reading.refused == null ? reading.root : null, reading.refused);
     }
 
@@ -333,7 +333,9 @@ public final class BoundedJsonParser {
         public static @Nullable JsonNode asWritten(String text) {
             JsonNode number = of(text);
             boolean isKept = number == null
-                    || (number.isInt() ? !text.equals("-0") : number.asString("").equals(text));
+                    || (number.isInt()
+                            ? !text.equals("-0")
+                            : number.asString("").equals(text));
             return isKept ? number : DecimalNode.valueOf(new Spelled(text));
         }
 

@@ -1,9 +1,9 @@
 package io.weir.config.json;
 
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
-import org.jspecify.annotations.Nullable;
 
 /** A JSON Pointer (RFC 6901), compiled. Immutable. */
 public final class JsonPointer {

@@ -1,14 +1,14 @@
 package io.weir.config.json;
 
-import tools.jackson.core.JsonToken;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.IntNode;
 import io.weir.config.json.BoundedJsonParser.JsonNumber;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.value.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.IntNode;
 
 /**
  * The tokens of a JSON text (RFC 8259) in UTF-8, read in place, for policies that handle the usual body without a tree. The library takes

@@ -88,12 +88,12 @@ public sealed interface AccessRule {
     /** Whether any of its conditions matches {@code wanted}. */
     default boolean has(Predicate<AccessRule> wanted) {
         return switch (this) {
-case AllOf all -> all.items().stream().anyMatch(item -> item.has(wanted));
-case AnyOf any -> any.items().stream().anyMatch(item -> item.has(wanted));
-case Not not -> not.item().has(wanted);
-default -> wanted.test(this);
-};
-}
+            case AllOf all -> all.items().stream().anyMatch(item -> item.has(wanted));
+            case AnyOf any -> any.items().stream().anyMatch(item -> item.has(wanted));
+            case Not not -> not.item().has(wanted);
+            default -> wanted.test(this);
+        };
+    }
 
     /** Whether any condition requires an authenticated client. */
     default boolean requiresIdentity() {

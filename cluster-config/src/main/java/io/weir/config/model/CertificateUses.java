@@ -66,7 +66,7 @@ public record CertificateUses(
         put(trusted, client.trust(), user);
         client.crl().ifPresent(file -> {
             Revocations use =
-                    revocations.computeIfAbsent(file, first -> new Revocations(new ArrayList<>(), new ArrayList<>()));
+                    revocations.computeIfAbsent(file, _ -> new Revocations(new ArrayList<>(), new ArrayList<>()));
             if (!use.trust().contains(client.trust())) {
                 use.trust().add(client.trust());
             }
@@ -105,28 +105,34 @@ public record CertificateUses(
 
     private static Optional<SecretRef> trustOf(Credential credential) {
         return switch (credential) {
-case Credential.Introspection introspection -> introspection.trust();
-case Credential.ForwardAuth forward -> forward.trust();
-case Credential.Oidc oidc -> oidc.keys().trust();
-case Credential.Jwt jwt -> switch (jwt.keys()) {
-case Credential.TokenKeys.Discovered discovered -> discovered.trust();
-case Credential.TokenKeys.Published published -> published.trust();
-case Credential.TokenKeys.Kept _, Credential.TokenKeys.Shared _ -> Optional.empty();
-};
-case Credential.ApiKey _, Credential.Basic _, Credential.Mtls _, Credential.Signature _, Credential.Hmac _, Credential.Anonymous _ -> Optional.empty();
-};
-}
+            case Credential.Introspection introspection -> introspection.trust();
+            case Credential.ForwardAuth forward -> forward.trust();
+            case Credential.Oidc oidc -> oidc.keys().trust();
+            case Credential.Jwt jwt ->
+                switch (jwt.keys()) {
+                    case Credential.TokenKeys.Discovered discovered -> discovered.trust();
+                    case Credential.TokenKeys.Published published -> published.trust();
+                    case Credential.TokenKeys.Kept _, Credential.TokenKeys.Shared _ -> Optional.empty();
+                };
+            case Credential.ApiKey _,
+                    Credential.Basic _,
+                    Credential.Mtls _,
+                    Credential.Signature _,
+                    Credential.Hmac _,
+                    Credential.Anonymous _ -> Optional.empty();
+        };
+    }
 
     private void trust(Optional<SecretRef> ref, String user) {
         ref.ifPresent(file -> put(trusted, file, user));
     }
 
     private static <K> void put(Map<K, List<String>> users, K key, String user) {
-        append(users.computeIfAbsent(key, first -> new ArrayList<>()), user);
+        append(users.computeIfAbsent(key, _ -> new ArrayList<>()), user);
     }
 
     private static void append(List<String> known, String user) {
-        if (known.isEmpty() || !known.get(known.size() - 1).equals(user)) {
+        if (known.isEmpty() || !known.getLast().equals(user)) {
             known.add(user);
         }
     }

@@ -91,12 +91,14 @@ public record IdentityTemplate(List<Part> parts) {
         StringBuilder text = new StringBuilder();
         for (Part part : parts) {
             switch (part) {
-case Part.Text plain -> text.append(plain.text);
-case Part.Known known -> text.append('{').append(known.source.word).append('}');
-case Part.Metadata field -> text.append('{').append(METADATA).append(field.name).append('}');
-case Part.Claim claim -> text.append("{claim.").append(claim.name).append('}');
-
-}
+                case Part.Text plain -> text.append(plain.text);
+                case Part.Known known ->
+                    text.append('{').append(known.source.word).append('}');
+                case Part.Metadata field ->
+                    text.append('{').append(METADATA).append(field.name).append('}');
+                case Part.Claim claim ->
+                    text.append("{claim.").append(claim.name).append('}');
+            }
         }
         return text.toString();
     }

@@ -50,13 +50,13 @@ public sealed interface PasswordHash {
 
     /** Returns the text if it is a valid hash. */
     static Optional<String> accept(String text) {
-        return parse(text).map(hash -> text);
+        return parse(text).map(_ -> text);
     }
 
     static Optional<PasswordHash> parse(String text) {
         Matcher bcrypt = Forms.BCRYPT.matcher(text);
         if (bcrypt.matches()) {
-            return Forms.number(bcrypt.group(1), 4, 15).map(cost -> new Bcrypt(text));
+            return Forms.number(bcrypt.group(1), 4, 15).map(_ -> new Bcrypt(text));
         }
         Matcher argon2 = Forms.ARGON2.matcher(text);
         if (argon2.matches()) {

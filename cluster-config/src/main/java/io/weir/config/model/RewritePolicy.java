@@ -92,7 +92,7 @@ public record RewritePolicy(
     @Override
     public Optional<String> retargeting() {
         return Optional.of(request.method + " " + request.path)
-                .filter(any -> request.method.isPresent() || request.path.isPresent());
+                .filter(_ -> request.method.isPresent() || request.path.isPresent());
     }
 
     /** Whether it gives the backend a secret, or a fixed header or parameter whose name suggests a credential. */

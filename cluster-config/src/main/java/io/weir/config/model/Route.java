@@ -65,7 +65,7 @@ public record Route(
     public List<String> describe() {
         return files.map(folder -> List.of("files " + folder.root() + ", then "
                         + folder.fallbackFile()
-                                .orElseGet(() -> action.describe().get(0))))
+                                .orElseGet(() -> action.describe().getFirst())))
                 .or(() -> target().map(policy -> List.of(policy.substring(1, policy.indexOf('/')))))
                 .orElseGet(action::describe);
     }
@@ -124,16 +124,20 @@ public record Route(
         /** Where requests go, for people: one line for each upstream or branch. */
         default List<String> describe() {
             return switch (this) {
-case Forward forward -> forward.targets.stream()
-                        .map(target -> target.upstream
-                                + (forward.targets.size() == 1 ? "" : " (weight " + target.weight + ")"))
-                        .toList();
-case Split split -> split.branches.stream()
-                        .map(branch -> branch.route.action.describe().get(0) + " (weight " + branch.weight + ")") .toList();
-case Redirect redirect -> List.of("redirect " + redirect.status + " " + redirect.location);
-case Respond respond -> List.of("respond " + respond.status);
-};
-}
+                case Forward forward ->
+                    forward.targets.stream()
+                            .map(target -> target.upstream
+                                    + (forward.targets.size() == 1 ? "" : " (weight " + target.weight + ")"))
+                            .toList();
+                case Split split ->
+                    split.branches.stream()
+                            .map(branch ->
+                                    branch.route.action.describe().getFirst() + " (weight " + branch.weight + ")")
+                            .toList();
+                case Redirect redirect -> List.of("redirect " + redirect.status + " " + redirect.location);
+                case Respond respond -> List.of("respond " + respond.status);
+            };
+        }
 
         /**
          * An upstream that gets copies of requests.

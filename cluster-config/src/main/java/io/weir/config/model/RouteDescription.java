@@ -29,11 +29,11 @@ public record RouteDescription(
      */
     public record Version(Api api, List<Api.Version> chain, List<Policy> backendPolicies) {
         public Api.Version own() {
-            return chain.get(0);
+            return chain.getFirst();
         }
 
         public Api.Version backend() {
-            return chain.get(chain.size() - 1);
+            return chain.getLast();
         }
 
         public boolean isAdapted() {
@@ -71,9 +71,8 @@ public record RouteDescription(
         public RouteDescription of(Api api, Api.Version version) {
             // A version whose adaptations lead nowhere has no targets, and is reported by the reader.
             List<Api.Version> chain = version.to().targets().isEmpty() ? List.of(version) : api.chain(version);
-            List<Policy> behind = chain.size() == 1
-                    ? List.of()
-                    : policies(chain.get(chain.size() - 1).policies());
+            List<Policy> behind =
+                    chain.size() == 1 ? List.of() : policies(chain.getLast().policies());
             return new RouteDescription(
                     api.name() + "/" + version.name(),
                     api.matchOf(version),

@@ -54,14 +54,13 @@ public record Template(List<Part> parts) {
         StringBuilder text = new StringBuilder();
         for (Part part : parts) {
             switch (part) {
-case Text plain -> text.append(plain.text.replace("{", "{{").replace("}", "}}"));
-case Filled filled -> {
-                text.append('{').append(filled.variable);
-                filled.otherwise.ifPresent(value -> text.append('|').append(value));
-                text.append('}');
+                case Text plain -> text.append(plain.text.replace("{", "{{").replace("}", "}}"));
+                case Filled filled -> {
+                    text.append('{').append(filled.variable);
+                    filled.otherwise.ifPresent(value -> text.append('|').append(value));
+                    text.append('}');
+                }
             }
-
-}
         }
         return text.toString();
     }

@@ -164,12 +164,12 @@ public record Upstream(
         /** The strategies, each with its configuration keyword and implementation. */
         public enum Kind {
             ROUND_ROBIN("round-robin", SmoothRoundRobin::new),
-            WEIGHTED_RANDOM("weighted-random", (endpoints, seed) -> new WeightedRandom()),
-            LEAST_REQUEST("least-request", (endpoints, seed) -> new LeastRequest()),
-            PEAK_EWMA("peak-ewma", (endpoints, seed) -> new PeakEwma()),
-            FIRST("first", (endpoints, seed) -> new First()),
+            WEIGHTED_RANDOM("weighted-random", (_, _) -> new WeightedRandom()),
+            LEAST_REQUEST("least-request", (_, _) -> new LeastRequest()),
+            PEAK_EWMA("peak-ewma", (_, _) -> new PeakEwma()),
+            FIRST("first", (_, _) -> new First()),
             /** Written as {@code { hash: KEY }}. */
-            HASH("hash", (endpoints, seed) -> new RendezvousHash());
+            HASH("hash", (_, _) -> new RendezvousHash());
 
             private final String word;
             private final Factory factory;

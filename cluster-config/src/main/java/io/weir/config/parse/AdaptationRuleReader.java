@@ -107,7 +107,7 @@ final class AdaptationRuleReader {
             fields.mistakes()
                     .add(fields.place(), words == 0 ? "has no operation" : "has more than one operation", WORDS);
         }
-        return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+        return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
     }
 
     private AdaptationRule.When when() {

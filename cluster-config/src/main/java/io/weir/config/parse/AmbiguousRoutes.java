@@ -74,7 +74,7 @@ final class AmbiguousRoutes {
         int fields = match.fieldCount();
         for (String host : hosts) {
             Group group = new Group(host, shape, fields, !match.methods().isEmpty(), match.isLocal(), match.priority());
-            claims.computeIfAbsent(group, any -> new ArrayList<>()).add(claim);
+            claims.computeIfAbsent(group, _ -> new ArrayList<>()).add(claim);
         }
     }
 
@@ -104,7 +104,7 @@ final class AmbiguousRoutes {
         seen.add(common);
         Map<String, List<Claim>> byValue = new LinkedHashMap<>();
         for (Claim claim : group) {
-            byValue.computeIfAbsent(values(claim.match).getOrDefault(common, ""), any -> new ArrayList<>())
+            byValue.computeIfAbsent(values(claim.match).getOrDefault(common, ""), _ -> new ArrayList<>())
                     .add(claim);
         }
         byValue.values().forEach(part -> check(part, new HashSet<>(seen)));
@@ -112,7 +112,7 @@ final class AmbiguousRoutes {
 
     /** A header or parameter, not yet seen, for which every route of the group requires a value. */
     private static @Nullable String commonField(List<Claim> group, Set<String> seen) {
-        for (String field : values(group.get(0).match).keySet()) {
+        for (String field : values(group.getFirst().match).keySet()) {
             if (!seen.contains(field)
                     && group.stream().allMatch(claim -> values(claim.match).containsKey(field))) {
                 return field;

@@ -96,10 +96,10 @@ public final class AuthorizeReader {
         return fields.about(
                         "Always true. Use it for routes that are public on purpose, or that lead [around a guard](reference/policies/together.md#a-guard-covers-every-way) on purpose.")
                 .value("anyone", TRUE)
-                .<AccessRule>map(always -> new AccessRule.Anyone())
+                .<AccessRule>map(_ -> new AccessRule.Anyone())
                 .or(() -> fields.about("True if the caller has a valid credential other than `anonymous`.")
                         .value("authenticated", TRUE)
-                        .map(always -> new AccessRule.Authenticated()))
+                        .map(_ -> new AccessRule.Authenticated()))
                 .or(() -> fields.about("True if the consumer is in this group, by its configuration or by its token.")
                         .value("group", TEXT)
                         .map(AccessRule.Group::new))

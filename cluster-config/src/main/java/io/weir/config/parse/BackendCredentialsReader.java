@@ -79,7 +79,7 @@ final class BackendCredentialsReader {
                         "prefix",
                         ValueType.text(
                                 "text",
-                                text -> ValueParsers.headerValue(text + "x").map(valid -> text),
+                                text -> ValueParsers.headerValue(text + "x").map(_ -> text),
                                 "the start of a header value, e.g. \"Token \""),
                         "");
         if (fields.has("header") && !fields.has("value")) {
@@ -118,7 +118,7 @@ final class BackendCredentialsReader {
                 url,
                 id,
                 secret.or(() -> key),
-                secret.map(ref -> auth),
+                secret.map(_ -> auth),
                 fields.about("The `kid` of the assertion that is signed with `private-key`.")
                         .value("key-id", ValueTypes.ASCII.expecting("the id of the key at the provider")),
                 fields.about("The scopes that the gateway requests.").oneOrMore("scopes", ValueTypes.SCOPE),
@@ -199,7 +199,7 @@ final class BackendCredentialsReader {
     private static Optional<URI> resource(String text) {
         try {
             return Optional.of(new URI(text)).filter(uri -> uri.isAbsolute() && uri.getRawFragment() == null);
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             return Optional.empty();
         }
     }

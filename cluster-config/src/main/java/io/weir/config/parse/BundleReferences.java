@@ -50,7 +50,7 @@ public final class BundleReferences {
                 : Bundle.pathProblem(
                         extent == Extent.FILE_WITH_FOLDER && !folder.isEmpty()
                                 ? folder + path.substring(folder.length()).replace('*', 'x')
-                                : needed.get(0));
+                                : needed.getFirst());
         if (problem.isPresent()) {
             String[] halves = problem.get().split(" \\(expected |\\)$");
             mistakes.add(place, written + " " + halves[0], halves[1]);
@@ -67,8 +67,8 @@ public final class BundleReferences {
                     "the file in the folder of the part, and weir apply FOLDER");
             return Optional.empty();
         }
-        String first = Objects.requireNonNull(known.get(needed.get(0)));
-        return Optional.of(needed.get(0).equals(folder) ? first + path.substring(folder.length()) : first);
+        String first = Objects.requireNonNull(known.get(needed.getFirst()));
+        return Optional.of(needed.getFirst().equals(folder) ? first + path.substring(folder.length()) : first);
     }
 
     /** A file directly in the applied folder goes alone, because that folder may have anything. */

@@ -56,7 +56,7 @@ public final class ConcurrencyReader {
                         field + " only beside concurrency or endpoint-concurrency");
             }
         }
-        return max.map(present -> limit);
+        return max.map(_ -> limit);
     }
 
     static Optional<Concurrency> ofEndpoints(MappingReader limits) {

@@ -50,7 +50,9 @@ public final class ConfigChecker {
         PartFiles parts;
         try {
             parts = PartFiles.read(
-                    paths.size() == 1 && Files.isDirectory(paths.get(0)) ? PartFiles.inFolder(paths.get(0)) : paths,
+                    paths.size() == 1 && Files.isDirectory(paths.getFirst())
+                            ? PartFiles.inFolder(paths.getFirst())
+                            : paths,
                     fill);
         } catch (IllegalArgumentException e) {
             out.println(e.getMessage());
@@ -84,7 +86,7 @@ public final class ConfigChecker {
 
     /** The output lines for a result. */
     public static List<String> lines(ParseResult result, String fileName) {
-        return lines(result, fileName, part -> fileName);
+        return lines(result, fileName, _ -> fileName);
     }
 
     private static List<String> lines(ParseResult result, String fileName, UnaryOperator<String> fileOfPart) {

@@ -136,7 +136,7 @@ public final class ConfigReader {
 
     /** @param roots of all parts, {@code main} first */
     private static GatewayConfig document(ReadContext reading, List<MappingReader> roots, ConfigLists lists) {
-        Defaults defaults = roots.get(0)
+        Defaults defaults = roots.getFirst()
                 .about("Settings for the whole gateway. Only the part `main` may have them.")
                 .child("defaults", "a mapping such as { authorize: deny }")
                 .map(ConfigReader::readDefaults)

@@ -1,6 +1,5 @@
 package io.weir.config.parse;
 
-import tools.jackson.core.io.JsonStringEncoder;
 import io.weir.config.model.AddressPolicy;
 import io.weir.config.model.Route;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
@@ -24,6 +23,7 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.resolver.Resolver;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /**
  * Converts valid configuration text between YAML and JSON, dropping comments. The stored text stays as submitted.
@@ -187,8 +187,7 @@ public final class ConfigText {
             return tree;
         }
         Map<String, SyntaxNode.Entry> entries = new LinkedHashMap<>(mapping.entries());
-        entries.computeIfPresent(
-                field, (name, entry) -> new SyntaxNode.Entry(entry.keyAt(), change.apply(entry.value())));
+        entries.computeIfPresent(field, (_, entry) -> new SyntaxNode.Entry(entry.keyAt(), change.apply(entry.value())));
         return new SyntaxNode.Mapping(mapping.at(), entries);
     }
 
@@ -205,7 +204,7 @@ public final class ConfigText {
 
         @Override
         public void item(String field, SyntaxNode item) {
-            StringBuilder list = lists.computeIfAbsent(field, any -> new StringBuilder());
+            StringBuilder list = lists.computeIfAbsent(field, _ -> new StringBuilder());
             write(list.length() == 0 ? list : list.append(','), item);
         }
 
@@ -225,29 +224,28 @@ public final class ConfigText {
 
         private static void write(StringBuilder text, SyntaxNode tree) {
             switch (tree) {
-case SyntaxNode.Mapping mapping -> {
-                String comma = "";
-                text.append('{');
-                for (Map.Entry<String, SyntaxNode.Entry> entry :
-                        mapping.entries().entrySet()) {
-                    quote(text.append(comma), entry.getKey()).append(':');
-                    write(text, entry.getValue().value());
-                    comma = ",";
+                case SyntaxNode.Mapping mapping -> {
+                    String comma = "";
+                    text.append('{');
+                    for (Map.Entry<String, SyntaxNode.Entry> entry :
+                            mapping.entries().entrySet()) {
+                        quote(text.append(comma), entry.getKey()).append(':');
+                        write(text, entry.getValue().value());
+                        comma = ",";
+                    }
+                    text.append('}');
                 }
-                text.append('}');
-            }
-case SyntaxNode.Sequence sequence -> {
-                String comma = "";
-                text.append('[');
-                for (SyntaxNode item : sequence.items()) {
-                    write(text.append(comma), item);
-                    comma = ",";
+                case SyntaxNode.Sequence sequence -> {
+                    String comma = "";
+                    text.append('[');
+                    for (SyntaxNode item : sequence.items()) {
+                        write(text.append(comma), item);
+                        comma = ",";
+                    }
+                    text.append(']');
                 }
-                text.append(']');
+                case SyntaxNode.Scalar scalar -> write(text, scalar);
             }
-case SyntaxNode.Scalar scalar -> write(text, scalar);
-
-}
         }
 
         /** Numbers and booleans that exist only in YAML ({@code 0x10}, {@code yes}) are strings wherever they are valid. */
@@ -289,7 +287,7 @@ case SyntaxNode.Scalar scalar -> write(text, scalar);
 
         @Override
         public void item(String field, SyntaxNode item) {
-            List<Node> nodes = waiting.computeIfAbsent(field, any -> new ArrayList<>());
+            List<Node> nodes = waiting.computeIfAbsent(field, _ -> new ArrayList<>());
             nodes.add(node(item));
             if (nodes.size() == ITEMS_AT_ONCE) {
                 write(field, nodes);
@@ -300,8 +298,7 @@ case SyntaxNode.Scalar scalar -> write(text, scalar);
         private void write(String field, List<Node> nodes) {
             String part = text(field, new SequenceNode(Tag.SEQ, List.copyOf(nodes), DumperOptions.FlowStyle.BLOCK));
             nodes.clear();
-            lists.computeIfAbsent(field, any -> new StringBuilder())
-                    .append(part, part.indexOf('\n') + 1, part.length());
+            lists.computeIfAbsent(field, _ -> new StringBuilder()).append(part, part.indexOf('\n') + 1, part.length());
         }
 
         @Override
@@ -332,22 +329,26 @@ case SyntaxNode.Scalar scalar -> write(text, scalar);
 
         private static Node node(SyntaxNode tree) {
             return switch (tree) {
-case SyntaxNode.Mapping mapping -> {
-List<NodeTuple> entries = new ArrayList<>();
-                mapping.entries()
-                        .forEach((key, entry) -> entries.add(new NodeTuple(scalar(key, Tag.STR), node(entry.value()))));
-                yield new MappingNode(Tag.MAP, entries, DumperOptions.FlowStyle.BLOCK);
-}
-case SyntaxNode.Sequence sequence -> new SequenceNode(
-                        Tag.SEQ, sequence.items().stream().map(Block::node).toList(), DumperOptions.FlowStyle.BLOCK);
-case SyntaxNode.Scalar scalar -> {
-boolean isText = scalar.form() == SyntaxNode.Scalar.Form.TEXT;
-            yield scalar(
-                    scalar.absent() ? "null" : scalar.text(),
-                    isText ? Tag.STR : RESOLVER.resolve(NodeId.scalar, scalar.text(), true));
-}
-};
-}
+                case SyntaxNode.Mapping mapping -> {
+                    List<NodeTuple> entries = new ArrayList<>();
+                    mapping.entries()
+                            .forEach((key, entry) ->
+                                    entries.add(new NodeTuple(scalar(key, Tag.STR), node(entry.value()))));
+                    yield new MappingNode(Tag.MAP, entries, DumperOptions.FlowStyle.BLOCK);
+                }
+                case SyntaxNode.Sequence sequence ->
+                    new SequenceNode(
+                            Tag.SEQ,
+                            sequence.items().stream().map(Block::node).toList(),
+                            DumperOptions.FlowStyle.BLOCK);
+                case SyntaxNode.Scalar scalar -> {
+                    boolean isText = scalar.form() == SyntaxNode.Scalar.Form.TEXT;
+                    yield scalar(
+                            scalar.absent() ? "null" : scalar.text(),
+                            isText ? Tag.STR : RESOLVER.resolve(NodeId.scalar, scalar.text(), true));
+                }
+            };
+        }
 
         private static Node scalar(String text, Tag tag) {
             DumperOptions.ScalarStyle style =

@@ -165,7 +165,7 @@ final class Conflicts {
     private List<Use> declared(List<Policy> policies) {
         return declared.computeIfAbsent(
                 policies,
-                any -> policies.stream()
+                _ -> policies.stream()
                         .flatMap(policy -> PolicyKind.of(policy).usesOf(policy).stream())
                         .toList());
     }

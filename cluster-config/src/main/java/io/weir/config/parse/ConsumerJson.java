@@ -1,15 +1,11 @@
 package io.weir.config.parse;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-import io.weir.protocol.json.DataFormat;
-import tools.jackson.core.type.TypeReference;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ParseResult.InvalidTextException;
+import io.weir.protocol.json.DataFormat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -19,6 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One consumer as JSON, with the fields of the configuration. Its row in the log is what {@link #write} returns, {@link #withId}. */
 public final class ConsumerJson {

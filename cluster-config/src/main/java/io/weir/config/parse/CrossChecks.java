@@ -63,7 +63,7 @@ final class CrossChecks {
     private boolean clientCertificatesRequested;
     private boolean reusing;
     private boolean toleratesAll;
-    private Predicate<String> tolerated = message -> false;
+    private Predicate<String> tolerated = _ -> false;
 
     CrossChecks(Mistakes mistakes) {
         this.mistakes = mistakes;
@@ -127,7 +127,7 @@ final class CrossChecks {
         if (address.port() == 0 || address.host().isEmpty()) {
             return;
         }
-        List<Listener> samePort = byPort.computeIfAbsent(address.port(), any -> new ArrayList<>());
+        List<Listener> samePort = byPort.computeIfAbsent(address.port(), _ -> new ArrayList<>());
         for (Listener other : samePort) {
             String host = other.address().host();
             if (host.equals(address.host()) || isEvery(host) || isEvery(address.host())) {
@@ -293,7 +293,7 @@ final class CrossChecks {
 
         @Override
         public List<FieldEdits> headerEdits() {
-            return List.of(taker.route.requestEdits().get(0), taker.route.responseEdits());
+            return List.of(taker.route.requestEdits().getFirst(), taker.route.responseEdits());
         }
 
         @Override

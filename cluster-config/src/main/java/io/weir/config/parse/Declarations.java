@@ -51,7 +51,7 @@ final class Declarations {
     }
 
     Place at(String path) {
-        return places.computeIfAbsent(path, any -> new Place());
+        return places.computeIfAbsent(path, _ -> new Place());
     }
 
     /** Adds what another reading has stated about a place and those below it. */

@@ -154,7 +154,7 @@ public final class Field {
     }
 
     private Field inner(String step) {
-        return inner.computeIfAbsent(step, any -> new Field(this, step, stated, List.of(), false));
+        return inner.computeIfAbsent(step, _ -> new Field(this, step, stated, List.of(), false));
     }
 
     /** In the order in which they are read, with their earlier names. */
@@ -285,7 +285,7 @@ public final class Field {
     }
 
     private Probe probe(String value) {
-        return probes.computeIfAbsent(value, any -> probeOf(read(value)));
+        return probes.computeIfAbsent(value, _ -> probeOf(read(value)));
     }
 
     private Probe probeOf(Reading reading) {

@@ -20,10 +20,10 @@ public final class FieldHelp {
      */
     public static Field find(Field root, String path) {
         List<String> steps = List.of(path.replaceAll("\\[\\d*]", "").split("\\.", -1));
-        Field field = child(root, steps.get(0)).isPresent()
+        Field field = child(root, steps.getFirst()).isPresent()
                 ? root
                 : child(root, "policies")
-                        .filter(policies -> child(policies, steps.get(0)).isPresent())
+                        .filter(policies -> child(policies, steps.getFirst()).isPresent())
                         .orElse(root);
         for (String step : steps) {
             Field parent = field;

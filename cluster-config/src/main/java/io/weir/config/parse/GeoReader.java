@@ -87,7 +87,7 @@ final class GeoReader {
     static void checkEntries(MappingReader fields, String field, List<String> entries) {
         for (String entry : entries) {
             for (Geo.Attribute attribute : Geo.Attribute.values()) {
-                attribute.valueIn(entry).ifPresent(value -> fields.mistakes().needs(attribute, fields.place(field)));
+                attribute.valueIn(entry).ifPresent(_ -> fields.mistakes().needs(attribute, fields.place(field)));
             }
             Geo.Attribute.COUNTRY
                     .valueIn(entry)

@@ -146,7 +146,7 @@ public final class HeaderEditsReader {
                         "prefix",
                         ValueType.text(
                                 "text",
-                                text -> ValueParsers.headerValue(text + "x").map(valid -> text),
+                                text -> ValueParsers.headerValue(text + "x").map(_ -> text),
                                 "the start of a header value, e.g. \"Bearer \""),
                         "");
         fields.end();

@@ -1,21 +1,21 @@
 package io.weir.config.parse;
 
-import io.weir.protocol.json.JsonFactories;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.TokenStreamLocation;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.StreamReadConstraints;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ConfigLocation.Position;
 import io.weir.config.parse.SyntaxNode.ListItemSink;
 import io.weir.config.parse.SyntaxNode.SyntaxException;
+import io.weir.protocol.json.JsonFactories;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonFactory;
 
 /** Parses JSON into a {@link SyntaxNode}, using the streaming parser for token positions. */
 final class JsonTree {
@@ -56,7 +56,8 @@ final class JsonTree {
             return tree;
         } catch (JacksonException e) {
             throw new SyntaxException(at(e.getLocation()), firstLine(e.getOriginalMessage()));
-        } }
+        }
+    }
 
     private SyntaxNode value(ConfigPath path) {
         Position at = here();

@@ -1,18 +1,18 @@
 package io.weir.config.parse;
 
-import io.weir.protocol.json.DataFormat;
-import tools.jackson.core.StreamWriteFeature;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
+import io.weir.protocol.json.DataFormat;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads JSON values embedded in the configuration, such as a JSON Schema. YAML scalars without a JSON equivalent
@@ -40,7 +40,11 @@ public final class JsonValues {
 
     /** As JSON on one line, members in their order. */
     public static String text(SyntaxNode tree, ConfigPath path, Mistakes mistakes) {
-        return DataFormat.EXACT_JSON.mapper().writer().with(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN).writeValueAsString(new JsonValues(mistakes, false).value(tree, path));
+        return DataFormat.EXACT_JSON
+                .mapper()
+                .writer()
+                .with(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN)
+                .writeValueAsString(new JsonValues(mistakes, false).value(tree, path));
     }
 
     /** The string values in the output of {@link #text}, excluding member names. */
@@ -59,21 +63,21 @@ public final class JsonValues {
 
     private JsonNode value(SyntaxNode tree, ConfigPath path) {
         return switch (tree) {
-case SyntaxNode.Mapping mapping -> {
-ObjectNode object = NODES.objectNode();
-            mapping.entries().forEach((name, entry) -> object.set(name, value(entry.value(), path.field(name))));
-            yield object;
-}
-case SyntaxNode.Sequence sequence -> {
-ArrayNode array = NODES.arrayNode(sequence.items().size());
-            for (SyntaxNode item : sequence.items()) {
-                array.add(value(item, path.item(array.size())));
+            case SyntaxNode.Mapping mapping -> {
+                ObjectNode object = NODES.objectNode();
+                mapping.entries().forEach((name, entry) -> object.set(name, value(entry.value(), path.field(name))));
+                yield object;
             }
-            yield array;
-}
-case SyntaxNode.Scalar scalar -> value(scalar, path);
-};
-}
+            case SyntaxNode.Sequence sequence -> {
+                ArrayNode array = NODES.arrayNode(sequence.items().size());
+                for (SyntaxNode item : sequence.items()) {
+                    array.add(value(item, path.item(array.size())));
+                }
+                yield array;
+            }
+            case SyntaxNode.Scalar scalar -> value(scalar, path);
+        };
+    }
 
     private JsonNode value(SyntaxNode.Scalar scalar, ConfigPath path) {
         return switch (scalar.form()) {

@@ -170,7 +170,7 @@ final class JwtReader {
                 .pairs(
                         "required-claims",
                         "claims and their required values",
-                        (claim, value, place) -> claims.put(claim, Unicode.normalize(value)));
+                        (claim, value, _) -> claims.put(claim, Unicode.normalize(value)));
         return claims;
     }
 

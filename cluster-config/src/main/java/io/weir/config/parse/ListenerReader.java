@@ -191,7 +191,7 @@ final class ListenerReader {
 
     /** One second's worth of connections, at least one. */
     private static int defaultBurst(double perSecond) {
-        return (int) Math.min(MAX_BURST, Math.max(1, (long) Math.ceil(perSecond)));
+        return Math.clamp((long) Math.ceil(perSecond), 1, MAX_BURST);
     }
 
     /** Reads a listener's {@code tls}. */

@@ -86,7 +86,7 @@ final class LoginWarnings {
     private void add(List<String> hosts, CallbackRoute taker) {
         for (String host : hosts.isEmpty() ? List.of(EVERY_HOST) : hosts) {
             routesByHost
-                    .computeIfAbsent(host.toLowerCase(Locale.ROOT), any -> new ArrayList<>())
+                    .computeIfAbsent(host.toLowerCase(Locale.ROOT), _ -> new ArrayList<>())
                     .add(taker);
         }
     }

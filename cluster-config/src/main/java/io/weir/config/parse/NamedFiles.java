@@ -121,7 +121,7 @@ public final class NamedFiles {
         }
         try {
             return String.valueOf(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
-        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
+        } catch (IOException | UnsupportedOperationException | IllegalArgumentException _) {
             return name;
         }
     }

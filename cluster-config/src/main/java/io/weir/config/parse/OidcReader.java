@@ -150,7 +150,7 @@ final class OidcReader {
         Map<String, String> parameters = new LinkedHashMap<>();
         fields.about("Further parameters of the authorization request, such"
                         + " as `{ audience: orders, prompt: consent }`.")
-                .pairs("parameters", "parameters of the login, e.g. { prompt: consent }", (name, value, place) -> {
+                .pairs("parameters", "parameters of the login, e.g. { prompt: consent }", (name, value, _) -> {
                     if (OWN_PARAMETERS.contains(name)) {
                         fields.mistake("parameters", "\"" + name + "\" is set by the gateway itself", "others");
                     }

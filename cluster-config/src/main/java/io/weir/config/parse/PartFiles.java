@@ -178,7 +178,7 @@ public final class PartFiles {
     List<Mistake> doubts() {
         return texts.entrySet().stream()
                 .flatMap(part -> Stream.concat(
-                        Mistakes.pasted(fileOf(part.getKey()), part.getValue(), line -> true).stream(),
+                        Mistakes.pasted(fileOf(part.getKey()), part.getValue(), _ -> true).stream(),
                         YamlTree.foreignTags(fileOf(part.getKey()), part.getValue()).stream()))
                 .toList();
     }

@@ -112,7 +112,7 @@ public final class PartText {
         }
         try {
             return parse(edit(section, index, value)).filter(next -> differsOnlyIn(next, section, index, value));
-        } catch (YAMLException | UncheckedIOException | IndexOutOfBoundsException e) {
+        } catch (YAMLException | UncheckedIOException | IndexOutOfBoundsException _) {
             // The text does not have the structure of its values: a section is an alias, or a step has broken unusual
             // syntax.
             return Optional.empty();
@@ -136,7 +136,7 @@ public final class PartText {
         try {
             return parse(new TextEditor(text()).deleteAll(section, indexes))
                     .filter(next -> kept.equals(next.list(section)) && hasSameOthers(next, section));
-        } catch (YAMLException | UncheckedIOException | IndexOutOfBoundsException e) {
+        } catch (YAMLException | UncheckedIOException | IndexOutOfBoundsException _) {
             return Optional.empty();
         }
     }
@@ -209,7 +209,7 @@ public final class PartText {
             SyntaxNode root;
             try {
                 root = ConfigReader.tree(shortened.text(), "", mistakes, this);
-            } catch (SyntaxException e) {
+            } catch (SyntaxException _) {
                 return Optional.empty();
             }
             if (!mistakes.isEmpty() || !shortened.runs().isEmpty()) {
@@ -242,8 +242,8 @@ public final class PartText {
         public void take(String field, SyntaxNode item, ConfigPath path, int offset) {
             guard.check();
             List<Item> items = found.computeIfAbsent(
-                    field, any -> new ArrayList<>(list(field).size() + 1));
-            ListOffsets.Collector collector = collectors.computeIfAbsent(field, any -> new ListOffsets.Collector());
+                    field, _ -> new ArrayList<>(list(field).size() + 1));
+            ListOffsets.Collector collector = collectors.computeIfAbsent(field, _ -> new ListOffsets.Collector());
             ListOffsets.Run<String> run = shortened.runs().peek();
             if (run != null && run.at() == offset && run.list().equals(field)) {
                 shortened.runs().remove();

@@ -1,10 +1,10 @@
 package io.weir.config.parse;
 
-import java.io.IOException;
-import io.weir.protocol.json.DataFormat;
 import io.weir.config.controller.Controller;
 import io.weir.config.parse.ParseResult.InvalidTextException;
 import io.weir.protocol.bundle.Bundle;
+import io.weir.protocol.json.DataFormat;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -86,11 +86,11 @@ public record Parts(
         Map<String, String> earlier = fallback;
         files = sorted(files, (part, manifest) -> live.containsKey(part) && !manifest.isEmpty());
         fallbackFiles = sorted(fallbackFiles, (part, manifest) -> earlier.containsKey(part) && !manifest.isEmpty());
-        sources = sorted(sources, (part, source) -> live.containsKey(part) || earlier.containsKey(part));
+        sources = sorted(sources, (part, _) -> live.containsKey(part) || earlier.containsKey(part));
     }
 
     private static Map<String, String> sorted(Map<String, String> texts) {
-        return sorted(texts, (part, text) -> true);
+        return sorted(texts, (_, _) -> true);
     }
 
     private static <T> Map<String, T> sorted(Map<String, T> byPart, BiPredicate<String, T> keep) {

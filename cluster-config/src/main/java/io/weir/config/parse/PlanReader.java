@@ -151,11 +151,11 @@ final class PlanReader {
         Map<String, List<String>> ofApis = new HashMap<>();
         for (Plan plan : plans) {
             plan.routes()
-                    .forEach(route -> ofRoutes.computeIfAbsent(route, any -> new ArrayList<>())
+                    .forEach(route -> ofRoutes.computeIfAbsent(route, _ -> new ArrayList<>())
                             .add(plan.name()));
             plan.apis()
-                    .forEach(api -> ofApis.computeIfAbsent(api, any -> new ArrayList<>())
-                            .add(plan.name()));
+                    .forEach(api ->
+                            ofApis.computeIfAbsent(api, _ -> new ArrayList<>()).add(plan.name()));
         }
         Map<String, Policy> added = new TreeMap<>();
         Policy unsold = Plan.exclusionOf(plans.stream().map(Plan::name).toList());

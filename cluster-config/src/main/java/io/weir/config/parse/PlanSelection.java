@@ -155,7 +155,7 @@ final class PlanSelection {
         if (names.isEmpty() && !found.isEmpty()) {
             plan.mistake(
                     place,
-                    "\"" + entry + "\" matches only what needs no key, such as \"" + found.get(0).name + "\"",
+                    "\"" + entry + "\" matches only what needs no key, such as \"" + found.getFirst().name + "\"",
                     SELLABLE);
         }
         return names;

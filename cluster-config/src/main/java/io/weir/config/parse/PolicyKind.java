@@ -183,8 +183,8 @@ public record PolicyKind<P extends Policy>(
                 word,
                 type,
                 (name, fields) -> fields.child(word, example).map(policy -> reader.apply(name, policy)),
-                policy -> false,
-                (policy, route) -> {},
+                _ -> false,
+                (_, _) -> {},
                 Set.of(rules));
     }
 
@@ -210,7 +210,7 @@ public record PolicyKind<P extends Policy>(
 
     /** Declares that its policies write nothing into requests, and judge nothing that another policy could write. */
     public PolicyKind<P> usesNothing() {
-        return uses((policy, none) -> {});
+        return uses((_, _) -> {});
     }
 
     /** @param policy of this kind */

@@ -191,7 +191,7 @@ public final class RateLimitReader {
             MappingReader fields, Policy.Allowance inherited, Policy.Cost cost, Reach scope) {
         Optional<String> rate = fields.about(
                         "How fast a bucket fills, such as `100/s`. A policy needs `rate`, `quota` or both.")
-                .value("rate", ValueType.of(text -> rate(text).map(valid -> text), RATE, ValueTypes.RATE_SYNTAX));
+                .value("rate", ValueType.of(text -> rate(text).map(_ -> text), RATE, ValueTypes.RATE_SYNTAX));
         Optional<Long> given = fields.about(
                         "The capacity of a bucket, and so the most requests that can pass at once.",
                         "the amount in `rate`: 100 for `100/m`")
@@ -283,7 +283,7 @@ public final class RateLimitReader {
     private static Optional<ZoneId> zone(String text) {
         try {
             return Optional.of(ZoneId.of(text));
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             return Optional.empty();
         }
     }

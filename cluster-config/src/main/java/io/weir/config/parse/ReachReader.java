@@ -75,7 +75,7 @@ public final class ReachReader {
     private static Policy with(Reach usual, Policy policy) {
         if (policy instanceof Policy.RateLimit limit) {
             Map<String, Policy.Allowance> plans = new LinkedHashMap<>(limit.plans());
-            plans.replaceAll((name, own) -> with(usual, own));
+            plans.replaceAll((_, own) -> with(usual, own));
             return new Policy.RateLimit(
                     limit.name(),
                     limit.keys(),
@@ -87,7 +87,7 @@ public final class ReachReader {
         }
         if (policy instanceof Concurrency.PerKey limit) {
             Map<String, Concurrency> plans = new LinkedHashMap<>(limit.plans());
-            plans.replaceAll((name, own) -> with(usual, own));
+            plans.replaceAll((_, own) -> with(usual, own));
             return new Concurrency.PerKey(limit.name(), limit.keys(), with(usual, limit.limit()), plans);
         }
         return policy.withFailureScope(usual);

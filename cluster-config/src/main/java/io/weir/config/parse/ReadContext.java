@@ -82,7 +82,7 @@ record ReadContext(
 
         void declare(Kind kind, String name, ConfigLocation place) {
             ConfigLocation first =
-                    declared.computeIfAbsent(kind, any -> new HashMap<>()).putIfAbsent(name, place);
+                    declared.computeIfAbsent(kind, _ -> new HashMap<>()).putIfAbsent(name, place);
             if (first != null) {
                 String where = "there is another " + kind.word() + " \"" + name + "\" in line "
                         + first.at().lineAndPart();

@@ -101,7 +101,7 @@ public final class RegexReader {
             tokens.add(token);
         }
         StringBuilder prefix = new StringBuilder();
-        for (int i = 1; i < tokens.size() && tokens.get(0).equals("^"); i++) {
+        for (int i = 1; i < tokens.size() && tokens.getFirst().equals("^"); i++) {
             String token = tokens.get(i);
             boolean optional =
                     i + 1 < tokens.size() && "?*{".indexOf(tokens.get(i + 1).charAt(0)) >= 0;

@@ -68,7 +68,7 @@ public final class RevisionReader {
         geo.required().forEach(attribute -> reading.mistakes().needs(attribute, ConfigLocation.NOWHERE));
         return ConfigReader.read(shortened.text(), fileName, reading, lists)
                 .document()
-                .filter(document -> lists.isWhole())
+                .filter(_ -> lists.isWhole())
                 .filter(document -> document.defaults().geo().databases().equals(geo.databases()))
                 .map(document -> new ParsedText(SharedItems.of(live, document), lists.offsets(text)));
     }

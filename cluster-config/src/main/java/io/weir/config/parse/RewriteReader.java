@@ -147,7 +147,7 @@ public final class RewriteReader {
 
     /** The reason why the path is invalid; empty if it is valid. */
     private static String reason(Template path) {
-        String text = TemplateEditsReader.filled(path, otherwise -> "");
+        String text = TemplateEditsReader.filled(path, _ -> "");
         if (text.chars().anyMatch(c -> c == '{' || c == '}' || c == '*')) {
             return "has '{', '}' or '*', which must be percent-encoded";
         }
@@ -401,13 +401,12 @@ public final class RewriteReader {
             StringBuilder text = new StringBuilder();
             for (Template.Part part : template.parts()) {
                 switch (part) {
-case Template.Text plain -> text.append(plain.text());
-case Template.Filled filled -> {
-                    text.append('x');
-                    filled.otherwise().map(otherwise).ifPresent(text::append);
+                    case Template.Text plain -> text.append(plain.text());
+                    case Template.Filled filled -> {
+                        text.append('x');
+                        filled.otherwise().map(otherwise).ifPresent(text::append);
+                    }
                 }
-
-}
             }
             return text.toString();
         }

@@ -294,21 +294,26 @@ final class RouteReader {
         Set<String> hosts = new LinkedHashSet<>();
         List<Pattern> regexes = new ArrayList<>();
         switch (tree) {
-case SyntaxNode.Mapping _ -> fields.child("hosts", ValueParsers.HOST).flatMap(RegexReader::only).ifPresent(regexes::add);
-case SyntaxNode.Sequence list when list.items().stream().anyMatch(SyntaxNode.Mapping.class::isInstance) -> fields.items("hosts", ValueParsers.HOST, (item, at) -> {
-                Optional<String> host = item instanceof SyntaxNode.Scalar scalar
-                        ? ValueParsers.hostPattern(scalar.text())
-                        : Optional.empty();
-                host.ifPresentOrElse(
-                        hosts::add,
-                        () -> RegexReader.only(fields.item(item, at, ValueParsers.HOST))
-                                .ifPresent(regexes::add));
-                return host;
-            });
-case SyntaxNode.Sequence _, SyntaxNode.Scalar _ -> {
-            return hosts(fields);
+            case SyntaxNode.Mapping _ ->
+                fields.child("hosts", ValueParsers.HOST)
+                        .flatMap(RegexReader::only)
+                        .ifPresent(regexes::add);
+            case SyntaxNode.Sequence list
+            when list.items().stream().anyMatch(SyntaxNode.Mapping.class::isInstance) ->
+                fields.items("hosts", ValueParsers.HOST, (item, at) -> {
+                    Optional<String> host = item instanceof SyntaxNode.Scalar scalar
+                            ? ValueParsers.hostPattern(scalar.text())
+                            : Optional.empty();
+                    host.ifPresentOrElse(
+                            hosts::add,
+                            () -> RegexReader.only(fields.item(item, at, ValueParsers.HOST))
+                                    .ifPresent(regexes::add));
+                    return host;
+                });
+            case SyntaxNode.Sequence _, SyntaxNode.Scalar _ -> {
+                return hosts(fields);
+            }
         }
-}
         if (regexes.size() > 1) {
             fields.mistake("hosts", "has more than one regex", "one, with alternatives separated by |");
         }

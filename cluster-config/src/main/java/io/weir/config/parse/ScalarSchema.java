@@ -1,9 +1,5 @@
 package io.weir.config.parse;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +9,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The keywords of JSON Schema for the scalars of one field. Readers take the text of a scalar, whatever its type in YAML. So
@@ -43,25 +43,28 @@ final class ScalarSchema {
 
     private void add(Syntax one) {
         switch (one) {
-case Syntax.Words choice -> choice.words().stream().filter(word -> !words.contains(word)).forEach(this::addWord);
-case Syntax.WholeNumber range -> {
-            wholeNumbers.accept(range.from());
-            wholeNumbers.accept(range.to());
-            patterns.add("[+-]?\\d+");
+            case Syntax.Words choice ->
+                choice.words().stream().filter(word -> !words.contains(word)).forEach(this::addWord);
+            case Syntax.WholeNumber range -> {
+                wholeNumbers.accept(range.from());
+                wholeNumbers.accept(range.to());
+                patterns.add("[+-]?\\d+");
+            }
+            case Syntax.DurationRange range ->
+                addQuantity(Units.NANOS, range.from().toNanos(), range.to().toNanos(), Units.MAX_DURATION.toNanos());
+            case Syntax.SizeRange range -> addQuantity(Units.BYTES, range.from(), range.to(), Units.MAX_SIZE);
+            case Syntax.Text text
+            when !text.pattern().isEmpty() -> {
+                patterns.add(text.pattern());
+                anyNumber |= NUMBERS.stream().anyMatch(number -> number.matches(text.pattern()));
+                booleans |= "true".matches(text.pattern());
+            }
+            case Syntax.Text _, Syntax.Undeclared _ -> {
+                anyText = true;
+                anyNumber = true;
+                booleans = true;
+            }
         }
-case Syntax.DurationRange range -> addQuantity(Units.NANOS, range.from().toNanos(), range.to().toNanos(), Units.MAX_DURATION.toNanos());
-case Syntax.SizeRange range -> addQuantity(Units.BYTES, range.from(), range.to(), Units.MAX_SIZE);
-case Syntax.Text text when !text.pattern().isEmpty() -> {
-            patterns.add(text.pattern());
-            anyNumber |= NUMBERS.stream().anyMatch(number -> number.matches(text.pattern()));
-            booleans |= "true".matches(text.pattern());
-        }
-case Syntax.Text _, Syntax.Undeclared _ -> {
-            anyText = true;
-            anyNumber = true;
-            booleans = true;
-        }
-}
     }
 
     private void addWord(String word) {
@@ -78,7 +81,7 @@ case Syntax.Text _, Syntax.Undeclared _ -> {
             long least = (from + factor - 1) / factor;
             String amounts = (least == 0 ? "" : "(?!" + atMost(least - 1) + "\\D)")
                     + (to == largest ? "\\d+" : atMost(to / factor));
-            byAmounts.computeIfAbsent(amounts, any -> new ArrayList<>()).add(unit);
+            byAmounts.computeIfAbsent(amounts, _ -> new ArrayList<>()).add(unit);
         });
         List<String> forms = new ArrayList<>();
         byAmounts.forEach((amounts, names) -> forms.add(amounts + "\\s*" + either(names)));

@@ -40,7 +40,7 @@ public final class ServerUrls {
             boolean web = "https".equalsIgnoreCase(uri.getScheme()) || "http".equalsIgnoreCase(uri.getScheme());
             boolean plain = uri.getRawUserInfo() == null && uri.getRawFragment() == null;
             return web && plain && !host(uri).isEmpty() && port(uri) <= 65_535 ? Optional.of(uri) : Optional.empty();
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             return Optional.empty();
         }
     }

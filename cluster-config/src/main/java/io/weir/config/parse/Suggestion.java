@@ -12,7 +12,7 @@ public final class Suggestion {
     public static Optional<String> nearest(String word, Collection<String> known) {
         String plain = plain(word);
         String best = null;
-        int bestDistance = Math.max(1, Math.min(3, plain.length() / 3)) + 1;
+        int bestDistance = Math.clamp(plain.length() / 3, 1, 3) + 1;
         for (String candidate : known) {
             int distance = distance(plain, plain(candidate), bestDistance);
             if (distance < bestDistance) {

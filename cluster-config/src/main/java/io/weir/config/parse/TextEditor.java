@@ -56,7 +56,7 @@ final class TextEditor {
                                 && (root.style() == Style.FLOW || lineEnd(list.keyEnd()) < list.end()))) {
             insert(list, list.children().size(), null, value);
         } else if (root.style() == Style.BLOCK) {
-            String indent = indent(root.children().get(0).keyStart());
+            String indent = indent(root.children().getFirst().keyStart());
             String item = newline + indent + "  - " + block(value, indent + "    ");
             int at = lineEnd(list == null ? root.end() : list.end());
             splice(at, at, list == null ? newline + indent + section + ":" + item : item);
@@ -86,7 +86,7 @@ final class TextEditor {
         TextSpan list = find(List.of(find(List.of()).indexOf(section)));
         List<TextSpan> items = list.children();
         if (list.style() == Style.FLOW) {
-            int first = items.get(0).start();
+            int first = items.getFirst().start();
             String separator = beginsLine(first) ? "," + newline + text.substring(lineStart(first), first) : ", ";
             String kept = IntStream.range(0, items.size())
                     .filter(i -> !indexes.contains(i))
@@ -97,7 +97,7 @@ final class TextEditor {
                     ? text.substring(0, list.start()) + "[]" + text.substring(list.end())
                     : text.substring(0, first)
                             + kept
-                            + text.substring(items.get(items.size() - 1).end());
+                            + text.substring(items.getLast().end());
         }
         int at = text.indexOf(':', list.keyEnd()) + 1;
         StringBuilder kept =
@@ -353,14 +353,14 @@ final class TextEditor {
 
     private String flow(SyntaxNode value) {
         return switch (value) {
-case Scalar scalar -> scalar.form() == Scalar.Form.TEXT ? string(scalar.text()) : ConfigText.json(scalar);
-case Sequence list -> list.items().stream().map(this::flow).collect(Collectors.joining(", ", "[", "]"));
-case Mapping _ -> {
-String fields = fields(value, ", ");
-        yield fields.isEmpty() ? "{}" : "{ " + fields + " }";
-}
-};
-}
+            case Scalar scalar -> scalar.form() == Scalar.Form.TEXT ? string(scalar.text()) : ConfigText.json(scalar);
+            case Sequence list -> list.items().stream().map(this::flow).collect(Collectors.joining(", ", "[", "]"));
+            case Mapping _ -> {
+                String fields = fields(value, ", ");
+                yield fields.isEmpty() ? "{}" : "{ " + fields + " }";
+            }
+        };
+    }
 
     private String fields(SyntaxNode mapping, String separator) {
         return SyntaxNodes.fields(mapping).entrySet().stream()

@@ -24,7 +24,7 @@ public final class TextFields {
     /** @param object an item of the list {@code section}, such as a route */
     public static SyntaxNode typed(String section, SyntaxNode object) {
         return SyntaxNodes.items(typedField(section, SyntaxNodes.list(List.of(object))))
-                .get(0);
+                .getFirst();
     }
 
     /** @param field one of the configuration itself, such as {@code defaults} */
@@ -54,20 +54,24 @@ public final class TextFields {
             return value;
         }
         return switch (value) {
-case Mapping mapping -> {
-Map<String, SyntaxNode.Entry> entries = new LinkedHashMap<>(mapping.entries());
-            entries.replaceAll(
-                    (name, entry) -> new SyntaxNode.Entry(entry.keyAt(), member(field, name, entry.value())));
-            yield new Mapping(mapping.at(), entries);
-}
-case Sequence list -> field.item()
-                    .<SyntaxNode>map(item -> new Sequence(
-                            list.at(),
-                            list.items().stream().map(one -> typed(item, one)).toList()))
-                    .orElse(value);
-case Scalar scalar -> isText(field.scalars()) ? new Scalar(scalar.at(), scalar.text(), Scalar.Form.TEXT) : value;
-};
-}
+            case Mapping mapping -> {
+                Map<String, SyntaxNode.Entry> entries = new LinkedHashMap<>(mapping.entries());
+                entries.replaceAll(
+                        (name, entry) -> new SyntaxNode.Entry(entry.keyAt(), member(field, name, entry.value())));
+                yield new Mapping(mapping.at(), entries);
+            }
+            case Sequence list ->
+                field.item()
+                        .<SyntaxNode>map(item -> new Sequence(
+                                list.at(),
+                                list.items().stream()
+                                        .map(one -> typed(item, one))
+                                        .toList()))
+                        .orElse(value);
+            case Scalar scalar ->
+                isText(field.scalars()) ? new Scalar(scalar.at(), scalar.text(), Scalar.Form.TEXT) : value;
+        };
+    }
 
     private static boolean hasUnquoted(SyntaxNode value) {
         if (value instanceof Mapping mapping) {

@@ -1,9 +1,6 @@
 package io.weir.config.parse;
 
 import io.weir.protocol.json.JsonFactories;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -16,6 +13,9 @@ import org.yaml.snakeyaml.events.CollectionEndEvent;
 import org.yaml.snakeyaml.events.CollectionStartEvent;
 import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.events.ScalarEvent;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
 
 /**
  * The characters that a value takes in a valid YAML or JSON text.
@@ -25,7 +25,6 @@ import org.yaml.snakeyaml.events.ScalarEvent;
  * @param end after the last character, without comments and blank lines that follow
  */
 record TextSpan(Style style, String key, int keyStart, int keyEnd, int start, int end, List<TextSpan> children) {
-    
 
     enum Style {
         /** A scalar or an alias. */
@@ -62,7 +61,7 @@ record TextSpan(Style style, String key, int keyStart, int keyEnd, int start, in
 
     /** The rest of the path within a child; null if the path does not lead through it. */
     private static @Nullable List<Integer> rest(@Nullable List<Integer> path, int child) {
-        return path != null && !path.isEmpty() && path.get(0) == child ? path.subList(1, path.size()) : null;
+        return path != null && !path.isEmpty() && path.getFirst() == child ? path.subList(1, path.size()) : null;
     }
 
     private static TextSpan json(String text, List<Integer> path) {
@@ -70,7 +69,7 @@ record TextSpan(Style style, String key, int keyStart, int keyEnd, int start, in
         try (JsonParser parser = JsonFactories.PLAIN.createParser(ObjectReadContext.empty(), text.toCharArray())) {
             parser.nextToken();
             return json(parser, path);
-        } 
+        }
     }
 
     private static TextSpan json(JsonParser parser, @Nullable List<Integer> path) {
@@ -153,7 +152,7 @@ record TextSpan(Style style, String key, int keyStart, int keyEnd, int start, in
             return of(
                     pair ? Style.LEAF : Style.BLOCK,
                     start,
-                    children.get(children.size() - 1).end,
+                    children.getLast().end,
                     path == null ? List.of() : children);
         }
 

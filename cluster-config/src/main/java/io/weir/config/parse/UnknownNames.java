@@ -30,7 +30,7 @@ public final class UnknownNames {
             }
         }
         plans.addAll(config.defaults().importance().keySet());
-        forEachCondition(config, (policy, condition) -> {
+        forEachCondition(config, (_, condition) -> {
             if (condition instanceof AccessRule.Plan plan) {
                 plans.add(plan.name());
             } else if (condition instanceof AccessRule.Group group) {

@@ -93,7 +93,7 @@ final class UpstreamReader {
         Optional<BackendCredentials> credentials = BackendCredentialsReader.read(fields);
         // The client's Host would be signed, and would choose the bucket.
         Optional<String> usualHost =
-                credentials.filter(BackendCredentials.Aws.class::isInstance).map(aws -> Upstream.ENDPOINT_HOST);
+                credentials.filter(BackendCredentials.Aws.class::isInstance).map(_ -> Upstream.ENDPOINT_HOST);
         Upstream upstream = new Upstream(
                 name,
                 readProtocol(fields),
@@ -252,7 +252,7 @@ final class UpstreamReader {
     static Optional<String> host(String text) {
         return ValueParsers.hostPort(text, 1)
                 .or(() -> ValueParsers.hostPort(text + ":1", 1))
-                .map(valid -> text.toLowerCase(Locale.ROOT));
+                .map(_ -> text.toLowerCase(Locale.ROOT));
     }
 
     private static Balance balance(MappingReader fields, Health health) {

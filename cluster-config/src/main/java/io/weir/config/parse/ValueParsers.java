@@ -189,7 +189,7 @@ public final class ValueParsers {
         try {
             int value = Integer.parseInt(text);
             return value >= from && value <= to ? Optional.of(value) : Optional.empty();
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return Optional.empty();
         }
     }
@@ -197,7 +197,7 @@ public final class ValueParsers {
     public static Optional<LocalDate> date(String text) {
         try {
             return Optional.of(LocalDate.parse(text));
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             return Optional.empty();
         }
     }
@@ -209,7 +209,7 @@ public final class ValueParsers {
                     text.length() == 10
                             ? LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant()
                             : Instant.parse(text));
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             return Optional.empty();
         }
     }
@@ -306,7 +306,7 @@ public final class ValueParsers {
 
     /** {@code file:PATH} or {@code secret:ID} */
     static Optional<String> fileOrSecret(String text) {
-        return secretRef(text).filter(ref -> ref.kind() != SecretRef.Kind.ENV).map(ref -> text);
+        return secretRef(text).filter(ref -> ref.kind() != SecretRef.Kind.ENV).map(_ -> text);
     }
 
     /** {@code file:PATH}, or a {@linkplain Bundle#resolved resolved} bundled file. */
@@ -327,7 +327,7 @@ public final class ValueParsers {
         try {
             // The JDK treats text with a colon as a literal and does no lookup.
             return InetAddress.getByName(text) != null;
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return false;
         }
     }

@@ -107,7 +107,7 @@ public final class ValueTypes {
 
     /** A file that each node has on its own disk. */
     public static final ValueType<String> LOCAL_FILE = ValueType.of(
-            text -> ValueParsers.fileReference(text).filter(any -> text.startsWith("file:")), "file:PATH", FILE_SYNTAX);
+            text -> ValueParsers.fileReference(text).filter(_ -> text.startsWith("file:")), "file:PATH", FILE_SYNTAX);
 
     /** A local or a bundled file. */
     public static final ValueType<String> FILE = ValueType.of(
@@ -147,7 +147,7 @@ public final class ValueTypes {
     /** Text for people, without the white space around it. */
     static final ValueType<String> DESCRIPTION = ValueType.text(
             "text",
-            text -> Optional.of(text.strip()).filter(any -> text.length() <= 1000),
+            text -> Optional.of(text.strip()).filter(_ -> text.length() <= 1000),
             "text of at most 1000 characters");
 
     static final ValueType<String> TAG = ValueType.text(

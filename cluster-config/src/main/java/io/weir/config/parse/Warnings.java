@@ -51,7 +51,7 @@ public final class Warnings {
 
     /** One line per warning, in configuration order. The last of each kind counts those omitted. */
     public static List<String> of(GatewayConfig document) {
-        return of(document, name -> false);
+        return of(document, _ -> false);
     }
 
     /** @param isStored whether there is a consumer of that name outside of the configuration */
@@ -60,7 +60,7 @@ public final class Warnings {
     }
 
     static List<Warning> all(GatewayConfig document) {
-        return all(document, name -> false);
+        return all(document, _ -> false);
     }
 
     private static List<Warning> all(GatewayConfig document, Predicate<String> isStored) {
@@ -144,7 +144,7 @@ public final class Warnings {
                             + "\", win over this regex; to reject their paths too, set `priority: 1`");
                 }
                 rival(route, rivals)
-                        .filter(other -> match.extras().rank() == 0)
+                        .filter(_ -> match.extras().rank() == 0)
                         .ifPresent(other -> lines.add("if a path also matches the regex of route \"" + other.name()
                                 + "\", the earlier route is used; set `priority` to choose"));
             } else if (path.equals("/") && !withCatchAll.contains(match.hosts())) {
@@ -305,7 +305,7 @@ public final class Warnings {
                 .toList();
         for (Upstream upstream : document.upstreams()) {
             if (upstream.sticky().orElse(null) instanceof Upstream.Sticky.Cookie cookie) {
-                List<String> earlier = users.computeIfAbsent(identity(cookie), any -> new ArrayList<>());
+                List<String> earlier = users.computeIfAbsent(identity(cookie), _ -> new ArrayList<>());
                 Set<String> partners = splits.stream()
                         .filter(split -> split.contains(upstream.name()))
                         .flatMap(List::stream)
@@ -338,7 +338,7 @@ public final class Warnings {
     private static Optional<Route> rival(Route route, Map<Route.Match, Map<String, Route>> earlier) {
         Route.Match match = route.match();
         Route.Match others = match.withPlainPath(match.path());
-        Map<String, Route> byPrefix = earlier.computeIfAbsent(others, any -> new TreeMap<>());
+        Map<String, Route> byPrefix = earlier.computeIfAbsent(others, _ -> new TreeMap<>());
         String prefix = RegexReader.literalPrefix(match.pathRegex().orElseThrow());
         Optional<Route> rival = byPrefix.entrySet().stream()
                 .filter(other -> other.getKey().startsWith(prefix) || prefix.startsWith(other.getKey()))
@@ -443,7 +443,7 @@ public final class Warnings {
                                                     policy.name(),
                                                     "policy \"" + policy.name() + "\": a token whose "
                                                             + mapping.consumer() + " is \""
-                                                            + names.get(0) + "\" is treated as that consumer"
+                                                            + names.getFirst() + "\" is treated as that consumer"
                                                             + (names.size() > 1
                                                                     ? " (likewise for " + (names.size() - 1) + " more)"
                                                                     : "")

@@ -45,7 +45,7 @@ final class WebhookReader {
                                 ValueType.text(
                                         "type of event",
                                         text -> Optional.of(text)
-                                                .filter(any -> Webhook.TYPES.stream()
+                                                .filter(_ -> Webhook.TYPES.stream()
                                                         .anyMatch(type -> Webhook.matches(text, type))),
                                         "one of " + String.join(", ", Webhook.TYPES) + ", or a group such as key.*")),
                 fields.about(

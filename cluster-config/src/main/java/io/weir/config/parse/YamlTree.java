@@ -86,7 +86,7 @@ final class YamlTree {
         StreamReader reader = new StreamReader(text);
         try {
             return new YamlTree(new ParserImpl(reader, options), mistakes, lists, foreign).document();
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             // The scanner parses the eight digits of an escape as a signed number.
             throw new SyntaxException(at(reader.getMark()), "has an escape that is no character");
         } catch (MarkedYAMLException e) {
@@ -108,7 +108,7 @@ final class YamlTree {
                 text.substring(0, text.indexOf(codePoint) + 1).lines().toList();
         return lines.isEmpty()
                 ? Position.START
-                : new Position(lines.size(), lines.get(lines.size() - 1).length());
+                : new Position(lines.size(), lines.getLast().length());
     }
 
     /** The tags of other tools in a valid text, such as {@code !secret} or {@code !include}. They are ignored, so the value is plain text. */

@@ -57,7 +57,7 @@ final class PartialUpdatesTest {
     void losesNothing(String method, String rules, String body, String becomes, String because) throws Exception {
         AdaptationChain chain = AdaptationChain.of(List.of(RulesTest.adaptation("[ " + rules + " ]", "[]")));
         AdaptedMessage message = AdaptedMessage.request(
-                VersionOperation.of(method, "/7/x"), "", name -> null, JsonBody.constant(body), true);
+                VersionOperation.of(method, "/7/x"), "", _ -> null, JsonBody.constant(body), true);
         String became;
         try {
             chain.request(message);

@@ -2,11 +2,6 @@ package io.weir.config.adapt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.node.StringNode;
 import io.weir.config.Rounds;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
@@ -20,6 +15,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Clients of an adaptation write and change a resource, a backend keeps it in a form of its own. After each success the backend
@@ -82,7 +82,7 @@ final class RandomChangesTest {
             }),
             new Feature(
                     "{ default: { at: /h, value: web } }", List.of("h"), (own, other) -> put(other, "h", own.get("h"))),
-            new Feature("{ set: { at: /v, value: 1 } }", List.of(), (own, other) -> other.put("v", 1)));
+            new Feature("{ set: { at: /v, value: 1 } }", List.of(), (_, other) -> other.put("v", 1)));
 
     private static @Nullable JsonNode mapped(@Nullable JsonNode value, Map<String, String> table) {
         String text = value == null ? null : table.get(value.asString());
@@ -115,11 +115,11 @@ final class RandomChangesTest {
                 String method = own == null ? "POST" : random.nextInt(4) == 0 ? "PUT" : "PATCH";
                 boolean partial = method.equals("PATCH");
                 ObjectNode body = body(random, partial ? 4 : 2);
-                AdaptedMessage message = AdaptedMessage.request(
-                        VersionOperation.of(method, ""), "", name -> null, body.deepCopy(), true);
+                AdaptedMessage message =
+                        AdaptedMessage.request(VersionOperation.of(method, ""), "", _ -> null, body.deepCopy(), true);
                 try {
                     chain.request(message);
-                } catch (AdaptationException e) {
+                } catch (AdaptationException _) {
                     refusals++;
                     continue;
                 }

@@ -2,10 +2,6 @@ package io.weir.config.adapt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.model.AdaptationRule;
@@ -22,6 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Laws of adaptations, with random rules and bodies; a seed that fails is in the message. */
 final class RandomReturnsTest {
@@ -44,10 +44,10 @@ final class RandomReturnsTest {
             AdaptationChain chain = AdaptationChain.of(List.of(adaptation));
             JsonNode body = object(random, 0);
             AdaptedMessage request =
-                    AdaptedMessage.request(VersionOperation.of("POST", ""), "", name -> null, body.deepCopy(), false);
+                    AdaptedMessage.request(VersionOperation.of("POST", ""), "", _ -> null, body.deepCopy(), false);
             chain.request(request);
             AdaptedMessage response =
-                    AdaptedMessage.response(List.of(VersionOperation.of("GET", "")), 200, name -> null, request.body());
+                    AdaptedMessage.response(List.of(VersionOperation.of("GET", "")), 200, _ -> null, request.body());
             chain.response(response);
             assertThat(response.body()).as("seed %s: %s", seed, there).isEqualTo(body);
             assertThat(new AdaptationVerifier(adaptation).checkRoundTrip())
@@ -70,8 +70,8 @@ final class RandomReturnsTest {
             AdaptationChain chain = AdaptationChain.of(
                     List.of(new Adaptation("v2", 1024, rules, List.of(), List.of(), List.of(), Optional.empty())));
             JsonNode body = random.nextInt(4) == 0 ? value(random, 0) : object(random, 0);
-            AdaptedMessage message = AdaptedMessage.request(
-                    VersionOperation.of("POST", "/x/7"), "a=1&b=%zz&a=2", name -> "h", body, true);
+            AdaptedMessage message =
+                    AdaptedMessage.request(VersionOperation.of("POST", "/x/7"), "a=1&b=%zz&a=2", _ -> "h", body, true);
             try {
                 chain.request(message);
                 JsonBody.bytes(message.body() == null ? body : message.body());

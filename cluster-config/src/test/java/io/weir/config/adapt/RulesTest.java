@@ -2,7 +2,6 @@ package io.weir.config.adapt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.model.Api.Adaptation;
@@ -14,6 +13,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** What each rule does, read from a document as operators write it. */
 final class RulesTest {
@@ -70,8 +70,8 @@ final class RulesTest {
             """)
     void bodies(String rule, String body, String becomes, String because) throws Exception {
         AdaptationChain chain = AdaptationChain.of(List.of(adaptation("[ " + rule + " ]", "[]")));
-        AdaptedMessage message = AdaptedMessage.request(
-                VersionOperation.of("POST", ""), "", name -> null, JsonBody.constant(body), true);
+        AdaptedMessage message =
+                AdaptedMessage.request(VersionOperation.of("POST", ""), "", _ -> null, JsonBody.constant(body), true);
         if (becomes.startsWith("!")) {
             assertThat(refusal(chain, message)).as(because).isEqualTo(becomes.substring(1));
             return;
@@ -149,8 +149,7 @@ final class RulesTest {
             """)
     void paths(String rule, String path, String becomes, String because) throws Exception {
         AdaptationChain chain = AdaptationChain.of(List.of(adaptation("[ " + rule + " ]", "[]")));
-        AdaptedMessage message =
-                AdaptedMessage.request(VersionOperation.of("POST", path), "", name -> null, null, false);
+        AdaptedMessage message = AdaptedMessage.request(VersionOperation.of("POST", path), "", _ -> null, null, false);
         chain.request(message);
         assertThat(message.path()).as(because).isEqualTo(becomes);
     }
@@ -172,7 +171,7 @@ final class RulesTest {
                 "[ { path: { from: /customer, to: \"/customers/{id}\" } }, { move: { from: /id, to: \"path:id\" } } ]",
                 "[]")));
         AdaptedMessage message = AdaptedMessage.request(
-                VersionOperation.of("POST", "/customer"), "", name -> null, JsonBody.constant(body), false);
+                VersionOperation.of("POST", "/customer"), "", _ -> null, JsonBody.constant(body), false);
         if (becomes.equals("!")) {
             assertThat(refusal(chain, message)).as(because).contains("path:id");
         } else {
@@ -187,7 +186,7 @@ final class RulesTest {
                 "[ { path: { from: /customer, to: \"/customers/{id}\" } }, { move: { from: /id, to: \"path:id\" } } ]",
                 "[]")));
         AdaptedMessage message = AdaptedMessage.request(
-                VersionOperation.of("POST", "/other"), "", name -> null, JsonBody.constant("{\"id\":\"/\"}"), false);
+                VersionOperation.of("POST", "/other"), "", _ -> null, JsonBody.constant("{\"id\":\"/\"}"), false);
         chain.request(message);
         assertThat(String.valueOf(message.body())).isEqualTo("{\"id\":\"/\"}");
     }
@@ -199,7 +198,7 @@ final class RulesTest {
                 adaptation("[]", "[ { rename: { from: /c, to: /b } }, { status: { 201: 202 } } ]")));
         VersionOperation get = VersionOperation.of("GET", "");
         AdaptedMessage message =
-                AdaptedMessage.response(List.of(get, get), 201, name -> null, JsonBody.constant("{\"c\":1}"));
+                AdaptedMessage.response(List.of(get, get), 201, _ -> null, JsonBody.constant("{\"c\":1}"));
         chain.response(message);
         assertThat(message.status()).isEqualTo(200);
         assertThat(String.valueOf(message.body())).isEqualTo("{\"a\":1}");
@@ -208,12 +207,12 @@ final class RulesTest {
     @Test
     void whatRulesCopyIsBounded() throws Exception {
         String rules = Arrays.stream(new int[40])
-                .mapToObj(i -> "{ copy: { from: /a, to: /a/a } }, { copy: { from: /a, to: /b } }, "
+                .mapToObj(_ -> "{ copy: { from: /a, to: /a/a } }, { copy: { from: /a, to: /b } }, "
                         + "{ move: { from: /b, to: /a/b } }")
                 .collect(Collectors.joining(", ", "[ ", " ]"));
         AdaptationChain chain = AdaptationChain.of(List.of(adaptation(rules, "[]")));
         AdaptedMessage message = AdaptedMessage.request(
-                VersionOperation.of("POST", ""), "", name -> null, JsonBody.constant("{\"a\":{\"x\":[1,2,3]}}"), false);
+                VersionOperation.of("POST", ""), "", _ -> null, JsonBody.constant("{\"a\":{\"x\":[1,2,3]}}"), false);
         assertThat(refusal(chain, message)).isEqualTo("its values are copied too often");
     }
 

@@ -36,7 +36,7 @@ final class LeastRequestTest {
         Random random = new Random(3);
         Set<Integer> taken = new HashSet<>();
         for (int i = 0; i < 100; i++) {
-            taken.add(pick(new int[] {1, 1, 1}, candidate -> 0, random.nextLong()));
+            taken.add(pick(new int[] {1, 1, 1}, _ -> 0, random.nextLong()));
         }
         assertThat(taken).containsExactlyInAnyOrder(0, 1, 2);
     }
@@ -78,7 +78,7 @@ final class LeastRequestTest {
     }
 
     private static int pick(int[] weights, IntUnaryOperator load, long random) {
-        return new LeastRequest().pick(weights, weights.length, new TestRequest(load, endpoint -> 0, random));
+        return new LeastRequest().pick(weights, weights.length, new TestRequest(load, _ -> 0, random));
     }
 
     private static int[] ints(String text) {
@@ -92,7 +92,7 @@ final class LeastRequestTest {
         int[] picked = new int[weights.length];
         Random random = new Random(1);
         for (int i = Arrays.stream(weights).sum() * 2_000; i > 0; i--) {
-            picked[pick(weights, endpoint -> 0, random.nextLong())]++;
+            picked[pick(weights, _ -> 0, random.nextLong())]++;
         }
         for (int i = 0; i < weights.length; i++) {
             assertThat(picked[i]).isBetween(weights[i] * 1_850, weights[i] * 2_150);

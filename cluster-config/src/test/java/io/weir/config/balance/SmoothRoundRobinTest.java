@@ -101,13 +101,13 @@ final class SmoothRoundRobinTest {
 
     private static int[] weights(Random random) {
         return IntStream.range(0, 1 + random.nextInt(6))
-                .map(i -> 1 + random.nextInt(8))
+                .map(_ -> 1 + random.nextInt(8))
                 .toArray();
     }
 
     private static String turns(SmoothRoundRobin robin, int count, int... weights) {
         return IntStream.range(0, count)
-                .map(i -> robin.next(weights, weights.length))
+                .map(_ -> robin.next(weights, weights.length))
                 .mapToObj(i -> i < 0 ? "-" : Character.toString('a' + i))
                 .collect(Collectors.joining());
     }

@@ -5,7 +5,7 @@ import java.util.function.IntUnaryOperator;
 
 /** A request as a test needs it. */
 record TestRequest(IntUnaryOperator loads, IntToLongFunction ranks, long random) implements Balancer.Request {
-    static final TestRequest ANY = new TestRequest(endpoint -> 0, endpoint -> 0, 0);
+    static final TestRequest ANY = new TestRequest(_ -> 0, _ -> 0, 0);
 
     @Override
     public long load(int endpoint) {

@@ -38,7 +38,7 @@ class RestoredAccessTest {
         RestoredAccess access = new RestoredAccess(
                 model(live),
                 model(next),
-                new RestoredAccess.Revoked(name -> false, hash -> hash.startsWith("0f"), id -> false),
+                new RestoredAccess.Revoked(_ -> false, hash -> hash.startsWith("0f"), _ -> false),
                 Instant.parse("2027-01-01T00:00:00Z"));
         if (access.mayBeIn(earlier)) {
             access.compareWith(model(earlier));
@@ -52,7 +52,7 @@ class RestoredAccessTest {
         RestoredAccess access = new RestoredAccess(
                 ConfigReader.read(text.formatted(true), "live").orThrow(),
                 ConfigReader.read(text.formatted(false), "next").orThrow(),
-                new RestoredAccess.Revoked(name -> false, hash -> false, id -> false),
+                new RestoredAccess.Revoked(_ -> false, _ -> false, _ -> false),
                 Instant.EPOCH);
 
         assertThat(access.consents()).containsExactly(new Consent("acme", "it would enable acme again"));
@@ -104,7 +104,7 @@ class RestoredAccessTest {
         Function<String, List<String>> after = next -> new RestoredAccess(
                         model(live),
                         model(next),
-                        new RestoredAccess.Revoked("acme"::equals, hash -> false, id -> false),
+                        new RestoredAccess.Revoked("acme"::equals, _ -> false, _ -> false),
                         Instant.EPOCH)
                 .credentials();
         assertThat(after.apply(live.replace("acme", "other"))).hasSize(1);

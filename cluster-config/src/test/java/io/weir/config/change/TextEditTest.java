@@ -64,9 +64,9 @@ class TextEditTest {
                 .collect(Collectors.toCollection(ArrayList::new));
         String separator = hasLines ? ",\n" : ",";
         String before = String.join(separator, items);
-        items.add(count - 9, items.get(0).replace("r0", "last"));
+        items.add(count - 9, items.getFirst().replace("r0", "last"));
         items.remove(count / 2);
-        items.add(9, items.get(0).replace("r0", "first"));
+        items.add(9, items.getFirst().replace("r0", "first"));
 
         assertThat(TextEdit.between(before, String.join(separator, items)))
                 .hasSize(3)

@@ -164,9 +164,9 @@ final class ExpressionTest {
     @Test
     void whatIsVeryLongIsNotKnown() {
         Expression expression = Expression.of("request.path != 'x'");
-        assertThat(expression.evaluate(name -> "y".repeat(Expression.MAX_VALUE_LENGTH)))
+        assertThat(expression.evaluate(_ -> "y".repeat(Expression.MAX_VALUE_LENGTH)))
                 .contains(true);
-        assertThat(expression.evaluate(name -> "y".repeat(Expression.MAX_VALUE_LENGTH + 1)))
+        assertThat(expression.evaluate(_ -> "y".repeat(Expression.MAX_VALUE_LENGTH + 1)))
                 .isEmpty();
     }
 
@@ -175,8 +175,8 @@ final class ExpressionTest {
         Expression all = Expression.of("consumer.groups.all(g, g != 'x')");
         List<String> few = Collections.nCopies(Expression.MAX_ITERATIONS - 1, "a");
         List<String> many = Collections.nCopies(Expression.MAX_ITERATIONS + 1, "a");
-        assertThat(all.evaluate(name -> few)).contains(true);
-        assertThat(all.evaluate(name -> many)).isEmpty();
+        assertThat(all.evaluate(_ -> few)).contains(true);
+        assertThat(all.evaluate(_ -> many)).isEmpty();
     }
 
     /** Whatever the parts: it is refused, or it can be evaluated, and nothing escapes. */

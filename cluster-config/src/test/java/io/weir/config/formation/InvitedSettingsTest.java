@@ -80,7 +80,7 @@ class InvitedSettingsTest {
     void machinesThatJoinDoNotShareTheNameForAnUnresolvedHost() throws IOException, SettingsException {
         Path kernel = Path.of("/proc/sys/kernel/hostname");
         assumeTrue(Files.exists(kernel));
-        String own = NodeSettingsReader.read(sources(Files.readAllLines(kernel).get(0)))
+        String own = NodeSettingsReader.read(sources(Files.readAllLines(kernel).getFirst()))
                 .name();
 
         assertThat(NodeSettingsReader.read(sources("node")).name()).isEqualTo("node");

@@ -2,11 +2,6 @@ package io.weir.config.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.core.JsonToken;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.json.JsonTokens.MalformedException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -16,6 +11,11 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Single quotes stand for double ones. */
 final class JsonTokensTest {
@@ -35,7 +35,7 @@ final class JsonTokensTest {
             return pick(random, kind == 0 ? STRINGS : OTHERS);
         }
         return IntStream.range(0, random.nextInt(4))
-                .mapToObj(i -> (kind == 2 ? "" : pick(random, STRINGS) + ":") + value(random, levels - 1))
+                .mapToObj(_ -> (kind == 2 ? "" : pick(random, STRINGS) + ":") + value(random, levels - 1))
                 .collect(Collectors.joining(",", kind == 2 ? "[" : "{", kind == 2 ? "]" : "}"));
     }
 
@@ -57,8 +57,8 @@ final class JsonTokensTest {
     private static Optional<JsonNode> read(byte[] text) {
         JsonTokens tokens = new JsonTokens(text);
         try {
-            return Optional.of(tree(tokens, tokens.nextValue())).filter(tree -> tokens.isAtEnd());
-        } catch (MalformedException | ArithmeticException e) {
+            return Optional.of(tree(tokens, tokens.nextValue())).filter(_ -> tokens.isAtEnd());
+        } catch (MalformedException | ArithmeticException _) {
             return Optional.empty();
         }
     }

@@ -170,9 +170,9 @@ class ConfigCheckerTest {
     private int run(Path... files) {
         return ConfigChecker.run(
                 List.of(files),
-                (same, file) -> same,
+                (same, _) -> same,
                 new PrintStream(printed, true, StandardCharsets.UTF_8),
-                (document, main) -> new ConfigChecker.Findings(List.of(), List.of()));
+                (_, _) -> new ConfigChecker.Findings(List.of(), List.of()));
     }
 
     private String text() {

@@ -319,7 +319,7 @@ class DocumentMistakesTest {
         assertThat(ConfigReader.read("weir: 1\nroutes: [\n", "t.yaml").mistakes())
                 .hasSize(1);
         Mistake json =
-                ConfigReader.read("{\"weir\": 1,\n  oops}", "t.json").mistakes().get(0);
+                ConfigReader.read("{\"weir\": 1,\n  oops}", "t.json").mistakes().getFirst();
         assertThat(json.line()).isEqualTo(2);
         assertThat(ConfigReader.read("", "t.yaml").mistakes()).isNotEmpty();
         assertThat(ConfigReader.read("just words", "t.yaml").mistakes()).isNotEmpty();
@@ -338,7 +338,7 @@ class DocumentMistakesTest {
         }
         assertThat(ConfigReader.read(bomb.toString(), "t.yaml")
                         .mistakes()
-                        .get(0)
+                        .getFirst()
                         .message())
                 .contains("once aliases are expanded");
         assertThat(ConfigReader.read("[".repeat(100_000), "t.yaml").mistakes()).hasSize(1);

@@ -1,10 +1,9 @@
 package io.weir.config.parse;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.ObjectMapper;
 import io.weir.config.Rounds;
+import io.weir.protocol.json.DataFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -21,6 +20,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.ObjectMapper;
 
 class PartTextTest {
     private static final ObjectMapper JSON = DataFormat.JSON.mapper();
@@ -113,7 +113,7 @@ class PartTextTest {
                         + " in\n" + part.text();
                 part = part.with(section, name, value.map(PartTextTest::json).map(SyntaxNodes::fromJson))
                         .orElseThrow(() -> new AssertionError(context));
-                Objects.requireNonNull(expected.get(section)).compute(name, (key, old) -> value.orElse(null));
+                Objects.requireNonNull(expected.get(section)).compute(name, (_, _) -> value.orElse(null));
                 assertThat(load(part.text())).as("%s", context).isEqualTo(expected);
                 assertThat(part.text()).as("%s", context).containsSubsequence(kept);
                 assertThat(part.items(section))

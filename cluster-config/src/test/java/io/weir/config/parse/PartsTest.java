@@ -56,7 +56,7 @@ class PartsTest {
             String part = List.of("main", "a", "z").get(random.nextInt(3));
             String name = "c" + random.nextInt(80);
             Optional<SyntaxNode> value = Optional.of(SyntaxNodes.fromYaml("{name: " + name + ", groups: [g" + i + "]}"))
-                    .filter(any -> random.nextInt(4) > 0);
+                    .filter(_ -> random.nextInt(4) > 0);
             Parts next = i % 90 == 0
                     ? parts.without("a")
                     : parts.with(

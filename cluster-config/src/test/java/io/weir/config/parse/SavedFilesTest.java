@@ -48,7 +48,7 @@ class SavedFilesTest {
 
     @Test
     void quotedTextAndCommentsMayHaveThem() {
-        assertThat(Mistakes.pasted("t", "body: \"\u201ca\u00a0b\u201d\" # \u00a0\nbody: it\u2019s", line -> true))
+        assertThat(Mistakes.pasted("t", "body: \"\u201ca\u00a0b\u201d\" # \u00a0\nbody: it\u2019s", _ -> true))
                 .isEmpty();
     }
 

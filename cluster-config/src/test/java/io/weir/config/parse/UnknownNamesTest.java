@@ -63,7 +63,7 @@ class UnknownNamesTest {
     void anAlertCanNameOnePlanOfALimit() {
         assertThat(config("plan: gold", "limited(tier/gold)")
                         .alerts()
-                        .get(0)
+                        .getFirst()
                         .when()
                         .subject())
                 .isEqualTo("tier/gold");

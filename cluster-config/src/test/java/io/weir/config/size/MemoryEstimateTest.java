@@ -50,7 +50,7 @@ class MemoryEstimateTest {
                         "e.yaml")
                 .orThrow();
         assertThat(MemoryEstimate.of(endpoints, 0).parts()).contains(MemoryEstimate.Part.of("endpoints", 3, 2_000));
-        Consumer consumer = ONE.consumers().get(0);
+        Consumer consumer = ONE.consumers().getFirst();
         GatewayConfig consumers = with(ONE, ONE.routes().size(), Collections.nCopies(500_000, consumer));
         assertThat(MemoryEstimate.of(consumers, 0)
                         .rejectionReason(MemoryEstimate.NONE, 512 * MIB)
@@ -68,7 +68,7 @@ class MemoryEstimateTest {
                 document.upstreams(),
                 document.policies(),
                 document.apis(),
-                Collections.nCopies(routes, document.routes().get(0)),
+                Collections.nCopies(routes, document.routes().getFirst()),
                 consumers,
                 document.certificates(),
                 List.of(),

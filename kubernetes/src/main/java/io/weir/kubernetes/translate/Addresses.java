@@ -3,13 +3,13 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.items;
 import static io.weir.kubernetes.translate.Json.texts;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** Where Gateways and Ingresses listen, and the addresses under which clients reach them. */
 final class Addresses {
@@ -90,8 +90,8 @@ final class Addresses {
             if (!requested.isEmpty()) {
                 assigned.computeIfAbsent(
                         gateway.key(),
-                        any -> requested.size() == 1 && pool.take(requested.get(0))
-                                ? own(requested.get(0))
+                        _ -> requested.size() == 1 && pool.take(requested.getFirst())
+                                ? own(requested.getFirst())
                                 : Assignment.none(
                                         NOT_USABLE,
                                         "cannot use " + requested + "; expected one free address of "
@@ -101,7 +101,7 @@ final class Addresses {
         for (Resource gateway : gateways) {
             assigned.computeIfAbsent(
                     gateway.key(),
-                    any -> pool.takeNext()
+                    _ -> pool.takeNext()
                             .map(Addresses::own)
                             .orElseGet(() ->
                                     Assignment.none(NOT_ASSIGNED, "weir.kubernetes.address-pool has no free address")));

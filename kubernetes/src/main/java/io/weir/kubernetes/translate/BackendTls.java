@@ -3,9 +3,6 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.items;
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A translated BackendTLSPolicy.
@@ -109,7 +109,7 @@ record BackendTls(ObjectNode fields, Fragment fragment, Optional<Problem> refuse
         BackendTls tls = of(inputs, policy.key());
         Map<JsonNode, List<Statuses.Condition>> ancestors = new LinkedHashMap<>();
         for (PolicyTarget target : PolicyTarget.all(policy)) {
-            ObjectKey winner = target.policies(inputs, Kind.BACKEND_TLS_POLICY).get(0);
+            ObjectKey winner = target.policies(inputs, Kind.BACKEND_TLS_POLICY).getFirst();
             Optional<Problem> refused = winner.equals(policy.key())
                     ? tls.refused.or(() -> target.missing(inputs))
                     : Optional.of(
@@ -120,7 +120,7 @@ record BackendTls(ObjectNode fields, Fragment fragment, Optional<Problem> refuse
                         List.of(
                                 Statuses.Condition.unless(Statuses.ACCEPTED, refused),
                                 Statuses.Condition.unless(Statuses.RESOLVED_REFS, tls.unresolved)),
-                        (first, second) -> first.get(0).holds() ? second : first);
+                        (first, second) -> first.getFirst().holds() ? second : first);
             }
         }
         return new Statuses(policy, inputs.now()).withAncestors(ancestors);

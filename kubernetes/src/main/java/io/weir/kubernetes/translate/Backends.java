@@ -3,10 +3,10 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.items;
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Turns ports of Services into upstreams. */
 final class Backends {

@@ -1,11 +1,11 @@
 package io.weir.kubernetes.translate;
 
-import tools.jackson.databind.JsonNode;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
 
 /** Reads the endpoints of a Service from its EndpointSlices. */
 public final class EndpointSlices {

@@ -2,9 +2,9 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.items;
 
-import tools.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The targets that a WeirPolicy goes on guarding, because it was changed to one that does not exist. Only its status remembers them, so

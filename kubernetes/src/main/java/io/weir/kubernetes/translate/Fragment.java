@@ -2,7 +2,6 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.controller.Controller;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ParseResult;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Items of the part, with the secrets and endpoints that they refer to. Equal fragments have equal content. */
 final class Fragment {

@@ -2,9 +2,6 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.kubernetes.translate.Gateways.Parent;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Finds the status of the GatewayClasses, Gateways and ListenerSets. */
 final class GatewayStatuses {
@@ -84,7 +84,7 @@ final class GatewayStatuses {
             // Without a pool, a Gateway cannot choose its address.
             List<ObjectNode> features = Stream.concat(
                             FEATURES.stream(),
-                            inputs.settings().addressPool().map(any -> "GatewayStaticAddresses").stream())
+                            inputs.settings().addressPool().map(_ -> "GatewayStaticAddresses").stream())
                     .sorted()
                     .map(name -> mapping("name", name))
                     .toList();

@@ -2,7 +2,6 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.items;
 
-import tools.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /** The GatewayClasses, Gateways and ListenerSets of this controller, with their listeners. */
 final class Gateways {
@@ -64,7 +64,7 @@ final class Gateways {
         Map<ObjectKey, List<Resource>> sets = new HashMap<>();
         for (Resource set : inputs.allWithoutStatus(Kind.LISTENER_SET)) {
             gatewayOf(inputs, set)
-                    .ifPresent(gateway -> sets.computeIfAbsent(gateway, any -> new ArrayList<>())
+                    .ifPresent(gateway -> sets.computeIfAbsent(gateway, _ -> new ArrayList<>())
                             .add(set));
         }
         Ports ports = new Ports(inputs);
@@ -79,7 +79,7 @@ final class Gateways {
                                 gateway.key(),
                                 set.key().namespace())
                         ? refusal(gateway)
-                                .map(any -> new Problem("ParentNotAccepted", gateway.key() + " is not accepted"))
+                                .map(_ -> new Problem("ParentNotAccepted", gateway.key() + " is not accepted"))
                         : Optional.of(new Problem(
                                 "NotAllowed",
                                 "allowedListeners of " + gateway.key() + " does not include this namespace"));

@@ -3,8 +3,6 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.mapping;
 import static io.weir.kubernetes.translate.Json.texts;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
@@ -20,6 +18,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Translates the filters, backends and timeouts of one rule, for one of its matches at one listener. */
 final class HttpAction {
@@ -98,14 +98,14 @@ final class HttpAction {
                             "sticky",
                             sticky,
                             "timeouts",
-                            Optional.of(grpcTimeouts()).filter(any -> defaultsInUpstreams)));
+                            Optional.of(grpcTimeouts()).filter(_ -> defaultsInUpstreams)));
             if (targets.stream().allMatch(target -> target.has("respond"))) {
                 return closed();
             }
             boolean plain = targets.size() == 1
-                    && targets.get(0).size() == 2
-                    && targets.get(0).has("upstream");
-            Json.with(fields, "to", plain ? targets.get(0).path("upstream") : targets, "mirror", mirrors.values());
+                    && targets.getFirst().size() == 2
+                    && targets.getFirst().has("upstream");
+            Json.with(fields, "to", plain ? targets.getFirst().path("upstream") : targets, "mirror", mirrors.values());
             if (fields.has("host")
                     || fields.has("path-rewrite")
                     || policies.stream().anyMatch(one -> one.kind().equals("rewrite"))
@@ -241,7 +241,8 @@ final class HttpAction {
                 settings.put("protocol", "h2");
             }
             Json.with(settings, "tls", BackendTls.settings(inputs, port, attachment.parent(), fragment));
-            if (!settings.has("tls") && port.spec().path("appProtocol").asString("").equals("kubernetes.io/wss")) {
+            if (!settings.has("tls")
+                    && port.spec().path("appProtocol").asString("").equals("kubernetes.io/wss")) {
                 throw Problem.failure(
                         "UnsupportedProtocol", port.service().key() + " requires TLS, but has no BackendTLSPolicy");
             }
@@ -296,7 +297,7 @@ final class HttpAction {
                 return ServicePolicy.of(inputs, draft.backend(backend))
                         .filter(policy -> policy.fields().has("timeouts"))
                         .isPresent();
-            } catch (Problem.Failure e) {
+            } catch (Problem.Failure _) {
                 return false; // Its target reports that.
             }
         });

@@ -3,12 +3,12 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.mapping;
 import static io.weir.kubernetes.translate.Json.texts;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Translates the filters of Gateway API that refer to no other object. */
 final class HttpFilters {

@@ -2,12 +2,12 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One entry of a rule's {@code matches}.
@@ -43,7 +43,7 @@ record HttpMatch(ObjectNode conditions, Optional<String> prefix, int rank) {
                         "methods",
                         method.map(List::of),
                         "strict-methods",
-                        method.map(any -> true),
+                        method.map(_ -> true),
                         "headers",
                         headers,
                         "query",

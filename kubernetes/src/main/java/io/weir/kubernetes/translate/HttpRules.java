@@ -3,8 +3,6 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.items;
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Scope;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Translates the rules of an HTTPRoute or GRPCRoute. Each match becomes one route, which the listeners share where
@@ -35,7 +35,7 @@ final class HttpRules {
     }
 
     Route.Findings attach(Route.Attachment attachment) {
-        return attach(attachment, rule -> true, false);
+        return attach(attachment, _ -> true, false);
     }
 
     /** For a route that is left out. Its requests must not reach a less specific rule without its policies. */
@@ -75,7 +75,8 @@ final class HttpRules {
         JsonNode path = match.conditions().path("path");
         String regex = path.path("regex").asString("").replaceFirst("^\\^", "");
         if (!(path.isString() ? scope.hasPath(path.asString("")) : Scopes.hasRegex(scope, regex))) {
-            throw Problem.failure(Scopes.REASON, Scopes.pathMessage(scope, path.isString() ? path.asString("") : regex));
+            throw Problem.failure(
+                    Scopes.REASON, Scopes.pathMessage(scope, path.isString() ? path.asString("") : regex));
         }
         List<String> hosts = attachment.hosts().contains(Hosts.ANY) ? List.of() : attachment.hosts();
         ObjectNode head = mapping("match", mapping("hosts", hosts).setAll(match.conditions()), "rank", match.rank());
@@ -94,7 +95,7 @@ final class HttpRules {
     private void add(Variant variant, Fragment needs, Listener listener) {
         if (!names.containsKey(variant)) {
             int last = variant.names.size() - 1;
-            String name = variant.names.get(0);
+            String name = variant.names.getFirst();
             for (int i = 1; names.containsValue(name) || names.containsValue(name + "_closed"); i++) {
                 name = i <= last ? variant.names.get(i) : variant.names.get(last) + "_" + (i - last + 1);
             }
@@ -108,13 +109,13 @@ final class HttpRules {
                     ? name + "_closed"
                     : name;
             trial.add(Item.ROUTES, name, key, variant.fields);
-            listener.tls().clientTrust().ifPresent(trust -> trial.requestClientCertificates(listener.owner()));
+            listener.tls().clientTrust().ifPresent(_ -> trial.requestClientCertificates(listener.owner()));
             trial.check(draft.inputs);
             names.put(variant, name);
         }
         if (listener.serves()) {
             draft.fragment.addAll(needs);
-            sites.computeIfAbsent(variant, any -> new ArrayList<>()).add(listener.site());
+            sites.computeIfAbsent(variant, _ -> new ArrayList<>()).add(listener.site());
         }
     }
 

@@ -1,9 +1,9 @@
 package io.weir.kubernetes.translate;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.parse.ModSecurityConversion;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /** Translates the ModSecurity annotations of an Ingress. Its author controls one namespace, so the policy never names a file. */
 final class IngressFirewall {

@@ -2,8 +2,6 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Scope;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,6 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The hosts of all Ingresses of Weir's class.
@@ -81,11 +81,10 @@ record IngressIndex(
                 entry.paths.stream()
                         .filter(path -> !isRule(path) || served.contains(path.host()))
                         .forEach(path -> index.byHost
-                                .computeIfAbsent(path.host(), any -> new ArrayList<>())
+                                .computeIfAbsent(path.host(), _ -> new ArrayList<>())
                                 .add(path));
-                entry.closedHosts.forEach(host -> index.closed
-                        .computeIfAbsent(host, any -> new HashSet<>())
-                        .add(entry.ingress.namespace()));
+                entry.closedHosts.forEach(host ->
+                        index.closed.computeIfAbsent(host, _ -> new HashSet<>()).add(entry.ingress.namespace()));
                 index.events.addAll(entry.events);
                 entry.status.ifPresent(status -> index.statuses.put(entry.ingress, status));
             }
@@ -111,7 +110,7 @@ record IngressIndex(
                 .filter(IngressIndex::isRule)
                 .toList();
         String namespace = entry.ingress.namespace();
-        boolean owns = all.get(0).ingress().namespace().equals(namespace);
+        boolean owns = all.getFirst().ingress().namespace().equals(namespace);
         List<IngressPath> paths = all.stream()
                 .filter(path -> owns || path.ingress().namespace().equals(namespace))
                 .map(path -> path.at(alias))

@@ -2,8 +2,6 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.PasswordHash;
 import io.weir.config.parse.ServerUrls;
 import java.net.URI;
@@ -17,6 +15,8 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Translates the annotations of an Ingress that become policies, for one of its paths. */
 final class IngressPolicies {
@@ -72,7 +72,7 @@ final class IngressPolicies {
                 "kubernetes_nginx-headers_" + certificate,
                 "nginx-headers",
                 mapping("client-certificate", certificate)));
-        clients.filter(any -> !isChallenge)
+        clients.filter(_ -> !isChallenge)
                 .flatMap(IngressPolicies::certificateRule)
                 .ifPresent(rule -> names.add(own(IngressPath.label(path.host()) + "_certificate", "authorize", rule)));
         long body = annotations
@@ -90,8 +90,8 @@ final class IngressPolicies {
                                 : "whitelist-source-range"),
                 "deny",
                 ranges("denylist-source-range"));
-        Json.unlessEmpty(ranges).ifPresent(fields -> names.add(own("address", "address", ranges)));
-        authentication().filter(any -> !isChallenge).ifPresent(fields -> {
+        Json.unlessEmpty(ranges).ifPresent(_ -> names.add(own("address", "address", ranges)));
+        authentication().filter(_ -> !isChallenge).ifPresent(fields -> {
             Scopes.confine(inputs, path.ingress().namespace(), fields);
             names.add(own(IngressPath.label(path.host()) + "_authenticate", "authenticate", fields));
         });
@@ -125,7 +125,7 @@ final class IngressPolicies {
                 .map(regex -> mapping(
                         "cel", "certificate.issuer != '' && certificate.subject.matches(" + Json.node(regex) + ")"))
                 .or(() -> Optional.of(mapping("certificate", mapping("issuer", "*")))
-                        .filter(any -> clients.required()));
+                        .filter(_ -> clients.required()));
     }
 
     private String add(String name, String kind, JsonNode fields) {

@@ -57,12 +57,12 @@ final class IngressPorts {
     }
 
     private static void add(Map<String, List<Claim>> index, String host, Claim claim) {
-        index.computeIfAbsent(host, any -> new ArrayList<>()).add(claim);
+        index.computeIfAbsent(host, _ -> new ArrayList<>()).add(claim);
     }
 
     /** Empty if Gateways have the port, or this host of an Ingress. */
     Optional<Addresses.Socket> socketFor(String host, int port) {
-        return Optional.ofNullable(usable.get(port)).filter(any -> isFree(host, port));
+        return Optional.ofNullable(usable.get(port)).filter(_ -> isFree(host, port));
     }
 
     private boolean isFree(String host, int port) {

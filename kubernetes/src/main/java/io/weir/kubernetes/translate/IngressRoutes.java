@@ -2,8 +2,6 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Scope;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A path of an Ingress with all that other Ingresses of its host decide about it, and its translation into routes.
@@ -125,7 +125,7 @@ record IngressRoutes(
 
     private void check(Inputs inputs, Fragment needs, Map<String, ObjectNode> routes) {
         Fragment trial = new Fragment();
-        clients.ifPresent(any -> trial.requestClientCertificates(path.ingress()));
+        clients.ifPresent(_ -> trial.requestClientCertificates(path.ingress()));
         trial.addAll(needs);
         routes.forEach((suffix, route) -> trial.add(Item.ROUTES, name(inputs, suffix), path.ingress(), route));
         trial.check(inputs);
@@ -154,7 +154,7 @@ record IngressRoutes(
             try {
                 check(inputs, new Fragment(), routes);
                 return routes;
-            } catch (Problem.Failure e) {
+            } catch (Problem.Failure _) {
                 // The event has the first problem.
             }
         }
@@ -186,7 +186,7 @@ record IngressRoutes(
                     .text("rewrite-target")
                     .filter(target -> !target.equals(path.path()))
                     .map(this::rewrite);
-            Optional<String> prefix = annotations.text("x-forwarded-prefix").filter(any -> rewrite.isPresent());
+            Optional<String> prefix = annotations.text("x-forwarded-prefix").filter(_ -> rewrite.isPresent());
             ObjectNode forward = mapping(
                     "policies", policies.names(tls, true, rewrite),
                     "host", annotations.text("upstream-vhost").map(host -> plain("upstream-vhost", host)),
@@ -225,7 +225,7 @@ record IngressRoutes(
                         "app-root",
                         root -> Optional.of(root).filter(one -> one.matches("/[^/$][^$]*")),
                         "a path other than /")
-                .filter(any -> first && ofOwner)
+                .filter(_ -> first && ofOwner)
                 .ifPresent(root -> routes.put(
                         "root",
                         route(

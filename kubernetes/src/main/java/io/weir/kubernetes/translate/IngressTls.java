@@ -4,14 +4,14 @@ import static io.weir.kubernetes.translate.Json.items;
 import static io.weir.kubernetes.translate.Json.mapping;
 import static io.weir.kubernetes.translate.Json.texts;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The certificate of a host of Ingresses, and its rules for client certificates. The namespace that owns the host comes first. */
 final class IngressTls {
@@ -37,7 +37,7 @@ final class IngressTls {
         this.inputs = inputs;
         this.host = host;
         this.of = of;
-        String owner = paths.get(0).ingress().namespace();
+        String owner = paths.getFirst().ingress().namespace();
         this.paths = paths.stream()
                 .sorted(Comparator.comparing(path -> !path.ingress().namespace().equals(owner)))
                 .toList();
@@ -117,7 +117,7 @@ final class IngressTls {
     private Optional<Secrets.Named> defaultCertificate(ObjectKey secret) {
         try {
             return Optional.of(Secrets.certificate(inputs, secret));
-        } catch (Problem.Failure e) {
+        } catch (Problem.Failure _) {
             return Optional.empty();
         }
     }

@@ -2,8 +2,6 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,6 +10,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Translates the backend of an Ingress, and the annotations about it, into an upstream. */
 final class IngressUpstream {
@@ -50,14 +50,14 @@ final class IngressUpstream {
         int idle = Math.max(read, seconds("proxy-send-timeout").orElse(60));
         ObjectNode timeouts = mapping(
                 "connect", seconds("proxy-connect-timeout").map(seconds -> seconds + "s"),
-                "response", Optional.of(read + "s").filter(any -> read != 60),
-                "idle", Optional.of(idle + "s").filter(any -> idle != 60));
+                "response", Optional.of(read + "s").filter(_ -> read != 60),
+                "idle", Optional.of(idle + "s").filter(_ -> idle != 60));
         return add(
                 path,
                 Json.with(
                         Backends.http(),
                         "protocol",
-                        Optional.of("h2").filter(any -> protocol.startsWith("GRPC")),
+                        Optional.of("h2").filter(_ -> protocol.startsWith("GRPC")),
                         "tls",
                         protocol.endsWith("S") ? Optional.of(tls()) : Optional.empty(),
                         "timeouts",
@@ -167,7 +167,7 @@ final class IngressUpstream {
     private static Optional<String> key(String variable) {
         Matcher named = HASH.matcher(variable);
         if (!named.matches()) {
-            return Optional.of("address").filter(any -> variable.matches("\\$(binary_)?remote_addr"));
+            return Optional.of("address").filter(_ -> variable.matches("\\$(binary_)?remote_addr"));
         }
         return Optional.of(
                 switch (named.group(1)) {
@@ -181,7 +181,7 @@ final class IngressUpstream {
         String ownPath = path.path().matches("/[\\w/.~-]*") ? path.path() : "/";
         return balancing
                 .value("affinity", type -> Optional.of(type).filter("cookie"::equals), "cookie")
-                .map(any -> mapping(
+                .map(_ -> mapping(
                         "cookie",
                         mapping(
                                 "name", balancing.text("session-cookie-name").orElse("INGRESSCOOKIE"),

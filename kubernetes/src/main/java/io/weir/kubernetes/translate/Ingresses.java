@@ -3,8 +3,6 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.IngressPorts.HTTPS_PORT;
 import static io.weir.kubernetes.translate.IngressPorts.HTTP_PORT;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,6 +15,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Serves the Ingresses of Weir's class on ports 80 and 443. Each host is a site of its own, as it is a server of its
@@ -87,7 +87,7 @@ final class Ingresses {
             if (served.listeners.stream().anyMatch(one -> one.protocol() == Listener.Protocol.HTTPS)) {
                 secured.add(name);
             } else if (served.listeners.size() == 1
-                    && served.listeners.get(0).protocol().isHttp()) {
+                    && served.listeners.getFirst().protocol().isHttp()) {
                 plain.add(host);
             }
         }
@@ -98,7 +98,7 @@ final class Ingresses {
                     && secured.stream()
                             .anyMatch(name -> !host.name.isEmpty() && host.name.endsWith(name.replace("*", "")))) {
                 IngressPath path =
-                        Objects.requireNonNull(index.byHost().get(host.name)).get(0);
+                        Objects.requireNonNull(index.byHost().get(host.name)).getFirst();
                 listeners.add(listener(path, Listener.Protocol.HTTPS, host.https.get(), Listener.Tls.NONE));
             }
         }
@@ -154,7 +154,7 @@ final class Ingresses {
             Function<IngressPath, Annotations> of,
             IngressTls terms,
             Served served) {
-        IngressPath oldest = paths.get(0);
+        IngressPath oldest = paths.getFirst();
         host.http.ifPresent(
                 socket -> served.listeners.add(listener(oldest, Listener.Protocol.HTTP, socket, Listener.Tls.NONE)));
         Optional<IngressPath> passthrough = paths.stream()
@@ -166,7 +166,7 @@ final class Ingresses {
                 .findFirst();
         String owner = oldest.ingress().namespace();
         Set<String> tls = namespaces(paths, path -> terms.isWanted(path));
-        passthrough.ifPresent(any -> tls.add(owner));
+        passthrough.ifPresent(_ -> tls.add(owner));
         if (passthrough.isPresent() && host.https.isPresent()) {
             Listener listener = listener(oldest, Listener.Protocol.TLS, host.https.get(), Listener.Tls.NONE);
             served.listeners.add(listener);
@@ -232,7 +232,7 @@ final class Ingresses {
                 .filter(one -> one.protocol().isHttp())
                 .map(Listener::site)
                 .toList();
-        String owner = paths.get(0).ingress().namespace();
+        String owner = paths.getFirst().ingress().namespace();
         Set<String> regex = namespaces(
                 paths,
                 path -> path.type() != IngressPath.Type.HOST
@@ -283,8 +283,8 @@ final class Ingresses {
             }
         }
         Set<String> closed = namespaces(paths, path -> of.apply(path).closesHost() || !terms.honours(path));
-        closed.addAll(inputs.read(
-                () -> IngressIndex.of(inputs).closed().getOrDefault(paths.get(0).host(), Set.of())));
+        closed.addAll(inputs.read(() ->
+                IngressIndex.of(inputs).closed().getOrDefault(paths.getFirst().host(), Set.of())));
         if (terms.clients().isPresent()
                 && served.listeners.stream().noneMatch(one -> one.tls().ofSite().isPresent())) {
             closed.add(owner);

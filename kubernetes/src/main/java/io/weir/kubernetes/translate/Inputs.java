@@ -69,7 +69,7 @@ final class Inputs {
     }
 
     private Value<Optional<Resource>> input(ObjectKey key) {
-        return objects.computeIfAbsent(key, any -> Value.input(Optional.empty()));
+        return objects.computeIfAbsent(key, _ -> Value.input(Optional.empty()));
     }
 
     private Value<NavigableSet<Resource>> ofKind(Kind kind) {
@@ -145,7 +145,7 @@ final class Inputs {
     /** As {@link #read}, but all readers share the result. The query depends only on the key and on what it reads here. */
     @SuppressWarnings("unchecked") // A key always has the same query.
     <T> T derived(Object key, Supplier<T> query) {
-        return memo.get((Value<T>) derived.computeIfAbsent(key, any -> Value.of(query)));
+        return memo.get((Value<T>) derived.computeIfAbsent(key, _ -> Value.of(query)));
     }
 
     /** One instance for all equal values, to save memory. */

@@ -1,15 +1,15 @@
 package io.weir.kubernetes.translate;
 
-import io.weir.protocol.json.DataFormat;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.json.DataFormat;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads and builds JSON trees. */
 final class Json {
@@ -46,22 +46,22 @@ final class Json {
     static JsonNode node(Object value) {
         JsonNodeFactory nodes = JsonNodeFactory.instance;
         return switch (value) {
-case JsonNode tree -> tree;
-case Collection<?> list -> {
-ArrayNode array = nodes.arrayNode();
-            list.forEach(item -> array.add(node(item)));
-            yield array;
-}
-case Map<?, ?> map -> {
-ObjectNode object = nodes.objectNode();
-            map.forEach((name, item) -> object.set(name.toString(), node(item)));
-            yield object;
-}
-case Integer number -> nodes.numberNode(number);
-case Long number -> nodes.numberNode(number);
-default -> value instanceof Boolean flag ? nodes.booleanNode(flag) : nodes.stringNode(value.toString());
-};
-}
+            case JsonNode tree -> tree;
+            case Collection<?> list -> {
+                ArrayNode array = nodes.arrayNode();
+                list.forEach(item -> array.add(node(item)));
+                yield array;
+            }
+            case Map<?, ?> map -> {
+                ObjectNode object = nodes.objectNode();
+                map.forEach((name, item) -> object.set(name.toString(), node(item)));
+                yield object;
+            }
+            case Integer number -> nodes.numberNode(number);
+            case Long number -> nodes.numberNode(number);
+            default -> value instanceof Boolean flag ? nodes.booleanNode(flag) : nodes.stringNode(value.toString());
+        };
+    }
 
     /** The items of a list; none if it is missing. */
     static List<JsonNode> items(JsonNode list) {

@@ -1,9 +1,9 @@
 package io.weir.kubernetes.translate;
 
-import tools.jackson.databind.JsonNode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /** The kinds of Kubernetes objects that Weir reads. */
 public enum Kind {

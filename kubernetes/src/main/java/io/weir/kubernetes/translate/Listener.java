@@ -2,14 +2,14 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.items;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Scope;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A listener of a Gateway or a ListenerSet, or a host of Ingresses.
@@ -54,7 +54,8 @@ record Listener(
             return switch (listener.path("protocol").asString("")) {
                 case "HTTP" -> HTTP;
                 case "HTTPS" -> HTTPS;
-                case "TLS" -> listener.path("tls").path("mode").asString("").equals("Passthrough") ? TLS : TERMINATED_TLS;
+                case "TLS" ->
+                    listener.path("tls").path("mode").asString("").equals("Passthrough") ? TLS : TERMINATED_TLS;
                 case "TCP" -> TCP;
                 default -> UNSUPPORTED;
             };
@@ -162,7 +163,8 @@ record Listener(
                             kinds::add,
                             () -> unresolved.add(new Problem(
                                     "InvalidRouteKinds",
-                                    "the kind " + one.path("kind").asString("") + " is not supported with this protocol")));
+                                    "the kind " + one.path("kind").asString("")
+                                            + " is not supported with this protocol")));
         }
         return allowed.isEmpty() ? supported : List.copyOf(kinds);
     }

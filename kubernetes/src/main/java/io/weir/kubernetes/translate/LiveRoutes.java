@@ -21,7 +21,7 @@ public final class LiveRoutes {
         lines(part).forEach(line -> {
             Matcher name = NAME.matcher(line);
             if (name.lookingAt()) {
-                names.computeIfAbsent(name.group(2), any -> new HashSet<>(2)).add(name.group(1));
+                names.computeIfAbsent(name.group(2), _ -> new HashSet<>(2)).add(name.group(1));
                 characters += line.length();
             }
         });

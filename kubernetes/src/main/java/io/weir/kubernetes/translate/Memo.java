@@ -90,7 +90,7 @@ final class Memo {
         for (Value<?> read : value.reads) {
             try {
                 refresh(read);
-            } catch (Problem.Failure e) {
+            } catch (Problem.Failure _) {
                 return true;
             }
             if (read.changedIn > value.usedIn) {

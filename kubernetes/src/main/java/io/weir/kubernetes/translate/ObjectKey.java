@@ -1,8 +1,8 @@
 package io.weir.kubernetes.translate;
 
-import tools.jackson.databind.JsonNode;
 import java.util.Comparator;
 import java.util.Locale;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Identifies a Kubernetes object.

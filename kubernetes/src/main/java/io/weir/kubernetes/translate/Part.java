@@ -81,13 +81,13 @@ final class Part {
         for (Entry entry : piece.shared) {
             count(
                     shared.computeIfAbsent(
-                            entry.item().section(), any -> new TreeMap<>(Comparator.comparing(Entry::json))),
+                            entry.item().section(), _ -> new TreeMap<>(Comparator.comparing(Entry::json))),
                     entry,
                     users);
         }
         piece.secrets.forEach((id, content) -> {
             count(secretUsers, id, users);
-            secretContents.computeIfAbsent(id, any -> content.getBytes(StandardCharsets.ISO_8859_1));
+            secretContents.computeIfAbsent(id, _ -> content.getBytes(StandardCharsets.ISO_8859_1));
         });
         for (ServicePort port : piece.servicePorts) {
             int size = portUsers.size();
@@ -120,7 +120,7 @@ final class Part {
     }
 
     private static void append(List<String> lines, String end) {
-        lines.set(lines.size() - 1, lines.get(lines.size() - 1) + end);
+        lines.set(lines.size() - 1, lines.getLast() + end);
     }
 
     /** Of two items with one name, that of the first piece stays. Each line begins with its name. */

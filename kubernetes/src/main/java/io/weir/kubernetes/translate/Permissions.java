@@ -2,10 +2,10 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.items;
 
-import tools.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** Decides what may cross namespaces: by ReferenceGrants, and by the selectors of Gateways. */
 final class Permissions {

@@ -2,7 +2,6 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.items;
 
-import tools.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What a policy applies to.
@@ -66,7 +66,7 @@ record PolicyTarget(ObjectKey object, String section) {
                         .filter(target -> kind != Kind.WEIR_POLICY || target.isService() == ofServices)
                         .map(target ->
                                 guards && target.hasWrongSection(inputs) ? wrongSectionOf(target.object) : target)
-                        .forEach(target -> index.computeIfAbsent(target, any -> new ArrayList<>())
+                        .forEach(target -> index.computeIfAbsent(target, _ -> new ArrayList<>())
                                 .add(policy.key()));
             }
             return index;
@@ -76,7 +76,7 @@ record PolicyTarget(ObjectKey object, String section) {
     /** With a misspelled {@code sectionName}, a policy would apply to the whole object. */
     static void requireKnownFields(Resource policy) {
         items(policy.spec().path("targetRefs"))
-                .forEach(reference -> reference.forEachEntry((field, value) -> {
+                .forEach(reference -> reference.forEachEntry((field, _) -> {
                     if (!PolicyFields.OF_TARGETS.contains(field)) {
                         throw Problem.unsupported("targetRefs has the field " + field + "; expected "
                                 + String.join(", ", PolicyFields.OF_TARGETS));

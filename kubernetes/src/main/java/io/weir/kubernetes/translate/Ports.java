@@ -119,14 +119,12 @@ final class Ports {
 
     private Listener register(Listener listener) {
         if (listener.refused().isEmpty() && listener.socket().isPresent()) {
-            Port port = ports.computeIfAbsent(listener.socket().get(), any -> new Port(listener));
+            Port port = ports.computeIfAbsent(listener.socket().get(), _ -> new Port(listener));
             if (listener.protocol() == Listener.Protocol.HTTPS) {
                 port.https = Optional.of(listener.tls());
             }
             port.hostnames.add(listener.hostname());
-            port.byGateway
-                    .computeIfAbsent(listener.gateway(), any -> new Hosts())
-                    .add(listener.hostname());
+            port.byGateway.computeIfAbsent(listener.gateway(), _ -> new Hosts()).add(listener.hostname());
         }
         return listener;
     }

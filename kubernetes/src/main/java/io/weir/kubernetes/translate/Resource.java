@@ -1,11 +1,11 @@
 package io.weir.kubernetes.translate;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A Kubernetes object. It is kept as JSON, which takes a fifth of the memory of its tree, and is parsed when it is read.

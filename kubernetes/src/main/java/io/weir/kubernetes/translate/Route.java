@@ -4,8 +4,6 @@ import static io.weir.kubernetes.translate.Json.items;
 import static io.weir.kubernetes.translate.Json.mapping;
 import static io.weir.kubernetes.translate.Json.texts;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Scope;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,6 +16,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A translated HTTPRoute, GRPCRoute, TLSRoute or TCPRoute.
@@ -97,7 +97,7 @@ record Route(
                 for (Attachment attachment : attachments) {
                     Findings found = bySite.computeIfAbsent(
                             attachment.listener.site(),
-                            any -> attachment.listener.protocol().isHttp()
+                            _ -> attachment.listener.protocol().isHttp()
                                     ? http.attach(attachment)
                                     : relay(draft, attachment));
                     all.unresolved.addAll(found.unresolved);
@@ -139,8 +139,9 @@ record Route(
     private static List<Attachment> attachments(Draft draft, Gateways.Parent parent, JsonNode reference) {
         ObjectKey key = draft.route.key();
         List<Listener> named = parent.listeners().stream()
-                .filter(one -> reference.path("sectionName").asString(one.name()).equals(one.name())
-                        && reference.path("port").asInt(one.port()) == one.port())
+                .filter(one ->
+                        reference.path("sectionName").asString(one.name()).equals(one.name())
+                                && reference.path("port").asInt(one.port()) == one.port())
                 .toList();
         if (named.isEmpty()) {
             throw Problem.failure(
@@ -253,7 +254,7 @@ record Route(
             if (!WeirPolicy.attachedTo(
                                     draft.inputs,
                                     key,
-                                    draft.rules().get(0).path("name").asString(""))
+                                    draft.rules().getFirst().path("name").asString(""))
                             .isEmpty()
                     || !new PolicyTarget(listener.owner(), listener.name())
                             .policies(draft.inputs, Kind.WEIR_POLICY)

@@ -64,7 +64,7 @@ final class RouteAdmission {
         } else {
             Map<ObjectKey, List<Entry>> byObject = new LinkedHashMap<>();
             piece.routes()
-                    .forEach(route -> byObject.computeIfAbsent(route.origin(), any -> new ArrayList<>())
+                    .forEach(route -> byObject.computeIfAbsent(route.origin(), _ -> new ArrayList<>())
                             .add(route));
             Set<Entry> out = new HashSet<>();
             byObject.forEach((object, routes) ->

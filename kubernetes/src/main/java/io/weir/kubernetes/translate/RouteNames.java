@@ -1,7 +1,5 @@
 package io.weir.kubernetes.translate;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -10,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Names the routes. Counts and sessions are kept under these names, so they follow a rule's name or match. Releases up to 0.7.0 have named
@@ -39,9 +39,9 @@ final class RouteNames {
                                             + digest(
                                                     route.path("match"),
                                                     route.path("rank").asInt(0)),
-                                    any -> new ArrayList<>(1))
+                                    _ -> new ArrayList<>(1))
                             .add(name.group(isHttp ? "rule" : "path"));
-                } catch (UncheckedIOException e) {
+                } catch (UncheckedIOException _) {
                     // An operator has edited the part.
                 }
             }
@@ -63,7 +63,7 @@ final class RouteNames {
                         path.ingress().itemName(IngressPath.label(path.host())),
                         digest(Json.mapping("path", pattern), rank),
                         "_path-" + Json.digest(path.type() + path.path()).substring(0, DIGITS))
-                .get(0);
+                .getFirst();
     }
 
     private List<String> names(String object, String digest, String fresh) {

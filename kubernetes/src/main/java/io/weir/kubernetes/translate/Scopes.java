@@ -1,13 +1,13 @@
 package io.weir.kubernetes.translate;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Scope;
 import io.weir.config.parse.ValueParsers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads what a namespace may claim from the annotations of its Namespace, which only an admin of the cluster can change. */
 final class Scopes {

@@ -2,8 +2,6 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -20,6 +18,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Turns the content of Secrets and ConfigMaps into {@code secret:} references. The content stays out of the part. */
 final class Secrets {
@@ -57,7 +57,7 @@ final class Secrets {
                     ? Base64.getDecoder().decode(value.asString(""))
                     : value.asString("").getBytes(StandardCharsets.UTF_8);
             return new String(bytes, StandardCharsets.ISO_8859_1);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw Problem.failure(INVALID, key + " of " + object + " is not base64");
         }
     }
@@ -85,7 +85,8 @@ final class Secrets {
         if (!Kind.of(reference, Kind.SECRET).equals(Optional.of(Kind.SECRET))) {
             throw Problem.failure(
                     invalid,
-                    "the reference to " + reference.path("name").asString("") + " must be to a Secret of the core group");
+                    "the reference to " + reference.path("name").asString("")
+                            + " must be to a Secret of the core group");
         }
         ObjectKey secret = from.resolve(Kind.SECRET, reference);
         Permissions.require(inputs, from, secret);
@@ -160,8 +161,8 @@ final class Secrets {
         try {
             String pem = requireCertificates(inputs, secret, "tls.crt");
             return inputs.derived(
-                    List.of("hosts", pem), () -> hosts(certificates(pem).get(0)));
-        } catch (Problem.Failure e) {
+                    List.of("hosts", pem), () -> hosts(certificates(pem).getFirst()));
+        } catch (Problem.Failure _) {
             return List.of();
         }
     }
@@ -178,7 +179,7 @@ final class Secrets {
                             .filter(name -> name.get(0).equals(DNS_NAME))
                             .map(name -> String.valueOf(name.get(1)));
             return hosts.map(host -> host.toLowerCase(Locale.ROOT)).toList();
-        } catch (CertificateException e) {
+        } catch (CertificateException _) {
             return List.of();
         }
     }
@@ -192,7 +193,7 @@ final class Secrets {
             if (!lists.isEmpty() && lists.stream().allMatch(list -> isSigned((X509CRL) list, authorities))) {
                 return reference(inputs, secret, "ca.crl", target);
             }
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             // Reported below.
         }
         throw Problem.failure(INVALID, "ca.crl of " + secret + " is not a revocation list of its ca.crt");
@@ -203,7 +204,7 @@ final class Secrets {
             try {
                 list.verify(authority.getPublicKey());
                 return true;
-            } catch (GeneralSecurityException e) {
+            } catch (GeneralSecurityException _) {
                 // Another authority may have signed it.
             }
         }
@@ -222,7 +223,7 @@ final class Secrets {
                             .map(X509Certificate.class::cast)
                             .toList()
                     : List.of();
-        } catch (CertificateException e) {
+        } catch (CertificateException _) {
             return List.of();
         }
     }

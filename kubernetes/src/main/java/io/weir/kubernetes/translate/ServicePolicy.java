@@ -2,8 +2,6 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.ConfigReader;
 import java.time.Duration;
@@ -11,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A translated WeirPolicy with the fields of an upstream, for the Services that it targets. These fields restrict no access, so a Service
@@ -112,7 +112,7 @@ record ServicePolicy(ObjectNode fields, Fragment secrets, Optional<Problem> prob
         require(
                 hash.isMissingNode() || HASH.matcher(hash.asString("")).matches(),
                 "balance.hash is not available on every route; expected address, header:NAME, cookie:NAME or query:NAME");
-        checkBounds(ConfigReader.read(text, "part.json").orThrow().upstreams().get(0));
+        checkBounds(ConfigReader.read(text, "part.json").orThrow().upstreams().getFirst());
         return new ServicePolicy(fields, secrets, Optional.empty());
     }
 
@@ -172,7 +172,7 @@ record ServicePolicy(ObjectNode fields, Fragment secrets, Optional<Problem> prob
 
     /** Why the policy is not in force at one of its targets. */
     static Optional<Problem> problem(Inputs inputs, ObjectKey policy, PolicyTarget service) {
-        ObjectKey oldest = service.policies(inputs, Kind.WEIR_POLICY).get(0);
+        ObjectKey oldest = service.policies(inputs, Kind.WEIR_POLICY).getFirst();
         if (!oldest.equals(policy)) {
             return Optional.of(new Problem(Statuses.CONFLICTED, oldest + " has the same target and takes precedence"));
         }

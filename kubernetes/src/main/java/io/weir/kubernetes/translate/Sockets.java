@@ -2,8 +2,6 @@ package io.weir.kubernetes.translate;
 
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -13,6 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Writes one listener of the configuration for all Kubernetes listeners that share an address and a port. */
 final class Sockets {
@@ -41,7 +41,7 @@ final class Sockets {
                 .collect(Collectors.groupingBy(
                         one -> one.socket().orElseThrow(), LinkedHashMap::new, Collectors.toList()))
                 .forEach((socket, sharing) -> {
-                    Listener first = sharing.get(0);
+                    Listener first = sharing.getFirst();
                     ObjectNode fields = mapping("address", socket);
                     if (settings.proxyProtocol()) {
                         fields.put("proxy-protocol", "accept");
@@ -79,7 +79,7 @@ final class Sockets {
                         targets.putIfAbsent(relay.host, relay.to);
                     }
                 }
-                targets.computeIfAbsent(listener.hostname(), any -> Json.node(reject(listener.owner(), part)));
+                targets.computeIfAbsent(listener.hostname(), _ -> Json.node(reject(listener.owner(), part)));
             }
         }
         return targets;
@@ -104,7 +104,7 @@ final class Sockets {
                     "client",
                     listener.tls().ofSite().map(client -> client.addTo(part))));
         }
-        Listener first = listeners.get(0);
+        Listener first = listeners.getFirst();
         if (first.protocol() == Listener.Protocol.HTTP) {
             return mapping("protocols", List.of("http/1.1", "h2c"), "sites", sites);
         }

@@ -1,6 +1,5 @@
 package io.weir.kubernetes.translate;
 
-import tools.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Translates Kubernetes objects into one part of the configuration and into their status. It is told what has changed,
@@ -91,7 +91,7 @@ public final class Translator {
             List<Part.Piece> pieces = null;
             try {
                 pieces = hasRoom ? pieces(RouteAdmission.ofAll(capacity), unreadable, statuses, events) : null;
-            } catch (Capacity.ExceededException e) {
+            } catch (Capacity.ExceededException _) {
                 statuses.clear();
                 events.clear();
             }
@@ -128,7 +128,7 @@ public final class Translator {
             routes.add(route);
             pieces.add(route.piece());
             relays.addAll(route.relays());
-            route.attached().forEach((site, hosts) -> attached.merge(site, 1, Integer::sum));
+            route.attached().forEach((site, _) -> attached.merge(site, 1, Integer::sum));
             route.status().ifPresent(status -> statuses.put(route.key(), status));
         }
         Map<ObjectKey, JsonNode> others = new LinkedHashMap<>();
@@ -185,9 +185,9 @@ public final class Translator {
         for (Route route : tlsPolicies.isEmpty() && policies.isEmpty() ? List.<Route>of() : routes) {
             for (ObjectKey reference : route.references()) {
                 if (reference.kind() == Kind.WEIR_POLICY) {
-                    users.computeIfAbsent(reference, any -> new HashSet<>()).add(route.key());
+                    users.computeIfAbsent(reference, _ -> new HashSet<>()).add(route.key());
                 } else if (!tlsPolicies.isEmpty()) {
-                    users.computeIfAbsent(reference, any -> new HashSet<>()).addAll(route.gateways());
+                    users.computeIfAbsent(reference, _ -> new HashSet<>()).addAll(route.gateways());
                 }
             }
         }

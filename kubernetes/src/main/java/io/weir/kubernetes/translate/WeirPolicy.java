@@ -3,8 +3,6 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.items;
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.parse.PolicyKind;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +14,8 @@ import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A translated WeirPolicy. Its author controls one namespace, so it gets a name of that namespace, and can refer to
@@ -64,12 +64,12 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
     private static WeirPolicy read(Inputs inputs, Resource policy) {
         PolicyTarget.requireKnownFields(policy);
         List<String> kinds = fieldNames(policy);
-        if (kinds.size() != 1 || !PolicyFields.KINDS.contains(kinds.get(0))) {
+        if (kinds.size() != 1 || !PolicyFields.KINDS.contains(kinds.getFirst())) {
             throw Problem.unsupported("spec has " + kinds + "; expected exactly one of "
                     + String.join(", ", PolicyFields.KINDS) + ", or for a Service any of "
                     + String.join(", ", PolicyFields.OF_SERVICES));
         }
-        String kind = kinds.get(0);
+        String kind = kinds.getFirst();
         Fragment fragment = new Fragment();
         JsonNode fields = confined(
                 policy.spec().path(kind),
@@ -238,11 +238,12 @@ record WeirPolicy(ObjectKey key, String kind, Fragment fragment, Optional<Proble
                             .orElse(misplaced)))));
         }
         for (PolicyTarget former : ofServices ? List.<PolicyTarget>of() : FormerTargets.of(inputs, policy)) {
-            JsonNode wanted = FormerTargets.missing(inputs, policy).get(0);
+            JsonNode wanted = FormerTargets.missing(inputs, policy).getFirst();
             Problem why = new Problem(
                     "TargetNotFound",
                     "the policy still applies to this former target, until its target "
-                            + wanted.path("kind").asString("") + " " + policy.key().namespace() + "/"
+                            + wanted.path("kind").asString("") + " "
+                            + policy.key().namespace() + "/"
                             + wanted.path("name").asString("")
                             + Json.text(wanted.path("sectionName"))
                                     .map(section -> " with the section " + section)

@@ -1,16 +1,13 @@
 package io.weir.kubernetes.translate;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.TestCertificates;
 import io.weir.node.testkit.TestLeaf;
+import io.weir.protocol.json.DataFormat;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
@@ -23,6 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Kubernetes objects in memory, which get the status that their translation asks for. */
 final class Cluster {
@@ -150,9 +150,10 @@ final class Cluster {
                 .statuses()
                 .forEach((key, status) -> objects.computeIfPresent(
                         key,
-                        (same, object) -> unwritten.contains(key)
+                        (_, object) -> unwritten.contains(key)
                                 ? object
-                                : object.deepCopy().asObject()
+                                : object.deepCopy()
+                                        .asObject()
                                         .set("status", Json.parse(status.getBytes(StandardCharsets.UTF_8)))));
         return translation;
     }

@@ -3,7 +3,6 @@ package io.weir.kubernetes.translate;
 import static io.weir.kubernetes.translate.Json.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 final class EndpointSlicesTest {
     private static final Map<String, JsonNode> CONDITIONS = Map.of(

@@ -102,7 +102,7 @@ final class Traffic implements AutoCloseable {
         WireMessage request = connection.request();
         Matcher fail = Pattern.compile("fail=(\\d+)&with=(\\w+)").matcher(request.target());
         String how = fail.find()
-                        && attempts.computeIfAbsent(request.target(), any -> new AtomicInteger())
+                        && attempts.computeIfAbsent(request.target(), _ -> new AtomicInteger())
                                         .incrementAndGet()
                                 <= Integer.parseInt(fail.group(1))
                 ? fail.group(2)

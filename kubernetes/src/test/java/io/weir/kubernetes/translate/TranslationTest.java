@@ -2,8 +2,6 @@ package io.weir.kubernetes.translate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.StringNode;
 import io.weir.config.parse.ConfigReader;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
@@ -27,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Runs the tables in {@code resources/kubernetes/translation}. Their lines, which continue on indented ones:
@@ -306,7 +306,7 @@ final class TranslationTest {
             int times = words.get(1).equals("times") ? Integer.parseInt(words.get(0)) : 1;
             return IntStream.range(0, times)
                     .boxed()
-                    .flatMap(any -> traffic().send(words.subList(times == 1 ? 0 : 2, words.size())).stream())
+                    .flatMap(_ -> traffic().send(words.subList(times == 1 ? 0 : 2, words.size())).stream())
                     .distinct()
                     .toList();
         }

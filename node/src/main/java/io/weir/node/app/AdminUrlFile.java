@@ -60,7 +60,7 @@ final class AdminUrlFile {
             long end = channel.position();
             inUse.ifPresent(tls -> tls.watch(leaf -> announce(leaf, channel, end)));
             return () -> release(channel);
-        } catch (IOException e) {
+        } catch (IOException _) {
             LOG.info("commands such as weir status need --server, because {} cannot be written", file);
             return () -> {};
         }

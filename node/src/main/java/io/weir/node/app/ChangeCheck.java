@@ -35,8 +35,7 @@ final class ChangeCheck {
             before.mistakes().forEach(out::println);
             return 2;
         }
-        ChangeEffects effects =
-                ChangeEffects.between(before.document().get(), next, false, name -> false, Instant.now());
+        ChangeEffects effects = ChangeEffects.between(before.document().get(), next, false, _ -> false, Instant.now());
         effects.newAccess().forEach(gain -> out.println("new access to " + gain.text()));
         effects.lostCounts().forEach(line -> out.println("warning: " + line));
         PlanChanges.warnings(before.document().get(), next).forEach(line -> out.println("warning: " + line));

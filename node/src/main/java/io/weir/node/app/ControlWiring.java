@@ -107,7 +107,7 @@ final class ControlWiring {
                         .with(InvitationsModule.Options.class, process.options)
                         .with(Telemetry.class, telemetry)
                         .with(Metrics.class, telemetry)
-                        .with(Thresholds.class, use -> {}));
+                        .with(Thresholds.class, _ -> {}));
         node.provide(UsedCertificates.class, new UsedCertificates(node.clock(), node.blocking()));
         node.addWarning(() -> process.startWarning);
         Voters.get(system).serve(calls);

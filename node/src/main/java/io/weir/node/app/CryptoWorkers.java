@@ -1,7 +1,7 @@
 package io.weir.node.app;
 
-import io.weir.policy.api.BoundedWork;
 import io.weir.node.support.Parallelism;
+import io.weir.policy.api.BoundedWork;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -25,7 +25,11 @@ final class CryptoWorkers {
                 30,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(WAITING_PER_CORE * cores),
-                Thread.ofPlatform().name("weir-worker").daemon().stackSize(BoundedWork.STACK_BYTES).factory());
+                Thread.ofPlatform()
+                        .name("weir-worker")
+                        .daemon()
+                        .stackSize(BoundedWork.STACK_BYTES)
+                        .factory());
         workers.allowCoreThreadTimeOut(true);
         return workers;
     }

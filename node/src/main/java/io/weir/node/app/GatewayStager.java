@@ -199,7 +199,7 @@ final class GatewayStager implements Stager {
         try {
             compiler.compileCandidate(snapshots.current().document());
             return true;
-        } catch (StagingException e) {
+        } catch (StagingException _) {
             return false;
         }
     }

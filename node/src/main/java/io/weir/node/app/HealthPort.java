@@ -195,7 +195,7 @@ final class HealthPort implements AutoCloseable {
             }
             CompletionStage<ReadyReport> check = live ? health.liveness() : health.readiness();
             check.whenCompleteAsync(
-                    (report, failure) -> {
+                    (report, _) -> {
                         if (report == null) {
                             close();
                         } else {
@@ -208,7 +208,7 @@ final class HealthPort implements AutoCloseable {
 
         private void write(ByteBuffer response) {
             if (response.hasRemaining()) {
-                channel.write(response, null, handler(count -> write(response), this::close));
+                channel.write(response, null, handler(_ -> write(response), this::close));
             } else {
                 closeQuietly(channel::shutdownOutput);
                 discardRest();

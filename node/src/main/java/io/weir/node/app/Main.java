@@ -195,12 +195,12 @@ public final class Main {
                         return contracts(document, main);
                     });
             if (update && !valid.isEmpty()) {
-                List<String> changed = ChangedRoutes.of(valid.get(0));
+                List<String> changed = ChangedRoutes.of(valid.getFirst());
                 (changed.isEmpty() ? List.of("the update changes no route") : changed).forEach(System.out::println);
             }
             return status != 0 || against.isEmpty()
                     ? status
-                    : ChangeCheck.run(against, this::fill, valid.get(0), noNewAccess, System.out);
+                    : ChangeCheck.run(against, this::fill, valid.getFirst(), noNewAccess, System.out);
         }
 
         private String fill(String text, Path source) {

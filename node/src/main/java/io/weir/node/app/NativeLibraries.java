@@ -64,7 +64,7 @@ final class NativeLibraries {
                 }
             }
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -79,7 +79,7 @@ final class NativeLibraries {
             boolean executable = Files.isExecutable(probe);
             Files.delete(probe);
             return executable;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -216,7 +216,7 @@ final class NodeCommand implements Callable<Integer> {
     private static boolean isConfiguration(Path path) {
         try {
             return CONFIGURATION.matcher(NamedFiles.read(path)).find();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // reading the settings reports it
         }
     }
@@ -258,8 +258,8 @@ final class NodeCommand implements Callable<Integer> {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
-            Object proxy = Proxy.newProxyInstance(
-                    handler.getClassLoader(), new Class<?>[] {handler}, (self, method, arguments) -> {
+            Object proxy =
+                    Proxy.newProxyInstance(handler.getClassLoader(), new Class<?>[] {handler}, (_, method, _) -> {
                         if (method.getDeclaringClass() == handler) {
                             action.run();
                         }
@@ -267,7 +267,7 @@ final class NodeCommand implements Callable<Integer> {
                     });
             signal.getMethod("handle", signal, handler)
                     .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
-        } catch (ReflectiveOperationException e) {
+        } catch (ReflectiveOperationException _) {
             Runtime.getRuntime().addShutdownHook(new Thread(action, "weir-shutdown-hook"));
         }
     }

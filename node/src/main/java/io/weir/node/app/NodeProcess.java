@@ -156,7 +156,7 @@ final class NodeProcess {
                 membership().ifPresent(Membership::abort);
                 membership()
                         .ifPresent(own -> own.whenEnded()
-                                .exceptionally(other -> Done.getInstance())
+                                .exceptionally(_ -> Done.getInstance())
                                 .toCompletableFuture()
                                 .join());
                 throw e;
@@ -256,15 +256,13 @@ final class NodeProcess {
         if (back.isDone() && delay.isZero()) {
             leave(own);
         } else {
-            back.thenRunAsync(own::announceStop)
-                    .thenCompose(announced -> noticed)
-                    .thenRunAsync(() -> leave(own));
+            back.thenRunAsync(own::announceStop).thenCompose(_ -> noticed).thenRunAsync(() -> leave(own));
         }
     }
 
     private void leave(Membership own) {
         LOG.info("stopping: finishing requests in flight, leaving the cluster");
-        own.leave().whenComplete((left, late) -> {
+        own.leave().whenComplete((_, late) -> {
             if (late != null) {
                 LOG.error("leaving the cluster took too long", late);
                 halt(own, 1);

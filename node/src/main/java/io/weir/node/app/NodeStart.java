@@ -362,7 +362,7 @@ final class NodeStart {
             Periodic.startBlocking(system(), "admin-tls-files", FILE_POLL_INTERVAL, tls::refresh);
             used.add(tls::inUse);
         });
-        used.add(now -> ClusterTls.find(system()).map(ClusterTls::inUse).orElse(List.of()));
+        used.add(_ -> ClusterTls.find(system()).map(ClusterTls::inUse).orElse(List.of()));
     }
 
     private void startCompiler(DataPlane dataPlane, CertificateWiring keys, TlsResources tls) {
@@ -413,7 +413,7 @@ final class NodeStart {
     private void drainAtStop(ControlWiring wiring) {
         membership.get().beforeLeaving("drain", () -> {
             wiring.beforeDrain();
-            return process.drain().thenApply(drained -> {
+            return process.drain().thenApply(_ -> {
                 wiring.close();
                 return Done.getInstance();
             });
@@ -483,7 +483,7 @@ final class NodeStart {
     /** @param poll returns false if the live revision has no such files */
     private OnDemandTask watchFiles(String name, Duration interval, BooleanSupplier poll) {
         OnDemandTask watching = Periodic.onDemandBlocking(system(), name, interval, poll);
-        snapshots.onActivate(snapshot -> watching.wake());
+        snapshots.onActivate(_ -> watching.wake());
         return watching;
     }
 
@@ -494,7 +494,7 @@ final class NodeStart {
                     stored::has, () -> Objects.requireNonNull(task.get()).wakeAfter(FORGET_AGAIN_AFTER));
             return false;
         }));
-        snapshots.onEndpoints(snapshot -> Objects.requireNonNull(task.get()).wake());
+        snapshots.onEndpoints(_ -> Objects.requireNonNull(task.get()).wake());
     }
 
     private static void warnIfUnverified(Upstream upstream) {

@@ -35,7 +35,7 @@ final class Preload {
 
     static void start(Runnable initialization) {
         Thread thread = Daemons.named("weir-preload").newThread(initialization);
-        thread.setUncaughtExceptionHandler((failed, ignored) -> {});
+        thread.setUncaughtExceptionHandler((_, _) -> {});
         thread.start();
     }
 }

@@ -180,7 +180,7 @@ final class ProxyCommand implements Callable<Integer> {
                 .text();
         List<ParseResult.Mistake> mistakes = ConfigReader.read(text, "proxy").mistakes();
         if (!mistakes.isEmpty()) {
-            ParseResult.Mistake first = mistakes.get(0);
+            ParseResult.Mistake first = mistakes.getFirst();
             throw new IllegalArgumentException(
                     first.path() + " " + first.message() + " (expected " + first.expected() + ")");
         }

@@ -1,11 +1,11 @@
 package io.weir.node.app;
 
-import tools.jackson.databind.node.StringNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * The configuration that {@code weir proxy} stands for, as people would write it. Pure.

@@ -100,7 +100,7 @@ final class RecoverCommand implements Callable<Integer> {
             return false;
         }
         if (LogRecovery.hasOtherVoters(dataDir, remembersCluster)) {
-            throw new IOException(damage.get(0)
+            throw new IOException(damage.getFirst()
                     + ". Nothing was changed, because other voters have this log: start the node, and it repairs itself."
                     + " If no node with an intact log is left, stop it again, and use --from with the folder that it has made in "
                     + dataDir.resolve(Quarantine.FOLDER));

@@ -167,7 +167,7 @@ final class ServiceJoin {
     private static int await(Process child) throws InterruptedIOException {
         try {
             return child.waitFor(MAX_SECONDS, TimeUnit.SECONDS) ? child.exitValue() : -1;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
         } finally {

@@ -1,18 +1,18 @@
 package io.weir.node.backup;
 
-import tools.jackson.core.JacksonException;
-import io.weir.protocol.json.DataFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import tools.jackson.databind.MappingIterator;
 import io.weir.node.admin.AdminException;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.admin.UsageReport.Crash;
+import io.weir.protocol.json.DataFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.MappingIterator;
 
 /**
  * One line of JSON, with one of its fields. A backup is the head, the entries, the bundled files, the rows of tables, the usage and the end, in this order. The field names
@@ -33,7 +33,6 @@ record BackupLine(
     static final int FORMAT = 2;
 
     static final BackupLine END = new BackupLine(null, null, null, null, true, null);
-
 
     /**
      * @param missing nodes whose latest usage may be missing
@@ -96,12 +95,15 @@ record BackupLine(
     }
 
     static void read(ByteString body, Consumer<BackupLine> reader) {
-        try (MappingIterator<BackupLine> lines =
-                DataFormat.JSON.mapper().readerFor(BackupLine.class).readValues(body.iterator().asInputStream())) {
+        try (MappingIterator<BackupLine> lines = DataFormat.JSON
+                .mapper()
+                .readerFor(BackupLine.class)
+                .readValues(body.iterator().asInputStream())) {
             while (lines.hasNextValue()) {
                 reader.accept(Optional.ofNullable(lines.nextValue()).orElseThrow(BackupLine::malformed));
             }
-        } catch (JacksonException e) { throw malformed();
+        } catch (JacksonException _) {
+            throw malformed();
         }
     }
 

@@ -121,12 +121,19 @@ public final class BackupResource implements AdminExtension {
         }
         ByteString body = body(call);
         List<TablePage> pages = runOn(blocking, () -> {
-List<TablePage> read = new ArrayList<>();
-BackupLine.read(body, line -> read.add(Optional.ofNullable(line.rows()).filter(TablePage::intact).orElseThrow(BackupLine::malformed)));
-return read; });
-RestoreReport.Rows sum = RestoreReport.Rows.NONE;
-for (TablePage page : pages) { sum = sum.plus(backups.restore(page, AcceptedNames.of(call), dryRun)); }
-return AdminResponses.ok(sum);
+            List<TablePage> read = new ArrayList<>();
+            BackupLine.read(
+                    body,
+                    line -> read.add(Optional.ofNullable(line.rows())
+                            .filter(TablePage::intact)
+                            .orElseThrow(BackupLine::malformed)));
+            return read;
+        });
+        RestoreReport.Rows sum = RestoreReport.Rows.NONE;
+        for (TablePage page : pages) {
+            sum = sum.plus(backups.restore(page, AcceptedNames.of(call), dryRun));
+        }
+        return AdminResponses.ok(sum);
     }
 
     private HttpResponse restore(AdminRequest call) {
@@ -134,11 +141,11 @@ return AdminResponses.ok(sum);
         boolean dryRun = call.flag("dry-run");
         requireAvailable();
         ByteString body = body(call);
-BackupService.Backup backup = runOn(blocking, () -> parse(body));
+        BackupService.Backup backup = runOn(blocking, () -> parse(body));
         RestoreReport report =
                 backups.restore(backup, call.caller(), AcceptedNames.of(call), dryRun, call.query("plan"));
         await(usage.restoreCrashes(dryRun ? List.of() : backup.crashes()));
-        
+
         call.attempt()
                 .changed(Stream.concat(report.undone().stream(), report.changes().stream())
                         .toList());
@@ -158,7 +165,7 @@ BackupService.Backup backup = runOn(blocking, () -> parse(body));
             if (entry == null) {
                 others.add(line);
             } else {
-                sets.computeIfAbsent(entry.set(), set -> new HashMap<>()).put(entry.id(), entry.text());
+                sets.computeIfAbsent(entry.set(), _ -> new HashMap<>()).put(entry.id(), entry.text());
             }
         });
         BackupLine.Head head = others.size() == 2 && others.get(1).equals(BackupLine.END)
@@ -180,7 +187,7 @@ BackupService.Backup backup = runOn(blocking, () -> parse(body));
         String text = head.secret();
         try {
             return text == null ? Sealer.UNAVAILABLE : ClusterSecret.parse(text, "the backup");
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw BackupLine.malformed();
         }
     }
@@ -190,7 +197,7 @@ BackupService.Backup backup = runOn(blocking, () -> parse(body));
         requireAvailable();
         backups.pauseSchedules();
         ByteString body = body(call);
-int added = await(usage.restore(runOn(blocking, () -> parseUsage(body))));
+        int added = await(usage.restore(runOn(blocking, () -> parseUsage(body))));
         return AdminResponses.json(200, new RestoreReport.Usage(added));
     }
 

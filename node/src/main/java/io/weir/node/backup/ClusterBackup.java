@@ -1,7 +1,8 @@
 package io.weir.node.backup;
 
-import static io.weir.node.support.Waits.runOn;
 import static io.weir.node.support.Waits.await;
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.config.change.ChangeEffects;
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
@@ -107,8 +108,6 @@ public final class ClusterBackup implements BackupService {
                 : Optional.empty();
     }
 
-    
-
     @Override
     public RestoreReport.Rows restore(TablePage page, AcceptedNames accepted, boolean dryRun) {
         if (!dryRun) {
@@ -129,8 +128,17 @@ public final class ClusterBackup implements BackupService {
     public RestoreReport restore(
             Backup backup, AdminCaller caller, AcceptedNames accepted, boolean dryRun, Optional<String> approved) {
         Map<String, Map<String, String>> sets = await(log.readAll());
-List<String> names = await(log.tableNames());
-return runOn(blocking, () -> new Restore(AuditRows.addTo(sets, log.table(AuditRows.TABLE)), backup, caller, accepted, dryRun).emptying(names, backup)).run(approved);
+        List<String> names = await(log.tableNames());
+        return runOn(
+                        blocking,
+                        () -> new Restore(
+                                        AuditRows.addTo(sets, log.table(AuditRows.TABLE)),
+                                        backup,
+                                        caller,
+                                        accepted,
+                                        dryRun)
+                                .emptying(names, backup))
+                .run(approved);
     }
 
     private final class Restore {
@@ -171,7 +179,7 @@ return runOn(blocking, () -> new Restore(AuditRows.addTo(sets, log.table(AuditRo
             } catch (IllegalArgumentException
                     | IndexOutOfBoundsException
                     | BufferUnderflowException
-                    | UncheckedIOException e) {
+                    | UncheckedIOException _) {
                 throw BackupLine.malformed();
             }
             digest = Sha256.hex(base.revision() + "\n" + String.join("\n", plan.undoneAccess));
@@ -180,7 +188,7 @@ return runOn(blocking, () -> new Restore(AuditRows.addTo(sets, log.table(AuditRo
             next.ifPresent(wanted -> compare(wanted.document(), backup));
             try {
                 next.ifPresent(wanted -> keepAddresses(live, backup, wanted.document()));
-            } catch (NumberFormatException | DateTimeException e) {
+            } catch (NumberFormatException | DateTimeException _) {
                 throw BackupLine.malformed();
             }
             undone.addAll(plan.undoneOther);
@@ -292,22 +300,29 @@ return runOn(blocking, () -> new Restore(AuditRows.addTo(sets, log.table(AuditRo
                 first.add(ScheduledBackups.pause(log.clock().instant()));
             }
             write(Command.of(first));
-Outcome outcome = proposeUntilKnown(ATTEMPTS);
-if (!(outcome instanceof Outcome.Accepted || outcome instanceof Outcome.Unknown)) { write(removalOf(plan.beforeRevision)); }
-Outcome.Accepted accepted = accepted(outcome);
-write(new Command(List.of(), plan.afterRevision, drops));
-// An empty command only collects the confirmations.
-return report(accepted, await(log.writeAndReport(Command.of(List.of()))).missing());
-}
+            Outcome outcome = proposeUntilKnown(ATTEMPTS);
+            if (!(outcome instanceof Outcome.Accepted || outcome instanceof Outcome.Unknown)) {
+                write(removalOf(plan.beforeRevision));
+            }
+            Outcome.Accepted accepted = accepted(outcome);
+            write(new Command(List.of(), plan.afterRevision, drops));
+            // An empty command only collects the confirmations.
+            return report(
+                    accepted, await(log.writeAndReport(Command.of(List.of()))).missing());
+        }
 
-/** Nodes that have just started are slow. The repetition of a change that has become live is accepted. */
-private Outcome proposeUntilKnown(int attempts) {
-Outcome outcome = propose();
-return outcome instanceof Outcome.Unknown && attempts > 1 && proposeUntilKnown(attempts - 1) instanceof Outcome.Accepted repeated ? repeated : outcome;
-}
+        /** Nodes that have just started are slow. The repetition of a change that has become live is accepted. */
+        private Outcome proposeUntilKnown(int attempts) {
+            Outcome outcome = propose();
+            return outcome instanceof Outcome.Unknown
+                            && attempts > 1
+                            && proposeUntilKnown(attempts - 1) instanceof Outcome.Accepted repeated
+                    ? repeated
+                    : outcome;
+        }
 
-private Outcome propose() {
-if (next.isEmpty() || dryRun && plan.addsToVault()) {
+        private Outcome propose() {
+            if (next.isEmpty() || dryRun && plan.addsToVault()) {
                 boolean same = next.isEmpty()
                         || next.get().text().equals(base.configuration().text());
                 return new Outcome.Accepted(base.revision() + (same ? 0 : 1), "");
@@ -354,6 +369,9 @@ if (next.isEmpty() || dryRun && plan.addsToVault()) {
                         .toList());
     }
 
-    private void write(Command command) { await(log.write(command, WRITE_TIMEOUT).exceptionally(failure -> { throw AdminException.notStored(REPEAT); }));
+    private void write(Command command) {
+        await(log.write(command, WRITE_TIMEOUT).exceptionally(_ -> {
+            throw AdminException.notStored(REPEAT);
+        }));
     }
 }

@@ -174,7 +174,7 @@ public final class S3Store implements BackupStore {
                         .putProperty(AwsV4HttpSigner.NORMALIZE_PATH, false)
                         .build())
                 .request()
-                .forEachHeader((name, values) -> headers.put(name, values.get(0)));
+                .forEachHeader((name, values) -> headers.put(name, values.getFirst()));
         headers.remove("Host");
         Duration timeout = TIMEOUT.plusSeconds(body.isEmpty() ? 0 : Files.size(body.get()) / SLOWEST_RATE);
         HttpCalls.Call call = new HttpCalls.Call(
@@ -183,7 +183,7 @@ public final class S3Store implements BackupStore {
         try {
             reply = http.apply(call, body).toCompletableFuture().join();
         } catch (CompletionException e) {
-            throw new IOException(call + " failed: " + Failures.ofCall(e, cause -> Optional.empty()), e);
+            throw new IOException(call + " failed: " + Failures.ofCall(e, _ -> Optional.empty()), e);
         }
         if (reply.status() / 100 != 2) {
             throw new IOException(call + " got status " + reply.status() + code(reply));

@@ -30,7 +30,7 @@ record SavedState(FixedState fixed, Map<String, Map<String, String>> sets, List<
         Map<String, Map<String, String>> sets = new TreeMap<>();
         for (Change entry : fixed.entries()) {
             if (!entry.text().isEmpty() && RestorePlan.isSaved(entry.set(), entry.id())) {
-                sets.computeIfAbsent(entry.set(), set -> new TreeMap<>()).put(entry.id(), entry.text());
+                sets.computeIfAbsent(entry.set(), _ -> new TreeMap<>()).put(entry.id(), entry.text());
             }
         }
         return AuditRows.addTo(sets, fixed.table(AuditRows.TABLE));

@@ -1,8 +1,8 @@
 package io.weir.node.backup;
 
-import io.weir.protocol.json.DataFormat;
 import io.weir.config.model.BackupSchedule;
 import io.weir.protocol.admin.BackupsReport;
+import io.weir.protocol.json.DataFormat;
 import java.time.Duration;
 import java.time.Instant;
 

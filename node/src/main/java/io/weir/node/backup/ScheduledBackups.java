@@ -112,7 +112,7 @@ public final class ScheduledBackups {
                         .toCompletableFuture()
                         .join(),
                 isCurrent);
-        snapshots.onActivate(snapshot -> loop.wake());
+        snapshots.onActivate(_ -> loop.wake());
         Members.onChange(system, loop::wake);
     }
 

@@ -1,8 +1,8 @@
 package io.weir.node.backup;
 
-import static io.weir.node.support.Waits.runOn;
 import static io.weir.node.support.Waits.await;
-import io.weir.node.support.Waits;
+import static io.weir.node.support.Waits.runOn;
+
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.admin.AdminException;
 import io.weir.node.audit.AuditRows;
@@ -16,6 +16,7 @@ import io.weir.node.log.Rows;
 import io.weir.node.log.Table;
 import io.weir.node.policystate.PolicyTables;
 import io.weir.node.quotas.QuotaRows;
+import io.weir.node.support.Waits;
 import io.weir.node.usage.DailyUsage;
 import io.weir.protocol.admin.RestoreReport;
 import java.util.List;
@@ -43,20 +44,30 @@ final class TableBackup {
         }
         if (DailyUsage.isTable(page.table())) {
             Rows highest = DailyUsage.highest(page.table(), Row.unpack(page.packed()));
-            if (!dryRun) { write(Command.of(highest)); } return RestoreReport.Rows.NONE;
+            if (!dryRun) {
+                write(Command.of(highest));
+            }
+            return RestoreReport.Rows.NONE;
         }
         if (PolicyTables.isTable(page.table())
                 || BackupRules.of(page.table(), BackupRules.Handling.ADDED).isPresent()
                 || page.table().equals(AuditRows.TABLE)) {
-            if (!dryRun) { add(page.table(), Row.unpack(page.packed())); } return RestoreReport.Rows.NONE;
+            if (!dryRun) {
+                add(page.table(), Row.unpack(page.packed()));
+            }
+            return RestoreReport.Rows.NONE;
         }
         return replace(page, withdrawn, dryRun);
     }
 
     private void add(String table, List<Row> rows) {
-List<byte[]> compared = PolicyTables.compared(table, rows);
-List<Row> live = compared.isEmpty() ? List.of() : await(log.get(table, compared)).rows();
-runOn(blocking, () -> additions(table, rows, live)).stream().map(this::propose).toList().forEach(Waits::await);
+        List<byte[]> compared = PolicyTables.compared(table, rows);
+        List<Row> live =
+                compared.isEmpty() ? List.of() : await(log.get(table, compared)).rows();
+        runOn(blocking, () -> additions(table, rows, live)).stream()
+                .map(this::propose)
+                .toList()
+                .forEach(Waits::await);
     }
 
     private List<Command> additions(String table, List<Row> rows, List<Row> live) {
@@ -70,23 +81,31 @@ runOn(blocking, () -> additions(table, rows, live)).stream().map(this::propose).
                 : PolicyTables.restore(table, rows, live, log.clock().millis());
     }
 
-    
-
     /** The table may have many more rows in the range than the backup. */
     private RestoreReport.Rows replace(TablePage page, Supplier<WithdrawnRows> withdrawn, boolean dryRun) {
-RestoreReport.Rows sum = RestoreReport.Rows.NONE;
-for (byte[] from = page.from(); ; ) {
-TablePage live = TablePage.of(page.table(), from, await(log.scan(page.table(), from, TablePage.size(page.table()))));
-boolean more = live.until().length > 0 && page.isBeforeEnd(live.until());
-byte[] end = more ? live.until() : page.until();
-TablePage.Difference difference = runOn(blocking, () -> page.within(live.from(), end).compare(Row.unpack(live.within(live.from(), end).packed()), withdrawn.get()));
-sum = sum.plus(difference.effects());
-if (!dryRun && !difference.puts().isEmpty()) {
-write(new Command(List.of(), QuotaRows.isTable(page.table()) ? List.of(QuotaRows.reset()) : List.of(), List.of(Rows.of(page.table(), Rows.Op.PUT, difference.puts()))).plus(alongWith(page.table(), difference.puts())));
-}
-if (!more) { return sum; }
-from = end;
-}
+        RestoreReport.Rows sum = RestoreReport.Rows.NONE;
+        for (byte[] from = page.from(); ; ) {
+            TablePage live =
+                    TablePage.of(page.table(), from, await(log.scan(page.table(), from, TablePage.size(page.table()))));
+            boolean more = live.until().length > 0 && page.isBeforeEnd(live.until());
+            byte[] end = more ? live.until() : page.until();
+            TablePage.Difference difference = runOn(
+                    blocking,
+                    () -> page.within(live.from(), end)
+                            .compare(Row.unpack(live.within(live.from(), end).packed()), withdrawn.get()));
+            sum = sum.plus(difference.effects());
+            if (!dryRun && !difference.puts().isEmpty()) {
+                write(new Command(
+                                List.of(),
+                                QuotaRows.isTable(page.table()) ? List.of(QuotaRows.reset()) : List.of(),
+                                List.of(Rows.of(page.table(), Rows.Op.PUT, difference.puts())))
+                        .plus(alongWith(page.table(), difference.puts())));
+            }
+            if (!more) {
+                return sum;
+            }
+            from = end;
+        }
     }
 
     private List<Rows> alongWith(String table, List<Row> replaced) {
@@ -99,11 +118,11 @@ from = end;
 
     /** Waits for all nodes, so that none falls behind. */
     private void write(Command command) {
-await(log.report(await(propose(command)).orElseThrow().position()));
+        await(log.report(await(propose(command)).orElseThrow().position()));
     }
 
     private CompletionStage<Optional<LogClient.Written>> propose(Command command) {
-        return log.writeRows(command, ClusterBackup.WRITE_TIMEOUT).exceptionally(failure -> {
+        return log.writeRows(command, ClusterBackup.WRITE_TIMEOUT).exceptionally(_ -> {
             throw AdminException.notStored(ClusterBackup.REPEAT);
         });
     }

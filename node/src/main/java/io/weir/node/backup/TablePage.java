@@ -50,8 +50,7 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
     }
 
     static TablePage of(String table, byte[] from, List<Row> rows) {
-        byte[] until =
-                rows.size() < size(table) ? Row.NONE : rows.get(rows.size() - 1).nextKey();
+        byte[] until = rows.size() < size(table) ? Row.NONE : rows.getLast().nextKey();
         return new TablePage(table, from, until, Row.pack(PolicyTables.saved(table, rows)));
     }
 
@@ -75,7 +74,7 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
                                     && added.map(rules -> rules.isIntact(table, row))
                                             .orElse(true)
                                     && PolicyTables.isIntact(table, row));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }
@@ -128,7 +127,7 @@ public record TablePage(String table, byte[] from, byte[] until, byte[] packed) 
         if (!StoredConsumers.isConsumer(key)) {
             // An earlier team can have members, owners and invitations that were removed since.
             return PortalRows.ownerOfTeam(key)
-                    .filter(any -> before.length > 0)
+                    .filter(_ -> before.length > 0)
                     .map(name ->
                             new RestoreReport.Rows(0, 0, 0, 0, 0, 0, 1, List.of(name + " (its team)"), 0, List.of()))
                     .orElse(RestoreReport.Rows.NONE);

@@ -121,7 +121,7 @@ public final class CacheResource implements AdminExtension {
         if (asked.size() != 1) {
             throw AdminException.badRequest("query", "The request has " + asked.size() + " purge selectors.", EXPECTED);
         }
-        return asked.get(0);
+        return asked.getFirst();
     }
 
     private static Optional<String> address(AdminRequest call, String name) {

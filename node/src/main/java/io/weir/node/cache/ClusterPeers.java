@@ -159,7 +159,7 @@ public final class ClusterPeers implements PeerDirectory {
 
     private void ask(Member member) {
         calls.call(Members.name(member), PORT, Members.id(member), ASK_BOUND)
-                .whenCompleteAsync((there, failure) -> onReply(member.uniqueAddress(), there), blocking);
+                .whenCompleteAsync((there, _) -> onReply(member.uniqueAddress(), there), blocking);
     }
 
     /** Blocks while it looks up the host. */

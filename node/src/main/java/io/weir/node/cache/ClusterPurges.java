@@ -131,7 +131,7 @@ public final class ClusterPurges implements PurgeService {
             try {
                 Purge purge = new Purge(Purge.Kind.valueOf(parts[1]), parts[2]);
                 return new PurgeText(Instant.ofEpochMilli(Long.parseLong(parts[0])), purge);
-            } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
+            } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException _) {
                 return null;
             }
         }

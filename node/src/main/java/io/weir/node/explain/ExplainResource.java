@@ -1,6 +1,5 @@
 package io.weir.node.explain;
 
-import io.weir.node.admin.AdminRequest;
 import static io.weir.node.support.Waits.await;
 
 import io.weir.config.model.GatewayConfig;
@@ -8,6 +7,7 @@ import io.weir.config.model.Listener;
 import io.weir.config.parse.ConfigText;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminExtension;
+import io.weir.node.admin.AdminRequest;
 import io.weir.node.admin.AdminResponses;
 import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminRoutes;
@@ -56,7 +56,8 @@ public final class ExplainResource implements AdminExtension {
     public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
         routes.addQuery("/v1/explain", AdminRole.VIEWER, "what would happen to a request, without sending it", call -> {
             call.allowQuery();
-            JsonBody body = JsonBody.read(call, system, "method", "url", "headers", "body", "client", "listener", "consumer");
+            JsonBody body =
+                    JsonBody.read(call, system, "method", "url", "headers", "body", "client", "listener", "consumer");
             ExplainReport report = await(explainer.explain(
                     request(body, ConfigProblems.requireLive(ports.config()).document())));
             return AdminResponses.ok(
@@ -70,7 +71,7 @@ public final class ExplainResource implements AdminExtension {
                         AdminRole.ADMIN,
                         "which recent requests a configuration would change",
                         this::whatIf)
-.alsoForParts()
+                .alsoForParts()
                 .alsoForPreviews();
     }
 
@@ -87,8 +88,11 @@ public final class ExplainResource implements AdminExtension {
     }
 
     private HttpResponse whatIf(AdminRequest call) {
-try { return AdminResponses.json(200, await(explainer.whatIf(config.candidate(call)))); }
-catch (StagingException e) { throw new AdminException(ConfigProblems.unusable(String.valueOf(e.getMessage()))); }
+        try {
+            return AdminResponses.json(200, await(explainer.whatIf(config.candidate(call))));
+        } catch (StagingException e) {
+            throw new AdminException(ConfigProblems.unusable(String.valueOf(e.getMessage())));
+        }
     }
 
     private ExplainService.Request request(JsonBody body, GatewayConfig document) {
@@ -161,6 +165,6 @@ catch (StagingException e) { throw new AdminException(ConfigProblems.unusable(St
                             + ".",
                     "one of these names (--listener in weir explain), or its address in the URL and the host in a Host header");
         }
-        return fitting.get(0).name();
+        return fitting.getFirst().name();
     }
 }

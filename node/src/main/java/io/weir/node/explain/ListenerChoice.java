@@ -29,13 +29,13 @@ record ListenerChoice(boolean secure, String urlHost, int port, String authority
         List<Listener> left = prefer(all, listener -> bound.getOrDefault(listener.name(), 0) == port);
         left = prefer(left, listener -> listener.address().port() == port);
         // The address is certain only with the port; without it, the scheme says more.
-        if (left.size() < all.size() || all.get(0).address().port() == port) {
+        if (left.size() < all.size() || all.getFirst().address().port() == port) {
             left = prefer(left, this::hasAddress);
         }
         left = prefer(left, listener -> listener.tls().isPresent() == secure);
         left = prefer(left, this::hasAddress);
         // Of several ports that fit equally, the first is taken. Ephemeral ports all differ.
-        int first = left.get(0).address().port();
+        int first = left.getFirst().address().port();
         left = first == 0
                 ? left.subList(0, 1)
                 : prefer(left, listener -> listener.address().port() == first);

@@ -72,7 +72,7 @@ final class CertificateKeeper {
     /** Does nothing in a cluster without invitations. */
     private void wake() {
         if (hasAuthority()) {
-            ClusterTls.find(node.system()).ifPresent(tls -> task.wakeAfter(Duration.ZERO));
+            ClusterTls.find(node.system()).ifPresent(_ -> task.wakeAfter(Duration.ZERO));
         }
     }
 
@@ -116,7 +116,7 @@ final class CertificateKeeper {
         // Only now, because the token file may have given an autoscaled node another certificate.
         tls.get()
                 .revoked()
-                .reason(tls.get().identity().chain().get(0))
+                .reason(tls.get().identity().chain().getFirst())
                 .map(Enrolment::unusable)
                 .ifPresent(node.get(InvitationsModule.Exit.class)::because);
     }
@@ -134,7 +134,7 @@ final class CertificateKeeper {
         // A copy that is behind could undo a step of a rotation.
         InvitationStore.Edit edit = store.edit();
         Optional<ClusterAuthority> authority = authority();
-        X509Certificate own = tls.identity().chain().get(0);
+        X509Certificate own = tls.identity().chain().getFirst();
         Optional<NodeIdentity> identity = NodeIdentity.of(own);
         if (authority.isEmpty()
                 || identity.isEmpty()

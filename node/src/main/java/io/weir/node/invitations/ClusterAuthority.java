@@ -44,7 +44,7 @@ record ClusterAuthority(String issuer, String trust, Set<String> names, Rotation
         PemText text = Pem.read(issuer, "the authority");
         if (text.key() == null
                 || text.certificates().size() != 1
-                || text.certificates().get(0).getBasicConstraints() < 0) {
+                || text.certificates().getFirst().getBasicConstraints() < 0) {
             throw new JoinException("the text is no authority (expected one certificate of a CA, and its key)");
         }
         return new LocalAuthority(new LocalAuthority.CertifiedKey(text.certificates(), text.key()));

@@ -166,11 +166,11 @@ public final class Enrolment {
 
     /** Completes "its certificate ...", unless the node has one that it can use. */
     private Optional<String> certificateProblem() throws IOException {
-        Optional<PemText> own = files.credential().filter(any -> files.layer().exists());
+        Optional<PemText> own = files.credential().filter(_ -> files.layer().exists());
         if (own.isEmpty()) {
             return Optional.of("is missing or damaged (" + files.layer().tls().certificate() + ")");
         }
-        X509Certificate leaf = own.get().certificates().get(0);
+        X509Certificate leaf = own.get().certificates().getFirst();
         // One that is not valid yet shows a wrong clock, which a new certificate would not mend.
         return leaf.getNotAfter().toInstant().isBefore(clock.instant())
                 ? Optional.of("has expired at " + leaf.getNotAfter().toInstant())
@@ -361,7 +361,7 @@ public final class Enrolment {
     public Optional<String> revocation() {
         try {
             PemText own = files.credential().orElseThrow(() -> new IOException("no certificate"));
-            X509Certificate leaf = own.certificates().get(0);
+            X509Certificate leaf = own.certificates().getFirst();
             X509Certificate authority = files.trust().stream()
                     .filter(one -> CertificateRules.ChainOrder.isIssuer(one, leaf))
                     .findFirst()
@@ -380,7 +380,7 @@ public final class Enrolment {
                 }
                 return revoked.flatMap(all -> all.reason(leaf)).map(Enrolment::unusable);
             }
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException | GeneralSecurityException _) {
             return Optional.empty(); // the node's usual message names what it waits for
         }
     }

@@ -51,7 +51,7 @@ final class InvitationStore {
 
     private SharedEntries follow(ActorSystem<?> system, String set, Map<String, String> copy) {
         return SharedEntries.start(system, set, texts -> {
-            texts.forEach((id, text) -> copy.compute(id, (same, before) -> text.isEmpty() ? null : text));
+            texts.forEach((id, text) -> copy.compute(id, (_, _) -> text.isEmpty() ? null : text));
             if (!texts.isEmpty()) {
                 onChange.run();
             }
@@ -101,7 +101,7 @@ final class InvitationStore {
     private static <T> Optional<T> decode(@Nullable String text, Class<T> type) {
         try {
             return text == null ? Optional.empty() : Optional.of(JoinMessages.read(text, type));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -141,7 +141,7 @@ final class InvitationStore {
         }
 
         private String text(String set, Map<String, String> copy, String id) {
-            return read.computeIfAbsent(List.of(set, id), first -> copy.getOrDefault(id, ""));
+            return read.computeIfAbsent(List.of(set, id), _ -> copy.getOrDefault(id, ""));
         }
 
         Edit put(Invitation invitation) {

@@ -338,7 +338,7 @@ final class Invitations implements InvitationService {
         try {
             keeper.authority()
                     .filter(authority -> authority.step() != RotationStep.NONE)
-                    .ifPresent(authority -> findings.add(warning(
+                    .ifPresent(_ -> findings.add(warning(
                             "certificate",
                             "weir.cluster.tls.trust",
                             "is being replaced, and no node can be invited until `weir cert rotate` has finished")));

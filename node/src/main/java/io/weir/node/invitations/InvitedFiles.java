@@ -96,7 +96,7 @@ record InvitedFiles(InvitedSettings layer) {
         try {
             return Optional.of(Pem.read(read(layer.tls().certificate()), ""))
                     .filter(text -> text.key() != null && !text.certificates().isEmpty());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

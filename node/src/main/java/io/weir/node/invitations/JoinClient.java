@@ -72,7 +72,7 @@ final class JoinClient {
                                 .put(bytes)
                                 .array());
                 DataInputStream in = new DataInputStream(socket.getInputStream());
-                reply = new byte[Math.max(0, Math.min(in.readInt(), MAX_REPLY_BYTES))];
+                reply = new byte[Math.clamp(in.readInt(), 0, MAX_REPLY_BYTES)];
                 in.readFully(reply);
             } catch (SocketTimeoutException e) {
                 throw new JoinException(member + " has not replied in time. Repeat the command", e);
@@ -113,7 +113,7 @@ final class JoinClient {
                     Daemons.start("weir-join", () -> attempts.add(attempt(member, address)));
                     started++;
                 }
-            } catch (UnknownHostException e) {
+            } catch (UnknownHostException _) {
                 problems.add("the name " + member.host() + " cannot be resolved. Check this machine's DNS");
             }
         }
@@ -134,7 +134,7 @@ final class JoinClient {
         try {
             Attempt next = attempts.poll(CONNECT.plus(HANDSHAKE).plusSeconds(1).toMillis(), TimeUnit.MILLISECONDS);
             return next != null ? next : new Attempt(null, "a member does not finish its handshake");
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return new Attempt(null, "the join was interrupted");
         }
@@ -184,7 +184,7 @@ final class JoinClient {
     private static void close(Socket socket) {
         try {
             socket.close();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Nothing is left to release.
         }
     }

@@ -1,8 +1,8 @@
 package io.weir.node.invitations;
 
-import io.weir.protocol.json.DataFormat;
 import io.weir.node.invitations.decide.Admission.Rejection;
 import io.weir.node.invitations.decide.Applicant;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +68,7 @@ final class JoinMessages {
             if (value != null) {
                 return value;
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Its message may quote a secret.
         }
         throw new IOException("this release cannot read the " + type.getSimpleName());

@@ -102,9 +102,7 @@ final class JoinServer implements JoinHandler {
 
     @Override
     public Optional<SSLContext> context() {
-        return ClusterTls.find(node.system())
-                .filter(any -> keeper.hasAuthority())
-                .flatMap(this::context);
+        return ClusterTls.find(node.system()).filter(_ -> keeper.hasAuthority()).flatMap(this::context);
     }
 
     @SuppressWarnings("ReferenceEquality") // a new instance means a new credential
@@ -149,7 +147,7 @@ final class JoinServer implements JoinHandler {
                 audit(Invitation.idOf(key), applicant, from, reply);
             }
             return reply;
-        } catch (NotReplicatedException e) {
+        } catch (NotReplicatedException _) {
             return Reply.rejected(
                     "no-majority",
                     node.settings().name()
@@ -205,7 +203,7 @@ final class JoinServer implements JoinHandler {
             if (proof != null && signature.verify(Base64.getDecoder().decode(proof))) {
                 return;
             }
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
+        } catch (GeneralSecurityException | IllegalArgumentException _) {
             // Reported below.
         }
         throw new JoinException("the request is not signed with the key that it names");

@@ -103,7 +103,7 @@ public record JoinToken(
                     && ByteBuffer.wrap(all).getInt(bytes.limit()) == checksum(all, bytes.limit())) {
                 return read(bytes);
             }
-        } catch (IllegalArgumentException | BufferUnderflowException e) {
+        } catch (IllegalArgumentException | BufferUnderflowException _) {
             // Reported below.
         }
         throw new JoinException(

@@ -135,7 +135,7 @@ record NodeAddress(String host, int port, int peerPort) {
                     "this machine has " + (all.isEmpty() ? "no private address" : "several private addresses")
                             + ". Name the one at which the other nodes reach it with --address" + among(all));
         }
-        return all.get(0);
+        return all.getFirst();
     }
 
     private static String among(List<String> addresses) {
@@ -168,7 +168,7 @@ record NodeAddress(String host, int port, int peerPort) {
                         network(former, one.getNetworkPrefixLength())))
                 .map(one -> text(one.getAddress()))
                 .toList();
-        return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+        return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
     }
 
     private static byte[] network(byte[] address, int prefix) {

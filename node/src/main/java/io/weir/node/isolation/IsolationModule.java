@@ -78,7 +78,7 @@ public final class IsolationModule implements NodeModule {
         Function<Boolean, CompletionStage<Long>> ofCore = node.calls()
                 .onCore(
                         CUT_OFF_MILLIS,
-                        any -> CompletableFuture.completedFuture(limit.cutOff().toMillis()));
+                        _ -> CompletableFuture.completedFuture(limit.cutOff().toMillis()));
         AtomicBoolean asked = new AtomicBoolean();
         node.snapshots().onActivate(snapshot -> {
             if (snapshot.revision() > 0 && !asked.getAndSet(true)) {
@@ -109,7 +109,7 @@ public final class IsolationModule implements NodeModule {
 
     @Override
     public void addAdmin(AdminParts admin) {
-        admin.add((routes, ports, system) -> routes.add(
+        admin.add((routes, ports, _) -> routes.add(
                 "POST",
                 "/v1/nodes/self/isolation",
                 AdminRole.ADMIN,

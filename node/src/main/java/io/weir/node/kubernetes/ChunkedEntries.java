@@ -100,8 +100,8 @@ final class ChunkedEntries {
         }
         writing++;
         return entries.store(texts)
-                .thenAccept(stored -> {})
-                .whenComplete((done, failure) ->
+                .thenAccept(_ -> {})
+                .whenComplete((_, _) ->
                         system.scheduler().scheduleOnce(CHECK_AFTER, this::written, system.executionContext()));
     }
 
@@ -133,11 +133,9 @@ final class ChunkedEntries {
         texts.forEach((id, text) -> {
             int space = id.lastIndexOf(' ');
             values.computeIfAbsent(id.substring(0, space), name -> new HashMap<>(get(name)))
-                    .compute(
-                            Integer.valueOf(id.substring(space + 1)), (number, before) -> text.isEmpty() ? null : text);
+                    .compute(Integer.valueOf(id.substring(space + 1)), (_, _) -> text.isEmpty() ? null : text);
         });
-        values.forEach(
-                (name, chunks) -> known.compute(name, (same, before) -> chunks.isEmpty() ? null : Map.copyOf(chunks)));
+        values.forEach((name, chunks) -> known.compute(name, (_, _) -> chunks.isEmpty() ? null : Map.copyOf(chunks)));
         listener.accept(values);
         synchronized (this) {
             values.keySet().stream().filter(wanted::containsKey).forEach(unchecked::add);

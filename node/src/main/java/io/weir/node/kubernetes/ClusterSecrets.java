@@ -30,7 +30,7 @@ final class ClusterSecrets implements Secrets {
 
     ClusterSecrets(ActorSystem<?> system, Sealer sealing) {
         this.sealing = sealing;
-        chunks = new ChunkedEntries(system, "kubernetes-secrets", changed -> {});
+        chunks = new ChunkedEntries(system, "kubernetes-secrets", _ -> {});
     }
 
     ChunkedEntries chunks() {

@@ -173,20 +173,23 @@ final class ControllerRun implements ControllerHost {
                 .get();
 
         return switch (outcome) {
-case Outcome.Refused refused when refused.reason().contains(MemoryEstimate.REMEDY) -> new Result.TooLarge(refused.node() + ": " + refused.reason());
-case Outcome.Refused refused -> refused.reason().contains(ClusterSecrets.NOT_HERE)
-                    ? new Result.Failed(refused.node() + ": " + refused.reason())
-                    : new Result.Rejected(refused.node(), refused.reason());
-case Outcome.Unavailable unavailable -> new Result.Failed(unavailable.reason());
-case Outcome.Cancelled _ -> new Result.Failed(Outcome.Cancelled.REASON);
-case Outcome.Unknown unknown -> new Result.Failed(unknown.reason());
-case Outcome.Accepted accepted -> {
-known = new KnownParts(accepted.hash(), next);
-            yield new Result.Applied();
-}
-case Outcome.Stale _ -> new Result.Failed("another change was first");
-};
-}
+            case Outcome.Refused refused
+            when refused.reason().contains(MemoryEstimate.REMEDY) ->
+                new Result.TooLarge(refused.node() + ": " + refused.reason());
+            case Outcome.Refused refused ->
+                refused.reason().contains(ClusterSecrets.NOT_HERE)
+                        ? new Result.Failed(refused.node() + ": " + refused.reason())
+                        : new Result.Rejected(refused.node(), refused.reason());
+            case Outcome.Unavailable unavailable -> new Result.Failed(unavailable.reason());
+            case Outcome.Cancelled _ -> new Result.Failed(Outcome.Cancelled.REASON);
+            case Outcome.Unknown unknown -> new Result.Failed(unknown.reason());
+            case Outcome.Accepted accepted -> {
+                known = new KnownParts(accepted.hash(), next);
+                yield new Result.Applied();
+            }
+            case Outcome.Stale _ -> new Result.Failed("another change was first");
+        };
+    }
 
     @Override
     public synchronized void setEndpoints(Map<String, List<Endpoint>> byName) {

@@ -59,7 +59,7 @@ public final class KubernetesWiring {
         secrets = new ClusterSecrets(system, sealing);
         pods = new ChunkedEntries(system, "kubernetes-pods", changed -> {
             changed.forEach((name, chunks) ->
-                    byService.compute(name, (same, before) -> chunks.isEmpty() ? null : PodLists.decode(chunks)));
+                    byService.compute(name, (_, _) -> chunks.isEmpty() ? null : PodLists.decode(chunks)));
             snapshots.refreshEndpoints(upstream -> uses(upstream, changed.keySet()));
         });
     }
@@ -84,7 +84,7 @@ public final class KubernetesWiring {
     public CompletionStage<Void> whenCaughtUp() {
         return pods.entries()
                 .whenCaughtUp()
-                .thenCompose(done -> secrets.chunks().entries().whenCaughtUp());
+                .thenCompose(_ -> secrets.chunks().entries().whenCaughtUp());
     }
 
     /** Empty unless this node is elected to run the controller. */
@@ -121,7 +121,7 @@ public final class KubernetesWiring {
                 current.activated();
             }
         });
-        system.getWhenTerminated().whenComplete((done, error) -> terminate());
+        system.getWhenTerminated().whenComplete((_, _) -> terminate());
     }
 
     /** Returns whether this node is elected and cannot start yet. */

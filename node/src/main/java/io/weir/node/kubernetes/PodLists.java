@@ -24,15 +24,15 @@ final class PodLists {
         before.forEach((number, text) -> text.lines().forEach(line -> {
             Endpoint kept = left.remove(pod(line).address());
             if (kept != null) {
-                chunks.computeIfAbsent(number, any -> new ArrayList<>()).add(kept);
+                chunks.computeIfAbsent(number, _ -> new ArrayList<>()).add(kept);
             }
         }));
         int number = 0;
         for (Endpoint added : left.values()) {
-            while (chunks.computeIfAbsent(number, any -> new ArrayList<>()).size() >= MAX_LINES) {
+            while (chunks.computeIfAbsent(number, _ -> new ArrayList<>()).size() >= MAX_LINES) {
                 number++;
             }
-            chunks.computeIfAbsent(number, any -> new ArrayList<>()).add(added);
+            chunks.computeIfAbsent(number, _ -> new ArrayList<>()).add(added);
         }
         return chunks.entrySet().stream()
                 .collect(Collectors.toMap(

@@ -29,7 +29,7 @@ public final class PeerPort {
 
     private final NodeContext node;
     private @Nullable Filter server;
-    private Consumer<Open> onOpen = open -> {};
+    private Consumer<Open> onOpen = _ -> {};
     private @Nullable JoinHandler joins;
     private volatile @Nullable HostPort forJoins;
     private boolean opened;

@@ -22,7 +22,7 @@ public final class SheetsModule implements NodeModule {
 
     @Override
     public void addAdmin(AdminParts admin) {
-        admin.add((routes, ports, system) -> routes.addQuery(
+        admin.add((routes, _, _) -> routes.addQuery(
                 "/v1/consumers-from-csv",
                 AdminRole.CONSUMERS,
                 "converts CSV to the lines of an import, and stores nothing",

@@ -37,7 +37,7 @@ final class BrokenRoutes {
 
     /** Where the report for these revisions must begin. */
     static Instant from(List<Revision> recent) {
-        return minute(recent.get(0)).minus(BASELINE);
+        return minute(recent.getFirst()).minus(BASELINE);
     }
 
     /** @param byRoute with a row for each minute */
@@ -48,7 +48,7 @@ final class BrokenRoutes {
             if (row.time() != null && !route.isEmpty()) {
                 // Requests that have lost their route have a finding of their own.
                 UsageReport.Figures all = row.figures();
-                routes.computeIfAbsent(route, any -> new TreeMap<>())
+                routes.computeIfAbsent(route, _ -> new TreeMap<>())
                         .put(
                                 OffsetDateTime.parse(row.time()).toInstant(),
                                 new ErrorRate(
@@ -81,7 +81,7 @@ final class BrokenRoutes {
         if (suspects.isEmpty()) {
             return Optional.empty();
         }
-        Revision first = suspects.get(0);
+        Revision first = suspects.getFirst();
         // The minute of a repair still has the failures before it.
         if (recent.stream()
                 .anyMatch(later -> later.number() > first.number()

@@ -72,7 +72,7 @@ public final class ClusterResource implements AdminExtension {
         // Members that do not reply in time are listed without a revision.
         return calls.clock()
                 .completeOnTimeout(known, Map.of(), REVISIONS_TIMEOUT)
-                .exceptionally(failure -> Map.of())
+                .exceptionally(_ -> Map.of())
                 .thenCompose(revisions -> regional.thenCompose(figures ->
                         cutOff.thenCombine(voters, (names, voting) -> report(revisions, names, voting, figures))));
     }
@@ -81,10 +81,14 @@ public final class ClusterResource implements AdminExtension {
     HttpResponse forget(AdminRequest call) {
         call.allowQuery();
         String name = call.segment("name");
-        Removal removal = await(ports.cluster().voters()).stream().filter(voter -> voter.name().equals(name)).findFirst()
-.map(voter -> voter.present() ? Removal.RUNNING : await(ports.cluster().removeVoter(name)))
-.orElseGet(() -> runsAsEdge(name) ? Removal.RUNNING : Removal.UNKNOWN);
-if (removal == Removal.RUNNING) {
+        Removal removal = await(ports.cluster().voters()).stream()
+                .filter(voter -> voter.name().equals(name))
+                .findFirst()
+                .map(voter -> voter.present()
+                        ? Removal.RUNNING
+                        : await(ports.cluster().removeVoter(name)))
+                .orElseGet(() -> runsAsEdge(name) ? Removal.RUNNING : Removal.UNKNOWN);
+        if (removal == Removal.RUNNING) {
             throw AdminException.of(409, "node-running", "The node is running", "Stop the node " + name + " first.");
         }
         boolean listed = ports.cluster().forget(name) || removal == Removal.REMOVED;
@@ -130,9 +134,7 @@ if (removal == Removal.RUNNING) {
         Map<String, Set<@Nullable Object>> knownViews = new HashMap<>();
         for (ClusterView.Node member : members) {
             knownRevisions.add(revisions.get(member.name()));
-            knownViews
-                    .computeIfAbsent(member.region(), region -> new HashSet<>())
-                    .add(views.get(member.name()));
+            knownViews.computeIfAbsent(member.region(), _ -> new HashSet<>()).add(views.get(member.name()));
         }
         boolean isolated = ports.cluster().isolated();
         List<ClusterReport.Member> listed = members.stream()

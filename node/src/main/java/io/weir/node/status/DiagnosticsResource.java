@@ -88,10 +88,10 @@ public final class DiagnosticsResource implements AdminExtension {
 
     @Override
     public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
-        calls.serve(CLOCK, request -> CompletableFuture.completedFuture(new Time(clock.millis())));
+        calls.serve(CLOCK, _ -> CompletableFuture.completedFuture(new Time(clock.millis())));
         calls.serve(
                 CHECKS,
-                request -> calls.gather(this::readClock)
+                _ -> calls.gather(this::readClock)
                         .thenCombineAsync(lookUpSeeds(), (peers, seeds) -> examine(ports, peers, seeds), blocking));
         routes.add(
                 "GET",
@@ -119,7 +119,7 @@ public final class DiagnosticsResource implements AdminExtension {
                 new TreeMap<>(Comparator.comparing(Task::name).thenComparingLong(Task::intervalMillis));
         byNode.forEach((node, report) -> report.periodic()
                 .forEach(task ->
-                        nodes.computeIfAbsent(task, first -> new ArrayList<>()).add(node)));
+                        nodes.computeIfAbsent(task, _ -> new ArrayList<>()).add(node)));
         return nodes.entrySet().stream()
                 .map(task -> new Task(task.getKey().name(), task.getKey().intervalMillis(), task.getValue()))
                 .toList();
@@ -142,8 +142,7 @@ public final class DiagnosticsResource implements AdminExtension {
                 .completeOnTimeout(
                         CompletableFuture.supplyAsync(
                                 () -> {
-                                    errors.replaceAll(
-                                            (name, pending) -> address(name).isPresent() ? "" : "not found");
+                                    errors.replaceAll((name, _) -> address(name).isPresent() ? "" : "not found");
                                     return errors;
                                 },
                                 blocking),
@@ -154,7 +153,7 @@ public final class DiagnosticsResource implements AdminExtension {
     private static Optional<InetAddress> address(String host) {
         try {
             return Optional.of(InetAddress.getByName(host));
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return Optional.empty();
         }
     }
@@ -217,7 +216,7 @@ public final class DiagnosticsResource implements AdminExtension {
             }
             return judge.certificate(
                     own.getNotBefore().toInstant(), own.getNotAfter().toInstant(), clock.instant());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return judge.check(
                     "cluster-tls",
                     true,

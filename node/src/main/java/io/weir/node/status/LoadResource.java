@@ -44,7 +44,7 @@ public final class LoadResource implements AdminExtension {
     @Override
     public void register(AdminRoutes routes, AdminServices ports, ActorSystem<?> system) {
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        calls.serve(LOAD, request -> CompletableFuture.supplyAsync(() -> read(ports.node()), blocking));
+        calls.serve(LOAD, _ -> CompletableFuture.supplyAsync(() -> read(ports.node()), blocking));
         routes.add("GET", "/v1/cluster/load", AdminRole.VIEWER, "version, uptime and load of each node", call -> {
             call.allowQuery();
             NodeCalls.Replies<LoadReport.Node> replies = await(calls.survey(LOAD, 0, TIMEOUT));

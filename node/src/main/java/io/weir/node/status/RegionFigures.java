@@ -29,7 +29,7 @@ public record RegionFigures(Map<String, Long> roundTripMillis, List<Credit> cred
     static void serve(ActorSystem<?> system, NodeCalls calls, HealthService health) {
         calls.serve(
                 TOPIC,
-                any -> CompletableFuture.completedFuture(new RegionFigures(
+                _ -> CompletableFuture.completedFuture(new RegionFigures(
                         roundTrips(system, Duration::toMillis),
                         HeldCredit.of(system).list().stream()
                                 .map(part -> new Credit(part.kind(), part.policy(), part.held(), part.remaining()))

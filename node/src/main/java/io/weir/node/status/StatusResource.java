@@ -150,7 +150,7 @@ public final class StatusResource implements AdminExtension {
     /** Serves this node's figures, and returns a reader for those of all nodes that reply, by name. */
     public static Supplier<CompletionStage<Map<String, NodeFigures>>> share(
             NodeCalls calls, Supplier<NodeFigures> own, Executor blocking) {
-        calls.serve(NodeFigures.TOPIC, request -> CompletableFuture.supplyAsync(own, blocking));
+        calls.serve(NodeFigures.TOPIC, _ -> CompletableFuture.supplyAsync(own, blocking));
         return () -> calls.callAll(NodeFigures.TOPIC, 0, RESOURCES_TIMEOUT).thenApply(NodeCalls.Replies::byNode);
     }
 
@@ -268,7 +268,7 @@ public final class StatusResource implements AdminExtension {
             if (reading == null || (reading.isDone() && clock.nanos() - startedNanos >= maxAge.toNanos())) {
                 startedNanos = clock.nanos();
                 reading = clock.orTimeout(read.get().thenApply(Optional::of), PART_TIMEOUT)
-                        .exceptionally(failure -> Optional.empty())
+                        .exceptionally(_ -> Optional.empty())
                         .thenAccept(value -> latest = value);
             }
             return reading;

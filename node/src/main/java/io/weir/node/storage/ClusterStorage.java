@@ -43,8 +43,7 @@ public final class ClusterStorage {
         this.calls = calls;
         this.dataDir = dataDir.toAbsolutePath();
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        calls.serve(
-                PROBLEMS, any -> CompletableFuture.supplyAsync(() -> own().toArray(StorageProblem[]::new), blocking));
+        calls.serve(PROBLEMS, _ -> CompletableFuture.supplyAsync(() -> own().toArray(StorageProblem[]::new), blocking));
     }
 
     /** Those of the nodes that reply. Never fails. */
@@ -78,7 +77,7 @@ public final class ClusterStorage {
                         calls.self(), Kind.REPAIRING, "repairing itself from a core node: " + damage)));
         List<Path> kept = kept();
         if (!kept.isEmpty()) {
-            found.add(StorageProblem.ofKept(calls.self(), kept, Quarantine.reason(kept.get(kept.size() - 1))));
+            found.add(StorageProblem.ofKept(calls.self(), kept, Quarantine.reason(kept.getLast())));
         }
         return found;
     }
@@ -87,7 +86,7 @@ public final class ClusterStorage {
     private List<Path> kept() {
         try {
             return new Quarantine(dataDir).folders();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return List.of();
         }
     }

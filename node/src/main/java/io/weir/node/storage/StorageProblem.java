@@ -67,7 +67,7 @@ record StorageProblem(String node, Kind kind, String text) {
                 node,
                 Kind.KEPT,
                 "found damage: " + reason + ". Check the disk, then delete "
-                        + folders.get(folders.size() - 1)
+                        + folders.getLast()
                         + (folders.size() == 1
                                 ? ""
                                 : folders.size() == 2

@@ -69,7 +69,7 @@ public final class VerificationResource implements AdminExtension {
         NodeCalls.Replies<Progress> replies = await(callAll(Verifier.START, new Verifier.Start(id, true)));
         return await(voters.compare(id)
                 // Without a majority, the voters report that they have not compared.
-                .handle((written, failure) -> AdminResponses.json(202, report(id, replies))));
+                .handle((_, _) -> AdminResponses.json(202, report(id, replies))));
     }
 
     private HttpResponse progress(AdminRequest call) {

@@ -35,14 +35,14 @@ final class Latecomer {
                             .collect(Collectors.groupingBy(Change::set));
                     CompletionStage<?> all = mergeRevision(log, stored);
                     for (Map.Entry<String, List<Change>> set : bySet.entrySet()) {
-                        all = all.thenCompose(done -> logged(log, set.getKey())).thenCompose(logged -> {
+                        all = all.thenCompose(_ -> logged(log, set.getKey())).thenCompose(logged -> {
                             Command missing = missing(set.getValue(), logged, self);
                             return missing.changes().isEmpty()
                                     ? CompletableFuture.completedFuture(null)
                                     : write(log, missing);
                         });
                     }
-                    return all.thenCompose(done -> OldQuotas.carryOver(
+                    return all.thenCompose(_ -> OldQuotas.carryOver(
                                     log, NodeScope.clock(system).millis())
                             .thenRun(() -> {}));
                 });

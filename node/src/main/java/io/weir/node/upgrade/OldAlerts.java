@@ -1,6 +1,5 @@
 package io.weir.node.upgrade;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.DamagedException;
 import io.weir.node.support.FileCheck;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** Reads the states of alerts as releases 0.2.0 and 0.3.0 have stored them: in one file on a majority of the core nodes. Thread-safe. */
 public final class OldAlerts {
@@ -39,7 +39,7 @@ public final class OldAlerts {
     public OldAlerts(Path file, NodeCalls calls) throws IOException {
         this.calls = calls;
         Ledger ledger = read(file).orElse(new Ledger(0, Map.of()));
-        calls.serve(LAST, any -> CompletableFuture.completedFuture(ledger));
+        calls.serve(LAST, _ -> CompletableFuture.completedFuture(ledger));
     }
 
     private static Optional<Ledger> read(Path file) throws IOException {

@@ -73,7 +73,7 @@ final class OldKeys {
                         .map(id -> read(system, id, quorum).toCompletableFuture())
                         .toList();
                 return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-                        .thenApply(done -> {
+                        .thenApply(_ -> {
                             reads.forEach(read -> found.addAll(read.join().changes()));
                             return found;
                         });

@@ -39,7 +39,7 @@ public final class OldQuotas {
                                             texts -> log.writeRows(move(set, texts, nowMillis), ClusterLog.TIMEOUT))
                                     .toCompletableFuture())
                             .toArray(CompletableFuture<?>[]::new))
-                    .thenCompose(done -> carryOver(log, nowMillis).thenRun(() -> {}));
+                    .thenCompose(_ -> carryOver(log, nowMillis).thenRun(() -> {}));
         });
     }
 
@@ -60,8 +60,7 @@ public final class OldQuotas {
             changes.add(Change.put(counted(set), node, text));
             QuotaSheet.decode(text).rows().forEach((id, row) -> {
                 if (!row.isExpired(nowMillis)) {
-                    byEnd.computeIfAbsent(row.endMillis(), end -> new TreeMap<>())
-                            .merge(id, row.claimed(), Long::sum);
+                    byEnd.computeIfAbsent(row.endMillis(), _ -> new TreeMap<>()).merge(id, row.claimed(), Long::sum);
                 }
             });
         });

@@ -141,9 +141,9 @@ public final class Upgrade {
         }
         calls.serve(
                 INVENTORY,
-                any -> CompletableFuture.supplyAsync(upgrade::inventory, upgrade.actor::tell)
+                _ -> CompletableFuture.supplyAsync(upgrade::inventory, upgrade.actor::tell)
                         .thenCompose(reply -> reply));
-        calls.serve(REVISION, any -> CompletableFuture.completedFuture(upgrade.stored));
+        calls.serve(REVISION, _ -> CompletableFuture.completedFuture(upgrade.stored));
         Members.onChange(system, () -> upgrade.actor.tell(upgrade::check));
     }
 
@@ -168,13 +168,13 @@ public final class Upgrade {
         } else if (members.leads()
                 && members.allAtLeast(Release.REQUIRED)
                 && members.cores().stream().anyMatch(UnmergedData::isHeldBy)) {
-            run(countSeeds().thenCompose(counted -> migrate()));
+            run(countSeeds().thenCompose(_ -> migrate()));
         }
     }
 
     private void run(CompletionStage<?> step) {
         busy = true;
-        step.whenComplete((result, failure) -> actor.tell(() -> {
+        step.whenComplete((_, failure) -> actor.tell(() -> {
             busy = false;
             timer.wake();
             if (failure != null) {

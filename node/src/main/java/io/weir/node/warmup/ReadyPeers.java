@@ -37,7 +37,7 @@ public final class ReadyPeers {
     }
 
     private CompletionStage<Boolean> isReady(String node) {
-        return calls.call(node, NodeFigures.TOPIC, 0, CALL_TIMEOUT).handle((figures, failure) -> {
+        return calls.call(node, NodeFigures.TOPIC, 0, CALL_TIMEOUT).handle((figures, _) -> {
             boolean ready = figures != null && figures.readiness().ready();
             if (ready) {
                 lastReady = node;

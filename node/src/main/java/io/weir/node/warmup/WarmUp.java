@@ -101,7 +101,7 @@ public final class WarmUp {
 
     private void askPeers() {
         if (holding) {
-            isAnotherReady.get().whenComplete((ready, failure) -> {
+            isAnotherReady.get().whenComplete((ready, _) -> {
                 if (Boolean.TRUE.equals(ready)) {
                     CompletableFuture.delayedExecutor(PEER_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)
                             .execute(this::askPeers);
@@ -123,7 +123,7 @@ public final class WarmUp {
                 BooleanSupplier goOn = () -> !ended && (holding || activity.getAsInt() == before);
                 try {
                     rounds.add(load.round(goOn));
-                    LOG.debug("warm-up: {}", rounds.get(rounds.size() - 1));
+                    LOG.debug("warm-up: {}", rounds.getLast());
                 } catch (ExecutionException e) {
                     if (++failures == MAX_FAILED_ROUNDS) {
                         throw e;

@@ -90,7 +90,7 @@ final class WarmUpRounds implements WarmUp.Load {
                         target,
                         () -> left.getAndDecrement() > 0 && goOn.getAsBoolean() ? requests.next(target) : null));
             }
-            connections.get(0).get();
+            connections.getFirst().get();
             gateway.activate(complete);
             long responses = 0;
             for (CompletableFuture<Integer> connection : connections) {
@@ -104,7 +104,7 @@ final class WarmUpRounds implements WarmUp.Load {
     /** It has only its backends. */
     PrivateGateway startGateway() {
         PrivateGateway gateway = new PrivateGateway(
-                real, telemetry, certificates, ref -> requests.keySet().getBytes(US_ASCII), clock);
+                real, telemetry, certificates, _ -> requests.keySet().getBytes(US_ASCII), clock);
         try {
             gateway.activate(read(plan.backendsOnly()));
             return gateway;

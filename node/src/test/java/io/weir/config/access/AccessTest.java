@@ -97,7 +97,7 @@ class AccessTest {
     }
 
     private static ChangeEffects effects(String before, String after) {
-        return ChangeEffects.between(read(before), read(after), false, name -> false, NOW);
+        return ChangeEffects.between(read(before), read(after), false, _ -> false, NOW);
     }
 
     private static List<String> gains(String... edits) {

@@ -41,7 +41,7 @@ class ConfigReaderTest {
         GatewayConfig document =
                 read("weir: 1\nupstreams: [{ name: u, endpoints: [a:1], balance: " + kind.word() + " }]");
 
-        assertThat(document.upstreams().get(0).balance()).isEqualTo(new Balance(kind, Optional.empty()));
+        assertThat(document.upstreams().getFirst().balance()).isEqualTo(new Balance(kind, Optional.empty()));
     }
 
     @Test
@@ -55,7 +55,7 @@ class ConfigReaderTest {
                     slow-start: 30s
                     health:
                       outliers: { error-margin: 9%, latency-factor: 4, min-requests: 7, ejection: 1m, max-ejection: 1h, max-share: 20% }
-                """).upstreams().get(0);
+                """).upstreams().getFirst();
 
         assertThat(upstream.balance().maxLoadPercent()).isEqualTo(125);
         assertThat(upstream.balance().slowStart()).hasSeconds(30);
@@ -71,7 +71,7 @@ class ConfigReaderTest {
         assertThat(result.mistakes()).isEmpty();
         GatewayConfig document = result.orThrow();
         assertThat(document.listeners()).extracting(listener -> listener.name()).containsExactly("public", "secure");
-        assertThat(document.apis().get(0).versions().get(0).sunset()).contains(LocalDate.of(2027, 6, 1));
+        assertThat(document.apis().getFirst().versions().getFirst().sunset()).contains(LocalDate.of(2027, 6, 1));
         assertThat(document.routes()).extracting(route -> route.name()).contains("ping", "canary", "limited");
     }
 

@@ -1,11 +1,7 @@
 package io.weir.config.parse;
 
-import io.weir.protocol.json.DataFormat;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.kubernetes.translate.PolicyFields;
+import io.weir.protocol.json.DataFormat;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,6 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Writes the files in {@code packaging/helm/crds} from the schema of the configuration.
@@ -144,8 +144,11 @@ final class PolicyDefinition {
 
     /** @param open the definitions around this place. A structural schema has no references, so it ends where they repeat */
     private String structural(String name, JsonNode field, Set<String> open) {
-        List<String> types =
-                field.path("type").valueStream().map(JsonNode::asString).sorted().toList();
+        List<String> types = field.path("type")
+                .valueStream()
+                .map(JsonNode::asString)
+                .sorted()
+                .toList();
         ObjectNode keywords = json.createObjectNode();
         if (field.has("description")) {
             keywords.set("description", field.get("description"));
@@ -238,7 +241,7 @@ final class PolicyDefinition {
         if (fields.isEmpty() && !shape.has("properties")) {
             return items;
         }
-        mappings.computeIfAbsent(path, any -> new LinkedHashMap<>()).putAll(fields);
+        mappings.computeIfAbsent(path, _ -> new LinkedHashMap<>()).putAll(fields);
         return path;
     }
 

@@ -197,8 +197,8 @@ final class ReferenceTables {
             return;
         }
         Optional<Table> own = named.or(() -> whole(field));
-        Optional<String> elsewhere = own.map(other -> "")
-                .or(() -> repeated(field).map(outer -> " It has the same fields as the mapping around it."))
+        Optional<String> elsewhere = own.map(_ -> "")
+                .or(() -> repeated(field).map(_ -> " It has the same fields as the mapping around it."))
                 .or(() -> twin(field)
                         .map(other -> " It has the fields of [`" + other.path() + "`]("
                                 + listing(other).target() + ")."));

@@ -108,7 +108,7 @@ class AdminHostGuardTest {
         try {
             guard.check(request);
             return true;
-        } catch (AdminException e) {
+        } catch (AdminException _) {
             return false;
         }
     }

@@ -1,11 +1,8 @@
 package io.weir.node.admin;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.ConfigReader;
@@ -16,6 +13,7 @@ import io.weir.node.limits.FakeLimits;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -41,6 +39,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 @Tag("wire")
 class AdminServerTest {
@@ -479,7 +479,8 @@ class AdminServerTest {
     @Test
     void aLimitIsAskedForByTheBytesThatItsKeyHasInRequests() throws Exception {
         String inRegion = "/v1/limits?policy=per-client&key=10.0.0.1&region=";
-        assertThat(json(send(request(inRegion + "eu"))).path("region").asString()).isEqualTo("eu");
+        assertThat(json(send(request(inRegion + "eu"))).path("region").asString())
+                .isEqualTo("eu");
         assertThat(send(request(inRegion + "us")).statusCode()).isEqualTo(400);
         JsonNode limit = json(send(request("/v1/limits?policy=per-client&key=10.0.0.1")));
         assertThat(limit.path("tokens").asDouble()).isEqualTo(150.5);

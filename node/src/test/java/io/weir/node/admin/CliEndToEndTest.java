@@ -1,10 +1,8 @@
 package io.weir.node.admin;
 
-import io.weir.protocol.json.DataFormat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.cli.Cli;
 import io.weir.cli.Terminal;
 import io.weir.node.certificates.local.CertFolder;
@@ -15,6 +13,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,6 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The steps of the README on three nodes, in their order, and then the other commands. The CLI finds the nodes by itself. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -318,7 +318,8 @@ class CliEndToEndTest {
     @Test
     void revokesAKey() throws IOException {
         JsonNode issued = json("key new leaky --part consumers");
-        assertThat(change("revoke api-key " + issued.path("sha256").asString())).contains("revoked API key", "of leaky");
+        assertThat(change("revoke api-key " + issued.path("sha256").asString()))
+                .contains("revoked API key", "of leaky");
         awaitStatus("/private", issued.path("key").asString(), 401);
         change("delete revocation --yes " + weir("get revocations -o name").strip());
         awaitStatus("/private", issued.path("key").asString(), 200);
@@ -410,7 +411,8 @@ class CliEndToEndTest {
         write("search.yaml", part.replace("/search/", "/serach/"));
 
         assertThat(run(0, "apply search.yaml").err()).contains("3 of ", "status: 200 -> 404 no-route");
-        String bad = DataFormat.JSON.mapper()
+        String bad = DataFormat.JSON
+                .mapper()
                 .readTree(run(Set.of(0, 1), "status -o json").out())
                 .path("revision")
                 .asString();
@@ -576,7 +578,7 @@ class CliEndToEndTest {
         try (WireClient client = WireClient.secure(
                 new InetSocketAddress("127.0.0.1", cluster.tlsPort(node)), pebble.trusting(), "shop.example.com")) {
             return Optional.of(((SSLSocket) client.socket()).getSession().getPeerCertificates()[0]);
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException _) {
             return Optional.empty();
         }
     }

@@ -1,10 +1,8 @@
 package io.weir.node.admin;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.app.EmbeddedCommand;
 import io.weir.node.testkit.Chromium;
 import io.weir.node.testkit.EmbeddedCluster;
@@ -17,6 +15,7 @@ import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** An operator's visit to the dashboard of a real node, in Chromium. */
 @Tag("process")
@@ -79,7 +79,7 @@ final class DashboardEndToEndTest {
 
     private final AtomicBoolean gone = new AtomicBoolean(true);
     private final TestBackend receiver = TestBackend.answering(
-            request -> gone.get() ? "HTTP/1.1 410 Gone\r\nContent-Length: 0\r\n\r\n" : TestBackend.ok("ok"));
+            _ -> gone.get() ? "HTTP/1.1 410 Gone\r\nContent-Length: 0\r\n\r\n" : TestBackend.ok("ok"));
     private final TestIssuer issuer = TestIssuer.start();
 
     @TempDir
@@ -335,7 +335,8 @@ final class DashboardEndToEndTest {
         press("Apply on all nodes");
         browser.awaitText("Revision 12 is live");
         assertThat(cluster.get(0, "/v1/upstreams")).doesNotContain("\"weight\":77");
-        assertThat(api("/v1/config/consumers/customer-1").path("plan").asString()).isEqualTo("tiny");
+        assertThat(api("/v1/config/consumers/customer-1").path("plan").asString())
+                .isEqualTo("tiny");
     }
 
     private void breaksUsageDown() throws IOException {
@@ -540,7 +541,8 @@ final class DashboardEndToEndTest {
         awaitDeliveries(3);
         press("Close");
         weir("webhook resend crm "
-                + DataFormat.JSON.mapper()
+                + DataFormat.JSON
+                        .mapper()
                         .readTree(weir("webhook events -o json"))
                         .at("/events/0/cursor")
                         .asString());
@@ -584,7 +586,7 @@ final class DashboardEndToEndTest {
         assertThat(cluster.send(0, "PUT", route, "{ match: { path: /wiki }, policies: [firewall], to: orders }")
                         .body())
                 .contains("no SecRule has the id 7");
-        IntStream.range(0, 5).forEach(i -> get("/wiki", ""));
+        IntStream.range(0, 5).forEach(_ -> get("/wiki", ""));
         assertThat(get("/wiki?text=1%27%20or%201=1--", "").status()).isEqualTo(200);
 
         press("Policies");
@@ -609,7 +611,7 @@ final class DashboardEndToEndTest {
         }
         String usage = "{\"usage\":{\"prompt_tokens\":0,\"completion_tokens\":40}}";
         TestBackend provider =
-                TestBackend.answering(request -> "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: "
+                TestBackend.answering(_ -> "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: "
                         + usage.length() + "\r\n\r\n" + usage);
         running.add(provider);
         cluster.send(0, "PUT", "/v1/config/parts/models", """
@@ -720,7 +722,7 @@ final class DashboardEndToEndTest {
         press("Configuration");
         browser.awaitText("Revision 3 is live", "listeners");
         select("routes: [", 9, 9);
- browser.keys("{ name: ping, respon");
+        browser.keys("{ name: ping, respon");
         browser.click("//li[starts-with(., 'respond')]");
         browser.keys("{ status: 2011 } }, ");
         press("Check and review…");
@@ -728,7 +730,7 @@ final class DashboardEndToEndTest {
         assertThat(browser.consoleErrors()).singleElement().asString().contains("422");
         inspect("editor");
         select("status: 2011", 8, 12);
-browser.keys("201");
+        browser.keys("201");
         press("Check and review…");
         browser.awaitText("recent requests would change");
         browser.click("//option[@value='30m']");
@@ -819,7 +821,8 @@ browser.keys("201");
     }
 
     private void viewerOnlyReadsUntilRevoked() throws IOException {
-        JsonNode issued = DataFormat.JSON.mapper()
+        JsonNode issued = DataFormat.JSON
+                .mapper()
                 .readTree(cluster.post(0, "/v1/tokens", "{\"name\":\"ann\",\"role\":\"viewer\"}", cluster.token())
                         .body());
         press("Sign out");

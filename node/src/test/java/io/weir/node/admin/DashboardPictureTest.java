@@ -63,7 +63,7 @@ final class DashboardPictureTest {
     @Test
     void theOverviewShowsAnIncidentAndTheChangeBeforeIt() throws IOException {
         try (TestBackend steady = TestBackend.saying("ok");
-                TestBackend faulty = TestBackend.answering(request -> fails.get()
+                TestBackend faulty = TestBackend.answering(_ -> fails.get()
                         ? "HTTP/1.1 500 Internal Server Error\r\nContent-Length: 0\r\n\r\n"
                         : TestBackend.ok("ok"));
                 EmbeddedCluster cluster = EmbeddedCluster.prepare(folder.resolve("cluster"), 1);

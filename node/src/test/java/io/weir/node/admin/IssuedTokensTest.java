@@ -68,7 +68,7 @@ class IssuedTokensTest {
     private IdentityProviders providers() {
         return new IdentityProviders(
                 calls,
-                ref -> {
+                _ -> {
                     throw new IOException("no secrets here");
                 },
                 Sealer.UNAVAILABLE,
@@ -136,7 +136,7 @@ class IssuedTokensTest {
     void holdersAreCalledByTheirNameInTheAuditLog() throws Exception {
         HttpResponse<String> response = get("/v1/tokens", token("staff"));
         assertThat(response.body()).contains("oidc:alice").contains("viewer");
-        assertThat(node.audit.events.get(0).who()).isEqualTo("oidc:alice");
+        assertThat(node.audit.events.getFirst().who()).isEqualTo("oidc:alice");
         assertThat(get("/v1/cluster", token("sales")).body())
                 .contains("oidc:alice")
                 .contains("weir.admin.oidc");

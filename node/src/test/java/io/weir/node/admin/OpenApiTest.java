@@ -3,8 +3,6 @@ package io.weir.node.admin;
 import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.weir.node.testkit.NeedsFeature;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The description of the admin API says what is so, and nothing else. */
 @Tag("wire")
@@ -142,8 +142,11 @@ class OpenApiTest {
                     .as(operation.method + " " + path + " answers " + type)
                     .isTrue();
             if (type.endsWith("json") && !type.endsWith("ndjson")) {
-                ObjectNode schema =
-                        resolved.path("content").path(type).path("schema").deepCopy().asObject();
+                ObjectNode schema = resolved.path("content")
+                        .path(type)
+                        .path("schema")
+                        .deepCopy()
+                        .asObject();
                 schema.set("components", api.path("components"));
                 assertThat(SCHEMAS.getSchema(schema).validate(AdminClient.json(response)))
                         .as(operation.method + " " + path)

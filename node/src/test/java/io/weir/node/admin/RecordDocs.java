@@ -101,11 +101,11 @@ final class RecordDocs {
 
     private static String markdown(DocTree part) {
         return switch (part) {
-case TextTree text -> text.getBody();
-case LiteralTree code -> "`" + code.getBody().getBody() + "`";
-case LinkTree link -> "`" + link.getReference().getSignature().replaceFirst("^#", "") + "`";
-case EntityTree entity -> entity.toString();
-case null, default -> " ";
-};
-}
+            case TextTree text -> text.getBody();
+            case LiteralTree code -> "`" + code.getBody().getBody() + "`";
+            case LinkTree link -> "`" + link.getReference().getSignature().replaceFirst("^#", "") + "`";
+            case EntityTree entity -> entity.toString();
+            case null, default -> " ";
+        };
+    }
 }

@@ -4,9 +4,6 @@ import com.fasterxml.classmate.ResolvedType;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonRawValue;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import com.github.victools.jsonschema.generator.CustomDefinition;
 import com.github.victools.jsonschema.generator.CustomPropertyDefinition;
 import com.github.victools.jsonschema.generator.FieldScope;
@@ -26,6 +23,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The schemas of the admin API's responses, made from their records as Jackson writes them. */
 final class RecordSchemas {
@@ -43,9 +43,8 @@ final class RecordSchemas {
                         Option.INLINE_NULLABLE_SCHEMAS,
                         Option.PLAIN_DEFINITION_KEYS);
         config.forTypesInGeneral()
-                .withPropertySorter((unusedOne, unusedOther) -> 0)
-                .withDefinitionNamingStrategy(
-                        (key, context) -> name(key.getType().getErasedType()))
+                .withPropertySorter((_, _) -> 0)
+                .withDefinitionNamingStrategy((key, _) -> name(key.getType().getErasedType()))
                 .withDescriptionResolver(scope -> orNull(docs.of(scope.getType().getErasedType())))
                 .withCustomDefinitionProvider(RecordSchemas::inline);
         config.forFields()
@@ -64,7 +63,7 @@ final class RecordSchemas {
                         .filter(values -> !values.isEmpty())
                         .orElse(null))
                 .withCustomDefinitionProvider(
-                        (field, context) -> field.getAnnotationConsideringFieldAndGetter(JsonRawValue.class) == null
+                        (field, _) -> field.getAnnotationConsideringFieldAndGetter(JsonRawValue.class) == null
                                 ? null
                                 : new CustomPropertyDefinition(anyObject()));
         builder = new SchemaGenerator(config.build()).buildMultipleSchemaDefinitions();
@@ -77,7 +76,7 @@ final class RecordSchemas {
         if (named.size() != 1) {
             throw new IllegalArgumentException("the schema " + name + " needs one record, but has " + named);
         }
-        return builder.createSchemaReference(named.get(0));
+        return builder.createSchemaReference(named.getFirst());
     }
 
     /** Of the records that have a {@link #reference}, and those within them. */

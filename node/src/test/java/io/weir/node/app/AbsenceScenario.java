@@ -3,7 +3,6 @@ package io.weir.node.app;
 import static io.weir.node.testkit.JsonText.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.support.Daemons;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.Hashes;
@@ -22,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import tools.jackson.databind.JsonNode;
 
 /**
  * One of three nodes, as real processes, is frozen while the others go on. Requests wait in its sockets: when it wakes, they are the first
@@ -122,7 +122,7 @@ final class AbsenceScenario {
                 () -> {
                     try (KeepAliveClient client = connect(cluster)) {
                         return client.get("/stream", key(key)).body();
-                    } catch (IOException e) {
+                    } catch (IOException _) {
                         return "cut";
                     }
                 },

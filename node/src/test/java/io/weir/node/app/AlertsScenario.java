@@ -1,13 +1,11 @@
 package io.weir.node.app;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
+import io.weir.protocol.json.DataFormat;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +14,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Errors and alerts on three real nodes. */
 final class AlertsScenario {

@@ -28,7 +28,7 @@ class ChangeCheckTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         int status = ChangeCheck.run(
                 List.of(Files.writeString(folder.resolve("old.yaml"), old)),
-                (same, file) -> same,
+                (same, _) -> same,
                 ConfigReader.read(next, "weir.yaml").orThrow(),
                 noNewAccess,
                 new PrintStream(out, true, UTF_8));

@@ -1,10 +1,9 @@
 package io.weir.node.app;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.Repository;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;
@@ -12,12 +11,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
 
 class ContainerFilesTest {
     @ParameterizedTest
     @CsvSource({"docker, node-1", "docker, node-2", "docker, node-3", "examples/compose-site, gateway"})
     void aNodeKeepsItsNameAndDataWhenItsContainerIsRecreated(String folder, String node) throws IOException {
-        JsonNode compose = DataFormat.JSON.mapper()
+        JsonNode compose = DataFormat.JSON
+                .mapper()
                 .valueToTree(
                         new Yaml().load(Files.readString(Repository.path(folder).resolve("compose.yaml"))));
         JsonNode service = compose.path("services").path(node);
@@ -37,7 +38,8 @@ class ContainerFilesTest {
 
     @Test
     void onlyTheServiceThatMakesTheCertificatesHasTheKeysOfTheAuthorities() throws IOException {
-        JsonNode services = DataFormat.JSON.mapper()
+        JsonNode services = DataFormat.JSON
+                .mapper()
                 .valueToTree(new Yaml().load(Files.readString(Repository.path("docker/compose.yaml"))))
                 .path("services");
 

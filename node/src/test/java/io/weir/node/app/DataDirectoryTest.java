@@ -99,7 +99,7 @@ final class DataDirectoryTest {
     void anIdThatIsNoProcessOfThisMachineIsNotNamed() throws IOException {
         Files.createDirectories(data());
         Files.writeString(data().resolve("lock"), Long.MAX_VALUE / 10 + "\n");
-        assertThatThrownBy(() -> DataDirectory.open(data(), channel -> null, FileChannel::write))
+        assertThatThrownBy(() -> DataDirectory.open(data(), _ -> null, FileChannel::write))
                 .hasMessage("weir.node.data-dir: " + data()
                         + " is in use by another process, perhaps of another container or machine");
     }
@@ -109,7 +109,7 @@ final class DataDirectoryTest {
         try (Logged log = Logged.of(DataDirectory.class.getName())) {
             DataDirectory.open(
                             data(),
-                            channel -> {
+                            _ -> {
                                 throw new IOException("No locks available");
                             },
                             FileChannel::write)

@@ -266,7 +266,7 @@ class DayEndToEndTest {
     private static String served(int port) {
         try (KeepAliveClient client = new KeepAliveClient(port)) {
             return client.get("/", "").body();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "";
         }
     }

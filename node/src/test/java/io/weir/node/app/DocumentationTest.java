@@ -99,9 +99,9 @@ class DocumentationTest {
                 ByteArrayOutputStream findings = new ByteArrayOutputStream();
                 int status = ConfigChecker.run(
                         List.of(file),
-                        (same, path) -> same,
+                        (same, _) -> same,
                         new PrintStream(findings, true, StandardCharsets.UTF_8),
-                        (configuration, main) -> ContractFiles.of(configuration, new ConfigFiles(folder)));
+                        (configuration, _) -> ContractFiles.of(configuration, new ConfigFiles(folder)));
                 if (status != 0) {
                     wrong.add(document + ": " + findings.toString(StandardCharsets.UTF_8) + block.group(1));
                 }

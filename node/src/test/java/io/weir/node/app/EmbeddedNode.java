@@ -151,7 +151,7 @@ public final class EmbeddedNode implements TestNode {
     /** Blocks the thread of the log for this time, as a slow disk does. Returns when that has begun. */
     public void stallLog(Duration time) {
         CompletableFuture<Void> begun = new CompletableFuture<>();
-        CoreLog.get(processSystem()).follow(status -> {
+        CoreLog.get(processSystem()).follow(_ -> {
             if (begun.complete(null)) {
                 Await.sleep(time.toMillis());
             }

@@ -1,6 +1,5 @@
 package io.weir.node.app;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.cluster.ClusterLog;
@@ -15,6 +14,7 @@ import io.weir.node.testkit.TestDns;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
@@ -68,7 +68,7 @@ class FeaturesDuringAReturnTest {
 
     @Test
     void allFeaturesGoOnWithoutAGapAndLimitsAreExactFromTheJoinOn() throws IOException {
-        int port = Ports.lasting(1).get(0);
+        int port = Ports.lasting(1).getFirst();
         Path list = Files.writeString(folder.resolve("deny.txt"), "192.0.2.1\n");
         try (TestIssuer issuer = TestIssuer.start();
                 TestDns dns = new TestDns();

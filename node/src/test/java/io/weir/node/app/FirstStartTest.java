@@ -42,7 +42,7 @@ import picocli.CommandLine;
 @Tag("cluster")
 class FirstStartTest {
     private final List<Integer> ports = Ports.lasting(4);
-    private final int port = ports.get(0);
+    private final int port = ports.getFirst();
 
     @TempDir
     private Path folder;
@@ -323,7 +323,7 @@ class FirstStartTest {
                                     authority.directory(),
                                     folder.resolve("acme-ca.pem"));
             List<String> arguments = CommandLine.populateCommand(
-                            new ProxyCommand(new NodeEnvironment(new TestClock(), variables(), status -> {})),
+                            new ProxyCommand(new NodeEnvironment(new TestClock(), variables(), _ -> {})),
                             line.split(" "))
                     .prepare(out, out);
             assertThat(printed.toString(UTF_8))

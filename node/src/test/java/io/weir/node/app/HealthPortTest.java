@@ -84,7 +84,7 @@ class HealthPortTest {
                 silent.add(connect());
             }
             assertThat(send(new byte[0], "GET /health/live HTTP/1.0")).startsWith("HTTP/1.1 200");
-            assertThat(silent.get(0).getInputStream().read()).isEqualTo(-1);
+            assertThat(silent.getFirst().getInputStream().read()).isEqualTo(-1);
         } finally {
             for (Socket socket : silent) {
                 socket.close();

@@ -1,14 +1,13 @@
 package io.weir.node.app;
 
-import io.weir.protocol.json.DataFormat;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,6 +20,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Counts what three nodes do after their traffic has ended. Time is measured in the runs of a timer of each
@@ -97,7 +97,8 @@ final class IdleScenario {
             });
 
             // The timers of actors count no runs, but are listed.
-            for (JsonNode task : DataFormat.JSON.mapper()
+            for (JsonNode task : DataFormat.JSON
+                    .mapper()
                     .readTree(cluster.get(0, "/v1/diagnostics"))
                     .path("periodic")) {
                 String name = task.path("name").asString();
@@ -121,7 +122,7 @@ final class IdleScenario {
         List<Map<String, Long>> before = IntStream.range(0, NODES)
                 .mapToObj(node -> counts(cluster, node))
                 .toList();
-        long end = before.get(0).getOrDefault(CLOCK, 0L) + WINDOW;
+        long end = before.getFirst().getOrDefault(CLOCK, 0L) + WINDOW;
         while (counts(cluster, 0).getOrDefault(CLOCK, 0L) < end) {
             Await.sleep(500);
         }

@@ -2,7 +2,6 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.app.InvitedMachines.Machine;
 import io.weir.node.certificates.local.CertFolder;
 import io.weir.node.invitations.JoinToken;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** {@code weir invite}, {@code weir join} and the authority of the nodes. {@link ProcessGrowthTest} has the package. */
 @Tag("cluster")
@@ -247,7 +247,7 @@ class InvitationsEndToEndTest {
         Files.writeString(
                 stolen,
                 Files.readAllLines(second.dataDir.resolve("cluster/joining.key"))
-                                .get(0) + "\n" + otherKey);
+                                .getFirst() + "\n" + otherKey);
         assertThat(thief.rejectedAs("second", token)).contains("is not signed with the key that it names");
         assertThat(ClusterSecret.generatedFile(thief.dataDir)).doesNotExist();
 

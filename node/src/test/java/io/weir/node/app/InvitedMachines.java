@@ -1,10 +1,8 @@
 package io.weir.node.app;
 
-import io.weir.protocol.json.DataFormat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.cli.Cli;
 import io.weir.cli.Terminal;
 import io.weir.node.support.NodeEnvironment;
@@ -12,6 +10,7 @@ import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -27,6 +26,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
 
 /** Whole nodes in the JVM of the test that have no settings for a cluster. The port 1 of a listener is each machine's {@link Machine#port}. */
 final class InvitedMachines implements AutoCloseable {
@@ -127,7 +127,7 @@ final class InvitedMachines implements AutoCloseable {
                     .toArray(String[]::new);
             StringBuilder output = new StringBuilder();
             int status = CommandLine.populateCommand(
-                            new JoinCommand(new NodeEnvironment(ownClock, variables, exit -> {})), arguments)
+                            new JoinCommand(new NodeEnvironment(ownClock, variables, _ -> {})), arguments)
                     .join(
                             new ByteArrayInputStream(token.getBytes(UTF_8)),
                             line -> output.append(line).append('\n'));
@@ -162,7 +162,7 @@ final class InvitedMachines implements AutoCloseable {
         }
 
         JsonNode json(String line) {
-                return DataFormat.JSON.mapper().readTree(cli(0, line + " -o json"));
+            return DataFormat.JSON.mapper().readTree(cli(0, line + " -o json"));
         }
 
         /** Requires the exit status, and returns standard output, then standard error. */

@@ -264,7 +264,7 @@ class LauncherTest {
 
         assertThat(trials()).containsExactly("-XX:AOTCacheOutput nice=19 notify= options=");
         assertThat(made()).singleElement().asString().matches("node-25-\\d+-\\d+\\.jsa");
-        String flag = "-XX:SharedArchiveFile=" + jvmFolder().resolve(made().get(0));
+        String flag = "-XX:SharedArchiveFile=" + jvmFolder().resolve(made().getFirst());
         assertThat(run(launcher, environment, "node").output()).contains(" " + flag);
         assertThat(run(launcher, environment, "demo").output())
                 .contains("-Dweir.archive=" + flag)
@@ -332,7 +332,8 @@ class LauncherTest {
 
         Files.delete(broken);
         Files.setLastModifiedTime(
-                jvmFolder().resolve(made().get(0)), FileTime.from(Instant.now().minus(Duration.ofDays(2))));
+                jvmFolder().resolve(made().getFirst()),
+                FileTime.from(Instant.now().minus(Duration.ofDays(2))));
         run(launcher, java, "node");
         awaitBackground();
         assertThat(run(launcher, java, "node").output()).contains("SharedArchiveFile");

@@ -1,14 +1,13 @@
 package io.weir.node.app;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -19,6 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The date and the timers belong to a node, and not to its process. */
 @Tag("cluster")
@@ -70,7 +70,8 @@ class NodeTimeTest {
                 EmbeddedCluster cluster = EmbeddedCluster.start(
                         folder, 2, DOCUMENT.formatted(backend.address()), "1:weir.node.role=edge")) {
             Map<String, Integer> nodesByTimer = new HashMap<>();
-            for (JsonNode timer : DataFormat.JSON.mapper()
+            for (JsonNode timer : DataFormat.JSON
+                    .mapper()
                     .readTree(cluster.get(0, "/v1/diagnostics"))
                     .findPath("periodic")) {
                 nodesByTimer.put(

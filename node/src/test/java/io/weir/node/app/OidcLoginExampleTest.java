@@ -31,7 +31,7 @@ class OidcLoginExampleTest {
         return TestGateway.start(
                 AuthFakes.asking(
                         new OutboundCalls(new TestClock()),
-                        ref -> "example-secret".getBytes(StandardCharsets.UTF_8),
+                        _ -> "example-secret".getBytes(StandardCharsets.UTF_8),
                         revocations,
                         ForkJoinPool.commonPool()),
                 Files.readString(FOLDER.resolve("weir.yaml"))
@@ -57,7 +57,8 @@ class OidcLoginExampleTest {
             }
             assertThat(browser.hops()).as("one login serves all gateways").hasSize(1);
             assertThat(browser.script(url(two, "/admin/users")).statusCode()).isEqualTo(403);
-            String cookie = "Cookie: weir-session=" + browser.cookies().get(0).value() + "\r\n";
+            String cookie =
+                    "Cookie: weir-session=" + browser.cookies().getFirst().value() + "\r\n";
             assertThat(browser.visit(url(one, "/logout")).body()).isEqualTo("logged out\n");
             try (WireClient client = three.client()) {
                 assertThat(client.get("/orders", cookie).status()).isEqualTo(401);

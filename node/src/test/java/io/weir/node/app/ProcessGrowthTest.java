@@ -1,11 +1,9 @@
 package io.weir.node.app;
 
-import io.weir.protocol.json.DataFormat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.CountedLoad;
 import io.weir.node.testkit.JvmChild;
@@ -16,6 +14,7 @@ import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -33,6 +32,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The two commands of the README, on five machines that have the files of the package and a network namespace each. Scripts stand in for
@@ -275,7 +275,7 @@ class ProcessGrowthTest {
         }
 
         private static JsonNode json(String text) {
-                return DataFormat.JSON.mapper().readTree(text);
+            return DataFormat.JSON.mapper().readTree(text);
         }
     }
 }

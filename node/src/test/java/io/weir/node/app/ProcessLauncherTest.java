@@ -33,7 +33,7 @@ class ProcessLauncherTest {
         try (JvmChild prepare = JvmChild.launch(launcher, folder.resolve("prepare.log"), List.of("prepare"))) {
             assertThat(prepare.awaitEnd(PREPARE_SECONDS)).as(prepare::output).isZero();
         }
-        int port = Ports.lasting(1).get(0);
+        int port = Ports.lasting(1).getFirst();
 
         try (JvmChild node = JvmChild.launch(launcher, folder.resolve("node.log"), arguments(port))) {
             Await.until(node::output, () -> !node.isAlive() || node.output().contains("revision 1 is live"));

@@ -28,7 +28,7 @@ class ProxyCommandTest {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(printed, true, UTF_8);
         NodeEnvironment environment =
-                new NodeEnvironment(NodeClock.SYSTEM, Map.of("WEIR_NODE_DATA_DIR", dataDir.toString()), status -> {});
+                new NodeEnvironment(NodeClock.SYSTEM, Map.of("WEIR_NODE_DATA_DIR", dataDir.toString()), _ -> {});
         CommandLine.populateCommand(new ProxyCommand(environment), line.split(" "))
                 .prepare(out, out);
         return printed.toString(UTF_8);
@@ -49,7 +49,7 @@ class ProxyCommandTest {
         GatewayConfig config = ConfigReader.read(text, "proxy").document().orElseThrow();
 
         assertThat(text).contains("endpoints: [" + endpoints + "]");
-        assertThat(config.upstreams().get(0).health().active()).isPresent();
+        assertThat(config.upstreams().getFirst().health().active()).isPresent();
         assertThat(Warnings.of(config)).isEmpty();
         assertThat(dataDir).isEmptyDirectory();
     }

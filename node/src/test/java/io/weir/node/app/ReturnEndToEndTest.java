@@ -1,15 +1,14 @@
 package io.weir.node.app;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.BetweenMembers;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.KeepAliveClient;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
@@ -23,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A core node that has served through a cut goes on while it joins again. */
 @Tag("cluster")
@@ -66,7 +66,7 @@ class ReturnEndToEndTest {
             assertThat(change(cluster, 0, "third")).contains("\"missing\":[\"node-2\"]");
             // Its voter can catch up between the two cuts, before the node learns of its removal.
             IntStream.range(0, 20)
-                    .forEach(i -> assertThat(get(cluster, 2, STORED).body()).isIn("first", "second"));
+                    .forEach(_ -> assertThat(get(cluster, 2, STORED).body()).isIn("first", "second"));
 
             cluster.links.heal();
             Await.until(() -> "it has caught up", () -> {
@@ -92,7 +92,11 @@ class ReturnEndToEndTest {
             cutOff(cluster, 2);
             change(cluster, 0, "second");
             putMemberOfFirstGroup(cluster);
-            String id = DataFormat.JSON.mapper().readTree(revocation).findValue("id").asString();
+            String id = DataFormat.JSON
+                    .mapper()
+                    .readTree(revocation)
+                    .findValue("id")
+                    .asString();
             assertThat(cluster.delete(0, "/v1/revocations/" + id).statusCode()).isBetween(200, 202);
 
             CompletableFuture<Integer> health = new CompletableFuture<>();
@@ -203,14 +207,15 @@ class ReturnEndToEndTest {
         try (EmbeddedCluster cluster = start(folder, 3)) {
             cutOff(cluster, 2);
             IntStream.range(0, 20)
-                    .forEach(i -> assertThat(get(cluster, 2, LEAKED).status()).isEqualTo(200));
+                    .forEach(_ -> assertThat(get(cluster, 2, LEAKED).status()).isEqualTo(200));
             try (BetweenMembers restart = new BetweenMembers(() -> {})) {
                 cluster.links.heal();
                 restart.await();
             }
             assertThat(cluster.node(2).terminate()).isZero();
 
-            JsonNode quota = DataFormat.JSON.mapper().readTree(cluster.get(0, "/v1/limits?policy=monthly&key=" + LEAKED));
+            JsonNode quota =
+                    DataFormat.JSON.mapper().readTree(cluster.get(0, "/v1/limits?policy=monthly&key=" + LEAKED));
             assertThat(quota.findValue("spent").asLong()).isEqualTo(20);
             assertThat(quota.findValue("reserved").asLong()).isZero();
         }

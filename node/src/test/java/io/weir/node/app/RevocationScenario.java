@@ -1,20 +1,20 @@
 package io.weir.node.app;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.Hammer;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.KeepAliveClient;
 import io.weir.node.testkit.NodeCluster;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Three nodes under load: what is ended on one has ended on all when the answer comes. */
 final class RevocationScenario {
@@ -86,7 +86,7 @@ final class RevocationScenario {
     }
 
     private static JsonNode entriesOf(NodeCluster cluster) {
-            return JSON.readTree(cluster.get(0, "/v1/audit?who=on-call")).path("entries");
+        return JSON.readTree(cluster.get(0, "/v1/audit?who=on-call")).path("entries");
     }
 
     private static int status(int port, String key) throws IOException {

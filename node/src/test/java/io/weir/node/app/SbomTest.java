@@ -1,13 +1,10 @@
 package io.weir.node.app;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.weir.node.admin.AdminServer;
 import io.weir.node.testkit.Jars;
 import io.weir.protocol.json.DataFormat;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.ObjectNode;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +23,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code packaging/Sbom.java}, which completes and checks the bill of materials of each package. */
 @Tag("process")
@@ -71,7 +71,7 @@ class SbomTest {
 
         list(Jars.pack(Jars.sourceOf(AdminServer.class), home.resolve("lib/weir-core-control-0.jar")));
 
-assertThat(complete()).isEqualTo(new Outcome(0, ""));
+        assertThat(complete()).isEqualTo(new Outcome(0, ""));
 
         JsonNode sbom = JSON.readTree(home.resolve("sbom.cdx.json").toFile());
         assertThat(natives).isNotEmpty();

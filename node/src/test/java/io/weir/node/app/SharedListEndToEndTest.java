@@ -30,7 +30,7 @@ class SharedListEndToEndTest {
 
     @Test
     void threeNodesDownloadAListOnce(@TempDir Path folder) {
-        try (TestBackend publisher = TestBackend.answering(request -> response);
+        try (TestBackend publisher = TestBackend.answering(_ -> response);
                 EmbeddedCluster cluster = EmbeddedCluster.start(folder, 3, DOCUMENT.formatted("10.0.0.1"))) {
             cluster.configure(cluster.document(DOCUMENT.formatted("http://" + publisher.address() + "/list")));
             assertThat(statuses(cluster)).containsOnly(403);

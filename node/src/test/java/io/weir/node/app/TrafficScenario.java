@@ -84,7 +84,7 @@ final class TrafficScenario {
         Hammer hammer = hammer(ports);
         try (hammer) {
             awaitResponses(hammer, RESPONSES);
-            backends.get(0).close();
+            backends.getFirst().close();
             awaitResponses(hammer, 3 * RESPONSES);
         }
         // The backend writes head and body separately. No proxy can retry a response whose head it has passed on.
@@ -199,7 +199,7 @@ final class TrafficScenario {
         Await.until(() -> "an answer from a backend", () -> {
             try (KeepAliveClient client = new KeepAliveClient(port)) {
                 return client.get("/plain/x", "").status() == 200;
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return false;
             }
         });

@@ -1,11 +1,8 @@
 package io.weir.node.audit;
 
-import io.weir.protocol.json.DataFormat;
 import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.weir.node.backup.TablePage;
 import io.weir.node.log.Row;
 import io.weir.node.testkit.EmbeddedCluster;
@@ -14,6 +11,7 @@ import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.PreviousRelease;
 import io.weir.node.upgrade.StoredData;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,6 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Release 0.4.0 has all audit entries in a set of the log. */
 @Tag("cluster")
@@ -100,11 +100,12 @@ class StoredAuditTest {
     }
 
     private static List<JsonNode> entries(NodeCluster cluster) {
-            List<JsonNode> entries = new ArrayList<>();
-            DataFormat.JSON.mapper()
-                    .readTree(cluster.get(0, "/v1/audit?limit=1000"))
-                    .path("entries")
-                    .forEach(entries::add);
-            return entries;
+        List<JsonNode> entries = new ArrayList<>();
+        DataFormat.JSON
+                .mapper()
+                .readTree(cluster.get(0, "/v1/audit?limit=1000"))
+                .path("entries")
+                .forEach(entries::add);
+        return entries;
     }
 }

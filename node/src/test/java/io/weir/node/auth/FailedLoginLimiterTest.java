@@ -165,7 +165,7 @@ final class FailedLoginLimiterTest {
     @CsvSource({"ADMITTED, 401", "DENIED, 429"})
     void repeatsOfAKeyShareTheChargeThatIsUnderWay(Limiter.Admission decision, int status) {
         List<Limiter.Waiter> waiters = new ArrayList<>();
-        AuthenticateFilter waiting = filter(Optional.of(TERMS), policy -> new Limiter() {
+        AuthenticateFilter waiting = filter(Optional.of(TERMS), _ -> new Limiter() {
             @Override
             public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus response) {
                 return Admission.WAIT;
@@ -181,7 +181,7 @@ final class FailedLoginLimiterTest {
         all.forEach(waiting::onRequest);
 
         assertThat(waiters).hasSize(1);
-        waiters.get(0).decided(decision, new Limiter.LimitStatus());
+        waiters.getFirst().decided(decision, new Limiter.LimitStatus());
         for (TestExchange one : all) {
             Await.until(() -> "a response", () -> one.resumed() != null);
             assertThat(Objects.requireNonNull(one.denied()).status()).isEqualTo(status);
@@ -208,10 +208,10 @@ final class FailedLoginLimiterTest {
         FailedLoginLimiter limiter = FailedLoginLimiter.of(TERMS, "", broken, new FailedLoginLimiter.Memory());
         FailedLoginLimiter.FailedLogin guess = new FailedLoginLimiter.FailedLogin("alice", 0, 1);
 
-        limiter.charge(exchange("A: b"), guess, pause -> {});
-        assertThatThrownBy(() -> waiters.get(0).decided(Limiter.Admission.ADMITTED, new LimitStatus()))
+        limiter.charge(exchange("A: b"), guess, _ -> {});
+        assertThatThrownBy(() -> waiters.getFirst().decided(Limiter.Admission.ADMITTED, new LimitStatus()))
                 .hasMessage("broken");
-        limiter.charge(exchange("A: b"), guess, pause -> {});
+        limiter.charge(exchange("A: b"), guess, _ -> {});
 
         assertThat(waiters).hasSize(2);
     }

@@ -1,10 +1,8 @@
 package io.weir.node.backup;
 
-import io.weir.protocol.json.DataFormat;
 import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.secrets.ClusterSecret;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.NeedsFeature;
@@ -14,6 +12,7 @@ import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.TestCli;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @Tag("cluster")
 @Tag("slow")
@@ -288,7 +288,7 @@ class BackupEndToEndTest {
     }
 
     private static JsonNode json(EmbeddedCluster cluster, String path) {
-            return DataFormat.JSON.mapper().readTree(cluster.get(0, path));
+        return DataFormat.JSON.mapper().readTree(cluster.get(0, path));
     }
 
     private int status(String path, String key) {

@@ -68,13 +68,14 @@ class BackupResourceTest {
                 """;
         assertThat(admin.post("/v1/restore", stored).statusCode()).isEqualTo(200);
 
-        BackupService.Backup backup = node.get(FakeBackups.class).restored.get(0);
+        BackupService.Backup backup = node.get(FakeBackups.class).restored.getFirst();
         RestorePlan plan = new RestorePlan(
                 Map.of(),
                 backup.sets(),
                 backup.secret(),
                 new RestorePlan.Target(Secret.of(2), "me", AcceptedNames.NONE));
-        byte[] restored = Base64.getDecoder().decode(plan.beforeRevision.get(0).text());
+        byte[] restored =
+                Base64.getDecoder().decode(plan.beforeRevision.getFirst().text());
         assertThat(Secret.of(2).open("kind", "name", restored)).asString().isEqualTo("a key");
 
         HttpResponse<String> damaged = admin.post("/v1/restore", stored.replace("AAEC", "AA"));

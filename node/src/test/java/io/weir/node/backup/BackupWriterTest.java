@@ -54,7 +54,7 @@ class BackupWriterTest {
         return ConfigReader.read(document(fields), "test.yaml")
                 .orThrow()
                 .backups()
-                .get(0);
+                .getFirst();
     }
 
     private BackupWriter writer(String target) throws IOException {
@@ -125,7 +125,7 @@ class BackupWriterTest {
                             "GET /saved?list-type=2&prefix=prod%2F" + START,
                             "GET /saved?list-type=2&prefix=prod%2F" + START + "&continuation-token=a%2Bb",
                             "DELETE /saved/prod/" + START + "20270118T030000Z.weir");
-            WireMessage put = bucket.requests().get(0);
+            WireMessage put = bucket.requests().getFirst();
             assertThat(put.body()).startsWith("weir-backup");
             assertThat(put.field("Content-MD5"))
                     .contains(Base64.getEncoder()
@@ -164,7 +164,7 @@ class BackupWriterTest {
     void ofAnErrorOfTheBucketOnlyTheCodeIsShown() {
         String error = "<Error><Code>InvalidToken</Code><Token-0>very-secret</Token-0></Error>";
         try (TestBackend bucket = TestBackend.answering(
-                request -> "HTTP/1.1 403 Forbidden\r\nContent-Length: " + error.length() + "\r\n\r\n" + error)) {
+                _ -> "HTTP/1.1 403 Forbidden\r\nContent-Length: " + error.length() + "\r\n\r\n" + error)) {
             assertThatThrownBy(() -> write(writer(S3 + "bucket: saved, endpoint: 'http://" + bucket.address() + "' }")))
                     .hasMessageEndingWith(NEW + " got status 403 (InvalidToken)");
             assertThat(bucket.requests()).hasSize(1);
@@ -189,7 +189,7 @@ class BackupWriterTest {
                 schedule("passphrase: 'env:P', s3: { endpoint: 'http://shop_minio:9000', bucket: backups,"
                         + " region: r, access-key-id: 'env:P', secret-access-key: 'env:P' }");
         List<HttpCalls.Call> calls = new ArrayList<>();
-        S3Store.Http http = (call, file) -> {
+        S3Store.Http http = (call, _) -> {
             calls.add(call);
             return CompletableFuture.completedFuture(new HttpCalls.Reply(204, Map.of(), new byte[0]));
         };

@@ -55,10 +55,11 @@ public final class FakeBackups implements BackupService {
             Backup backup, AdminCaller caller, AcceptedNames accepted, boolean dryRun, Optional<String> approved) {
         restored.add(backup);
         return new RestoreReport(
-                1, dryRun, List.of(), List.of(), "", List.of(), List.of(), List.of(), List.of(), List.of()); }
+                1, dryRun, List.of(), List.of(), "", List.of(), List.of(), List.of(), List.of(), List.of());
+    }
 
-@Override
-public RestoreReport.Rows restore(TablePage page, AcceptedNames accepted, boolean dryRun) {
+    @Override
+    public RestoreReport.Rows restore(TablePage page, AcceptedNames accepted, boolean dryRun) {
         return RestoreReport.Rows.NONE;
     }
 }

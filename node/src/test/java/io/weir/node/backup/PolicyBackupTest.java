@@ -78,7 +78,7 @@ class PolicyBackupTest {
                     byte[] from = Row.NONE;
                     do {
                         pages.add(saved.page(table, from));
-                        from = pages.get(pages.size() - 1).until();
+                        from = pages.getLast().until();
                     } while (from.length > 0);
                 }
             }
@@ -95,13 +95,12 @@ class PolicyBackupTest {
             ClusterState.Reservation running =
                     result(state.reserve("sum", 1, 10, end)).orElseThrow();
             result(log.writeRows(put(spend, Row.counts(2, 3)), ClusterLog.TIMEOUT));
-            pages.forEach(page ->
-                    backup.restore(page, () -> StoredConsumers.NONE.withdrawnRows(name -> false), true));
+            pages.forEach(page -> backup.restore(page, () -> StoredConsumers.NONE.withdrawnRows(_ -> false), true));
             assertThat(result(records.get("o", "saved-1"))).isEmpty();
 
             for (int repeated = 0; repeated < 2; repeated++) {
-                pages.forEach(page ->
-                        backup.restore(page, () -> StoredConsumers.NONE.withdrawnRows(name -> false), false));
+                pages.forEach(
+                        page -> backup.restore(page, () -> StoredConsumers.NONE.withdrawnRows(_ -> false), false));
             }
 
             assertThat(result(records.get("o", "later"))).isPresent();
@@ -122,7 +121,7 @@ class PolicyBackupTest {
             result(running.settle(0));
             assertThat(result(state.reserve("sum", 4, 10, end))).isEmpty();
             assertThat(result(state.reserve("sum", 3, 10, end))).isPresent();
-            assertThat(result(log.get(spend, List.of(KEY))).rows().get(0).value())
+            assertThat(result(log.get(spend, List.of(KEY))).rows().getFirst().value())
                     .isEqualTo(Row.counts(5, 3, 0, 0, 0, 0, 0, 9));
         }
     }

@@ -18,11 +18,11 @@ class TablePageTest {
     void aRestoreNamesTheTeamsThatItSetsBack() {
         TablePage saved = TablePage.of(StoredConsumers.TABLE, Row.NONE, team("owner and member"));
 
-        WithdrawnRows accepted = new WithdrawnRows(key -> new byte[1], name -> true);
+        WithdrawnRows accepted = new WithdrawnRows(_ -> new byte[1], _ -> true);
         assertThat(saved.compare(team("owner"), accepted).effects().regaining()).containsExactly("portal-1 (its team)");
         assertThat(saved.compare(team("owner and member"), accepted).effects().regaining())
                 .isEmpty();
-        assertThat(saved.compare(team("owner"), new WithdrawnRows(key -> new byte[1], name -> false))
+        assertThat(saved.compare(team("owner"), new WithdrawnRows(_ -> new byte[1], _ -> false))
                         .puts())
                 .as("a removed member stays out")
                 .isEmpty();

@@ -1,9 +1,7 @@
 package io.weir.node.cache;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.TestBackend;
@@ -13,6 +11,7 @@ import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Seeds;
+import io.weir.protocol.json.DataFormat;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Three nodes with one cache, on disk as well. {@code -Dweir.seed=N} chooses the same again.
@@ -104,7 +104,7 @@ class CacheEndToEndTest {
             crowd.ask();
             crowd.awaitThatAllWait(NODES);
             gate.countDown();
-            crowd.assertServed(node -> true);
+            crowd.assertServed(_ -> true);
         }
         assertThat(asked(path).size()).isOne();
     }
@@ -116,7 +116,8 @@ class CacheEndToEndTest {
         try (Crowd crowd = new Crowd(path)) {
             crowd.ask();
             crowd.awaitThatAllWait(NODES);
-            int fetches = Integer.parseInt(asked(path).get(0).field("X-Node").orElseThrow());
+            int fetches =
+                    Integer.parseInt(asked(path).getFirst().field("X-Node").orElseThrow());
             cluster.node(fetches).kill();
             gate.countDown();
             crowd.assertServed(node -> node != fetches);
@@ -208,9 +209,9 @@ class CacheEndToEndTest {
         private static long waiting() {
             long waiting = 0;
             for (int node = 0; node < NODES; node++) {
-                    waiting += JSON.readTree(cluster.get(node, "/v1/cache"))
-                            .at("/caches/0/coalesced")
-                            .asLong();
+                waiting += JSON.readTree(cluster.get(node, "/v1/cache"))
+                        .at("/caches/0/coalesced")
+                        .asLong();
             }
             return waiting;
         }

@@ -2,7 +2,6 @@ package io.weir.node.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.support.ReplicationResult;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 @Tag("wire")
 class CacheResourceTest {

@@ -64,7 +64,7 @@ final class ClusterPeersTest {
             gateway = TestGateway.start(ports -> FakePorts.caching(ports, caches), document);
             int port = gateway.openPeerPort(new PeerCacheServer(caches), null, null)
                     .getPort();
-            peers.open(port, gateway.statuses(), host -> Optional.empty());
+            peers.open(port, gateway.statuses(), _ -> Optional.empty());
             caches.share(peers);
         }
 
@@ -104,7 +104,7 @@ final class ClusterPeersTest {
 
     @Test
     void membersFindEachOtherAndShareWhatOneHasFetched() {
-        try (TestBackend backend = TestBackend.answering(request -> answer("hello"))) {
+        try (TestBackend backend = TestBackend.answering(_ -> answer("hello"))) {
             List<Node> nodes = new ArrayList<>();
             try (InProcessCluster cluster =
                     InProcessCluster.of(2, directory, system -> nodes.add(new Node(system, document(backend))))) {
@@ -137,7 +137,7 @@ final class ClusterPeersTest {
         long seed = Seeds.ofCommit();
         Random random = new Random(seed);
         AtomicInteger version = new AtomicInteger();
-        try (TestBackend backend = TestBackend.answering(request -> answer(Integer.toString(version.get())))) {
+        try (TestBackend backend = TestBackend.answering(_ -> answer(Integer.toString(version.get())))) {
             List<Node> nodes = new CopyOnWriteArrayList<>();
             try (InProcessCluster cluster =
                     InProcessCluster.of(3, directory, system -> nodes.add(new Node(system, document(backend))))) {
@@ -268,12 +268,11 @@ final class ClusterPeersTest {
     @Test
     void eachRegionHasItsOwnOwners() {
         AtomicLong fetches = new AtomicLong();
-        try (TestBackend backend = TestBackend.answering(request -> {
+        try (TestBackend backend = TestBackend.answering(_ -> {
                     fetches.incrementAndGet();
                     return answer("x");
                 });
-                InProcessCluster cluster =
-                        InProcessCluster.inRegions(List.of("eu", "eu", "us"), directory, system -> {})) {
+                InProcessCluster cluster = InProcessCluster.inRegions(List.of("eu", "eu", "us"), directory, _ -> {})) {
             List<Node> nodes = IntStream.range(0, 3)
                     .mapToObj(i -> new Node(cluster.system(i), document(backend)))
                     .toList();

@@ -154,10 +154,11 @@ class ClusterPurgesTest {
             caches.add(cache);
             ClusterPurges.start(system, cache);
         })) {
-            Await.until(() -> "the first node trusts its caches", caches.get(0).current);
+            Await.until(() -> "the first node trusts its caches", caches.getFirst().current);
             cluster.silence(1);
 
-            Await.until(() -> "it no longer does", () -> !caches.get(0).current.getAsBoolean());
+            Await.until(
+                    () -> "it no longer does", () -> !caches.getFirst().current.getAsBoolean());
         }
     }
 }

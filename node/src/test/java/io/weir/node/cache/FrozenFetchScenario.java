@@ -49,7 +49,7 @@ public final class FrozenFetchScenario {
                 assertThat(client.bytes(HALF.length()).equals(HALF)).isTrue();
             }
             int fetching =
-                    Integer.parseInt(fetches(origin).get(0).field("X-Node").orElseThrow());
+                    Integer.parseInt(fetches(origin).getFirst().field("X-Node").orElseThrow());
 
             cluster.signal(fetching, "STOP");
             try {

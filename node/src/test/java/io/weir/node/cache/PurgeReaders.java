@@ -140,7 +140,7 @@ final class PurgeReaders implements AutoCloseable {
         for (Thread thread : threads) {
             try {
                 thread.join();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }

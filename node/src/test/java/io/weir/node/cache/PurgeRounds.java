@@ -127,7 +127,7 @@ final class PurgeRounds {
                         "prefix=" + coded(prefix),
                         resource -> origin.path(resource).startsWith(prefix));
             case 2 -> purge(node, "tag=" + tag, resource -> origin.tag(resource).equals(tag));
-            default -> purge(node, "all=true", resource -> true);
+            default -> purge(node, "all=true", _ -> true);
         }
     }
 

@@ -182,7 +182,7 @@ class AdminTlsTest {
         try {
             socket.startHandshake();
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -250,7 +250,7 @@ class AdminTlsTest {
     private int statusOrNothing(SSLContext context) {
         try {
             return get(context, "/v1/tokens", false);
-        } catch (Exception e) {
+        } catch (Exception _) {
             return 0;
         }
     }

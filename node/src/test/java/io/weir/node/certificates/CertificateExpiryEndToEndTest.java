@@ -1,13 +1,12 @@
 package io.weir.node.certificates;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestLeaf;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** What an operator sees of certificates that are not under {@code certificates}. */
 @Tag("cluster")
@@ -79,7 +79,8 @@ class CertificateExpiryEndToEndTest {
                     1,
                     "/metrics",
                     "weir_certificate_expiry_days{certificate=\"weir.cluster.tls.certificate\"} 9.");
-            JsonNode list = DataFormat.JSON.mapper()
+            JsonNode list = DataFormat.JSON
+                    .mapper()
                     .readTree(cluster.get(1, "/v1/certificates"))
                     .path("certificates");
             assertThat(list)

@@ -3,7 +3,6 @@ package io.weir.node.cluster;
 import static io.weir.node.testkit.JsonText.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.certificates.local.CertFolder;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.EmbeddedCluster;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** One core node and two edge nodes. The edge nodes are most of the nodes, and the cluster does not need them. */
 @Tag("cluster")
@@ -90,8 +90,8 @@ class EdgeEndToEndTest {
 
     private final TestBackend first = TestBackend.saying("a");
     private final TestBackend second = TestBackend.saying("b");
-    private final TestBackend origin = TestBackend.answering(
-            request -> "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: 6\r\n\r\n%06d"
+    private final TestBackend origin =
+            TestBackend.answering(_ -> "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: 6\r\n\r\n%06d"
                     .formatted(fetches.incrementAndGet()));
 
     @BeforeEach
@@ -194,7 +194,8 @@ class EdgeEndToEndTest {
             // The end of an order is recorded after its certificate is stored.
             Supplier<String> report = () -> cluster.get(EDGE, "/v1/certificates/one");
             Await.until(
-                    report, () -> json(report.get()).at("/order/state").asString().equals("held"));
+                    report,
+                    () -> json(report.get()).at("/order/state").asString().equals("held"));
         }
     }
 
@@ -202,7 +203,7 @@ class EdgeEndToEndTest {
         try (WireClient client =
                 WireClient.secure(new InetSocketAddress("127.0.0.1", cluster.tlsPort(node)), pebble.trusting(), host)) {
             return client.get("/change").status() > 0;
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             return false;
         }
     }
@@ -234,7 +235,7 @@ class EdgeEndToEndTest {
     private List<String> plainBodies() {
         return IntStream.range(0, 4)
                 .boxed()
-                .flatMap(i -> bodies("/plain", "").stream())
+                .flatMap(_ -> bodies("/plain", "").stream())
                 .toList();
     }
 

@@ -50,7 +50,7 @@ class ProcessFloatingAddressTest {
     static final class Cases {
         private static final List<Integer> NODES = List.of(0, 1, 2);
         private static final List<String> ADDRESSES = List.of("10.0.0.100", "10.0.0.101", "10.0.0.102");
-        private static final String ADDRESS = ADDRESSES.get(0);
+        private static final String ADDRESS = ADDRESSES.getFirst();
         private static final int PORT = 8080;
         private static final int TLS_PORT = 8443;
 
@@ -150,7 +150,7 @@ class ProcessFloatingAddressTest {
             try (RetryingClients clients = clients(ADDRESS)) {
                 while (!left.isEmpty()) {
                     int holder = holder(ADDRESS);
-                    Integer node = left.contains(holder) ? holder : left.get(0);
+                    Integer node = left.contains(holder) ? holder : left.getFirst();
                     left.remove(/* element */ node);
                     assertThat(cluster.node(node).terminate()).isZero();
                     startAgain(node);
@@ -211,7 +211,7 @@ class ProcessFloatingAddressTest {
             Await.until(() -> "a response at " + address, () -> {
                 try (KeepAliveClient client = new KeepAliveClient(new InetSocketAddress(address, PORT), PROBE_MILLIS)) {
                     return client.get("/", "").status() == 200;
-                } catch (IOException e) {
+                } catch (IOException _) {
                     return false;
                 }
             });
@@ -241,7 +241,7 @@ class ProcessFloatingAddressTest {
         /** Waits until exactly one machine has the address. */
         private int holder(String address) {
             return Await.result(all -> address + " is on " + all, () -> holders(address), all -> all.size() == 1)
-                    .get(0);
+                    .getFirst();
         }
 
         private List<Integer> holders(String address) {

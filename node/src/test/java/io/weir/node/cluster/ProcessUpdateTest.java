@@ -3,7 +3,6 @@ package io.weir.node.cluster;
 import static io.weir.node.testkit.NeedsFeature.Feature.MODELS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.support.RecordTexts;
 import io.weir.node.testkit.FakeTime;
 import io.weir.node.testkit.NeedsFeature;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Core and edge nodes are updated one after the other, under load and on their data directories. Meanwhile, a node of each release is cut off. */
 @Tag("process")
@@ -83,7 +83,7 @@ class ProcessUpdateTest {
         try (TestBackend a = TestBackend.saying("a");
                 TestBackend b = TestBackend.saying("b");
                 Relays links = new Relays();
-                TestBackend model = TestBackend.answering(request -> "HTTP/1.1 200 OK\r\n" + json(USAGE))) {
+                TestBackend model = TestBackend.answering(_ -> "HTTP/1.1 200 OK\r\n" + json(USAGE))) {
             String configuration =
                     CONFIGURATION.formatted(a.address(), b.address(), model.address(), keyHash("configured"));
             try (ProcessCluster cluster = ProcessCluster.startReleaseWith(

@@ -112,7 +112,7 @@ final class Backends implements AutoCloseable {
     /** A response to {@code ?shared} depends only on the team, and may be shared. Others are for the person, if the gateway names a consumer. */
     private String respond(String upstream, WireMessage request) {
         request.field(MARK)
-                .ifPresent(mark -> byMark.computeIfAbsent(mark, any -> new ConcurrentLinkedQueue<>())
+                .ifPresent(mark -> byMark.computeIfAbsent(mark, _ -> new ConcurrentLinkedQueue<>())
                         .add(new Received(upstream, request)));
         boolean shared = request.target().contains("shared");
         String person = shared || request.field("X-Consumer-Name").isEmpty()

@@ -1,6 +1,5 @@
 package io.weir.node.combinations;
 
-import tools.jackson.databind.JsonNode;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -29,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** A node behind a trusted proxy, with callers that have keys or tokens, a team, and a backend that does what each request asks. */
 final class CallerGateway implements AutoCloseable {

@@ -1,13 +1,13 @@
 package io.weir.node.combinations;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.parse.PolicyKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Some examples on one route. It exists twice, with counts of its own, so that an honest client can be compared with one that forges. */
 record Combination(int number, List<Example> examples) {
@@ -16,7 +16,7 @@ record Combination(int number, List<Example> examples) {
 
     private static final Map<String, JsonNode> NEEDED = Map.of(
             "authenticate",
-            Example.read("authenticate", null).get(0).fields().get("policy"),
+            Example.read("authenticate", null).getFirst().fields().get("policy"),
             "login",
             Example.JSON.valueToTree(Map.of(
                     "any-of",

@@ -2,7 +2,6 @@ package io.weir.node.combinations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.parse.PolicyKind;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
@@ -30,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Puts every pair of examples, and random triples, on routes of a real node. Each combination is rejected with a reason, or keeps the
@@ -162,7 +162,7 @@ class CombinationsEndToEndTest {
                 BiConsumer<String, JsonNode> add = (section, object) -> {
                     String line = "  - " + object.toString().replace("HOST", combination.host(copy));
                     byLine.put(line.substring(0, line.indexOf(',') + 1), combination);
-                    sections.computeIfAbsent(section, any -> new StringBuilder())
+                    sections.computeIfAbsent(section, _ -> new StringBuilder())
                             .append(line)
                             .append('\n');
                 };
@@ -194,7 +194,7 @@ class CombinationsEndToEndTest {
     /** One request for each route waits in a hold, or has its response, when its consumer is revoked or deleted. */
     private static void revokeWhileHeld(Gateway gateway, List<Trial> all, boolean revokes) throws IOException {
         HELD.forEach(upstream -> gateway.admin("POST", "/v1/upstreams/" + upstream + "/hold?for=10m", Map.of()));
-        List<WireClient> clients = all.stream().map(trial -> gateway.client()).toList();
+        List<WireClient> clients = all.stream().map(_ -> gateway.client()).toList();
         try {
             List<Gateway.Sent> sent = IntStream.range(0, all.size())
                     .mapToObj(i -> gateway.send(clients.get(i), all.get(i).post(Combination.FORGED, "cy", 7)))
@@ -247,17 +247,17 @@ class CombinationsEndToEndTest {
                 .resolve(withFirewall ? "combinations-waf.txt" : "combinations.txt");
         Files.write(file, lines);
 
-        assertThat(faults).as("%s; see node/%s", lines.get(0), file).isEmpty();
+        assertThat(faults).as("%s; see node/%s", lines.getFirst(), file).isEmpty();
         // Otherwise a mistake in an example would make all its combinations pass.
         assertThat(trials.stream().filter(trial -> trial.combination.examples().size() == 1))
                 .as("examples that work alone")
                 .filteredOn(trial -> trial.hasForwarded()
-                        == trial.combination.examples().get(0).forwards())
+                        == trial.combination.examples().getFirst().forwards())
                 .extracting(trial -> trial.combination.toString())
                 .containsExactlyElementsOf(Example.all().stream()
                         .filter(example -> example.isFirewall() == withFirewall)
                         .map(Example::name)
                         .toList());
-        assertThat(forwarded).as(lines.get(0)).isGreaterThan((trials.size() + rejected.size()) / 2);
+        assertThat(forwarded).as(lines.getFirst()).isGreaterThan((trials.size() + rejected.size()) / 2);
     }
 }

@@ -2,8 +2,6 @@ package io.weir.node.combinations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 import io.weir.config.parse.PolicyKind;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +11,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * One item of {@code combinations/KIND.yaml} in the test resources, or of {@code routes.yaml}. CONTRIBUTING.md lists its fields.
@@ -51,7 +51,10 @@ record Example(String name, @Nullable PolicyKind<?> kind, JsonNode fields) {
                     .isNotNull();
             List<Example> examples = new ArrayList<>();
             for (JsonNode item : JSON.<JsonNode>valueToTree(new Yaml().load(file))) {
-                assertThat(item.propertyNames().iterator()).toIterable().as(resource).isSubsetOf(FIELDS);
+                assertThat(item.propertyNames().iterator())
+                        .toIterable()
+                        .as(resource)
+                        .isSubsetOf(FIELDS);
                 examples.add(new Example(word + "#" + (examples.size() + 1), kind, item));
             }
             assertThat(examples).as(resource).isNotEmpty();

@@ -5,7 +5,6 @@ import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.JsonNode;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.weir.node.combinations.Gateway.Request;
 import io.weir.node.testkit.Gzip;
@@ -40,6 +39,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Features that once went wrong together, with their right results. Each test has a configuration of its own on one node. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -606,7 +606,7 @@ class FeaturesTogetherEndToEndTest {
         assertThat(Stream.of("a", "a", "a", "b").map(id -> pay.apply("other", id)))
                 .containsExactly("200 sent", "200", "200", "200 sent");
         assertThat(IntStream.range(0, 2)
-                        .map(i -> send("", "POST /pay?key=other", "{}").status()))
+                        .map(_ -> send("", "POST /pay?key=other", "{}").status()))
                 .as("requests without a key")
                 .containsExactly(200, 429);
     }

@@ -2,7 +2,6 @@ package io.weir.node.combinations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.NodeCluster;
@@ -23,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** A node, with the servers behind it. {@code -Dweir.release=V0_5_0} runs that release in place of the code under test. */
 final class Gateway implements AutoCloseable {
@@ -130,7 +130,7 @@ final class Gateway implements AutoCloseable {
     }
 
     static JsonNode json(String text) {
-            return Example.JSON.readTree(text);
+        return Example.JSON.readTree(text);
     }
 
     static String keyOf(String person) {

@@ -89,11 +89,7 @@ class RightCallerEndToEndTest {
               - { name: o, path: /o, versioning: { by: "query:version" }, policies: [by-id], versions: [{ name: v1, to: app }, { name: v2, to: app }] }
             """);
         gateway.get("/o?version=v1&id=1&other=2");
-        assertThat(gateway.backend
-                        .requests()
-                        .get(gateway.backend.requests().size() - 1)
-                        .toString())
-                .contains("/o?version=v1&id=1 ");
+        assertThat(gateway.backend.requests().getLast().toString()).contains("/o?version=v1&id=1 ");
         assertThat(Stream.of("0", "1", "0", "1")
                         .map(beta -> gateway.get("/both", "Beta: " + beta).body())
                         .distinct())

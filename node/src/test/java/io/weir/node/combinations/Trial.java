@@ -1,7 +1,5 @@
 package io.weir.node.combinations;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 import io.weir.node.combinations.Backends.Received;
 import io.weir.node.combinations.Gateway.Request;
 import io.weir.node.combinations.Gateway.Sent;
@@ -15,6 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** Sends requests to the route of one combination, and notes each broken property. It knows no kind of policy. One thread at a time. */
 final class Trial {

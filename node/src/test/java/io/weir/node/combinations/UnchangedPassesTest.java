@@ -93,7 +93,7 @@ final class UnchangedPassesTest {
             new Body("application/json", "Token expired"),
             new Body("application/xml", "<p>Try <b>later</b>"),
             new Body("text/html", "<p>No"),
-            BODIES.get(0));
+            BODIES.getFirst());
     private static final List<String> TAGS =
             List.of("\"%s\"", "W/\"%s\"", "%s", "\"a,%s\"", "\"date-%s\"", "W/\"%s~w\"", "\"%s~w\"");
     private static final List<String> QUERIES = List.of("", "?", "?a=1&b", "?&a=1&&b=%2c+%zz&", "?ids=1%2C2&a=?");
@@ -273,7 +273,7 @@ final class UnchangedPassesTest {
         /** The backend's last request, which must have the client's target. */
         private WireMessage arrived() {
             List<WireMessage> requests = backend.requests();
-            WireMessage last = requests.get(requests.size() - 1);
+            WireMessage last = requests.getLast();
             assertThat(last.target()).isEqualTo(policies.contains("adapt") ? target.replace("/v1/", "/v2/") : target);
             return last;
         }

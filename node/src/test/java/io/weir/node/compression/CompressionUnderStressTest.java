@@ -98,7 +98,7 @@ final class CompressionUnderStressTest {
                 if (i % 64 == 63) {
                     clients.add(FrameClient.plain(gateway.address("public")));
                 }
-                FrameClient one = clients.get(clients.size() - 1);
+                FrameClient one = clients.getLast();
                 int stream = one.get("/", "accept-encoding", "gzip");
                 assertThat(value(one.head(stream), "content-encoding")).isEqualTo("gzip");
             }
@@ -165,8 +165,8 @@ final class CompressionUnderStressTest {
     @Tag("process")
     void curlReadsWhatWasCompressed(String coding, String version, @TempDir Path folder) throws Exception {
         String text = "{\"name\":\"weir\"}\n".repeat(30_000) + noise(100_000);
-        try (TestBackend backend = TestBackend.answering(
-                        request -> HEAD + "Content-Length: " + text.length() + "\r\n\r\n" + text);
+        try (TestBackend backend =
+                        TestBackend.answering(_ -> HEAD + "Content-Length: " + text.length() + "\r\n\r\n" + text);
                 TestGateway gateway = gateway(backend)) {
             Path body = folder.resolve("body");
             Path head = folder.resolve("head");
@@ -218,7 +218,7 @@ final class CompressionUnderStressTest {
     @Test
     void whatIsFetchedInTheBackgroundIsCompressedToo() {
         AtomicInteger asked = new AtomicInteger();
-        try (TestBackend backend = TestBackend.answering(request -> {
+        try (TestBackend backend = TestBackend.answering(_ -> {
                     String text = (asked.incrementAndGet() + " hello ").repeat(500);
                     return HEAD + "Cache-Control: max-age=0, stale-while-revalidate=60\r\nContent-Length: "
                             + text.length() + "\r\n\r\n" + text;

@@ -3,7 +3,6 @@ package io.weir.node.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.ConfigService;
@@ -42,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Parts, objects, history and confirmation through the admin APIs of three members. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -104,7 +104,7 @@ class ConfigChangesTest {
         FakeNode node = new FakeNode();
         node.config = config;
         node.usage = usage;
-        RolloutCounters counters = new RolloutCounters(upstream -> 0);
+        RolloutCounters counters = new RolloutCounters(_ -> 0);
         node.provide(
                 ClusterRollouts.class,
                 ClusterRollouts.start(
@@ -241,7 +241,8 @@ class ConfigChangesTest {
         JsonNode route = expect(200, "GET /routes/all", "");
         expect(200, "PUT /routes/all", route.toString());
 
-        assertThat(route.at("/response-headers/set/X-Release").stringValue(null)).isEqualTo("1.10");
+        assertThat(route.at("/response-headers/set/X-Release").stringValue(null))
+                .isEqualTo("1.10");
         assertThat(text("/v1/config")).isEqualTo(written);
     }
 
@@ -513,7 +514,7 @@ class ConfigChangesTest {
             Await.until(() -> "the step", () -> member.counted.get() == revision);
         }
         for (Member member : members) {
-            IntStream.range(0, requests).forEach(i -> member.counters.accept(exchange));
+            IntStream.range(0, requests).forEach(_ -> member.counters.accept(exchange));
         }
     }
 
@@ -603,7 +604,7 @@ class ConfigChangesTest {
                 .filter(i -> members.get(i)
                         .calls
                         .cores()
-                        .get(0)
+                        .getFirst()
                         .equals(members.get(i).calls.self()))
                 .findFirst()
                 .orElseThrow();

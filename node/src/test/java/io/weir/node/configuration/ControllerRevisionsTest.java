@@ -3,7 +3,6 @@ package io.weir.node.configuration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.cli.Cli;
 import io.weir.cli.Terminal;
 import io.weir.config.controller.Controller;
@@ -40,6 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The history and rollbacks while the Kubernetes controller makes many revisions. */
 @Tag("cluster")
@@ -64,7 +64,7 @@ class ControllerRevisionsTest {
         config = join(cluster.system(0));
         FakeNode node = new FakeNode();
         node.config = config;
-        node.usage = usages.get(0);
+        node.usage = usages.getFirst();
         admin = AdminClient.of(node);
     }
 

@@ -49,7 +49,7 @@ class PlanSelectionTest {
             """)
     void selectsOnlyWhatRequiresAKeyOrAToken(String fields, String names) {
         Plan plan =
-                Configuration.of(DOCUMENT.formatted(fields)).document().plans().get(0);
+                Configuration.of(DOCUMENT.formatted(fields)).document().plans().getFirst();
 
         assertThat(Stream.concat(plan.routes().stream(), plan.apis().stream())).containsExactly(names.split(" "));
     }

@@ -33,7 +33,7 @@ class TeamFieldsTest {
                 .collect(groupingBy(
                         path -> path.get(0) + "." + path.get(1),
                         TreeMap::new,
-                        mapping(path -> path.get(path.size() - 1), toCollection(TreeSet::new))));
+                        mapping(path -> path.getLast(), toCollection(TreeSet::new))));
         assertThat(nested.entrySet().stream().map(field -> field.getKey() + ": " + String.join(" ", field.getValue())))
                 .as(
                         "Add a field to %s if it has no effect outside of the team's routes and consumers."

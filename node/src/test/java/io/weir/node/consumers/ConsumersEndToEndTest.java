@@ -1,6 +1,5 @@
 package io.weir.node.consumers;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.EmbeddedCluster;
@@ -11,6 +10,7 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;

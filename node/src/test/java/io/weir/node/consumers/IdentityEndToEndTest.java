@@ -1,10 +1,8 @@
 package io.weir.node.consumers;
 
-import io.weir.protocol.json.DataFormat;
 import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.RsaKeys;
@@ -14,6 +12,7 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URLEncoder;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A name passes from one customer to another on a real node. Each request for a model costs 1. */
 @Tag("cluster")
@@ -72,7 +72,7 @@ class IdentityEndToEndTest {
         String usage = "{\"usage\":{\"prompt_tokens\":1,\"completion_tokens\":100}}";
         String response = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: " + usage.length()
                 + "\r\n\r\n" + usage;
-        try (TestBackend backend = TestBackend.answering(request -> response)) {
+        try (TestBackend backend = TestBackend.answering(_ -> response)) {
             document = DOCUMENT.replace("@BACKEND@", backend.address());
             try (EmbeddedCluster started =
                     EmbeddedCluster.start(folder.resolve("cluster"), 1, document + configured("cus_7"))) {
@@ -288,7 +288,7 @@ class IdentityEndToEndTest {
     }
 
     private static JsonNode json(String text) {
-            return DataFormat.JSON.mapper().readTree(text);
+        return DataFormat.JSON.mapper().readTree(text);
     }
 
     private int chat(String key) {

@@ -79,7 +79,7 @@ final class AdaptationFormsTest {
             String name,
             String value,
             String because) {
-        try (TestBackend backend = TestBackend.answering(request -> json("", "{\"customerId\":1}"));
+        try (TestBackend backend = TestBackend.answering(_ -> json("", "{\"customerId\":1}"));
                 TestGateway gateway = TestGateway.start(document(backend.address(), by, "", api == null ? "" : api));
                 WireClient client = gateway.client()) {
             WireMessage response = client.get(target, field + "\r\n");
@@ -92,7 +92,7 @@ final class AdaptationFormsTest {
     @Test
     void mediaTypesAndAddressesOfAnswersAreTheClients() {
         String response = "HTTP/1.1 200 OK\r\nContent-Type: application/vnd.a.v2+json\r\nContent-Length: 2\r\n\r\n{}";
-        try (TestBackend backend = TestBackend.answering(request -> response);
+        try (TestBackend backend = TestBackend.answering(_ -> response);
                 TestGateway gateway = TestGateway.start(document(backend.address(), "media-type", "", ""));
                 WireClient client = gateway.client()) {
             WireMessage got = client.get("/orders/7", "Accept: application/vnd.a.v1+json\r\n");
@@ -100,7 +100,7 @@ final class AdaptationFormsTest {
         }
         String located =
                 "HTTP/1.1 201 Made\r\nLocation: http://example.com/orders/7?x=1&v=v2#f\r\nContent-Length: 0\r\n\r\n";
-        try (TestBackend backend = TestBackend.answering(request -> located);
+        try (TestBackend backend = TestBackend.answering(_ -> located);
                 TestGateway gateway = TestGateway.start(document(backend.address(), "query:v", "", ""));
                 WireClient client = gateway.client()) {
             assertThat(client.get("/orders?v=v1").field("Location")).contains("http://example.com/orders/7?x=1&v=v1#f");
@@ -154,7 +154,7 @@ final class AdaptationFormsTest {
     @Test
     void codedBodiesAreRefusedWhereRulesSpeakOfThem() {
         String coded = json("Content-Encoding: gzip\r\n", "xx");
-        try (TestBackend backend = TestBackend.answering(request -> coded);
+        try (TestBackend backend = TestBackend.answering(_ -> coded);
                 TestGateway gateway = TestGateway.start(document(backend.address(), "path", "", ""));
                 WireClient client = gateway.client()) {
             WireMessage response = client.send(
@@ -175,7 +175,7 @@ final class AdaptationFormsTest {
             out.write("{\"customerId\":1}".getBytes(StandardCharsets.UTF_8));
         }
         String coded = json("Content-Encoding: gzip\r\n", bytes.toString(StandardCharsets.ISO_8859_1));
-        try (TestBackend backend = TestBackend.answering(request -> coded);
+        try (TestBackend backend = TestBackend.answering(_ -> coded);
                 TestGateway gateway = TestGateway.start(document(backend.address(), "path", "", ""));
                 WireClient client = gateway.client()) {
             WireMessage response = client.get("/orders/v1/7");
@@ -195,7 +195,7 @@ final class AdaptationFormsTest {
             Random random = new Random(seed);
             String response = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n"
                     + chunked(items.replace("customer", "customerId"), random);
-            try (TestBackend backend = TestBackend.answering(request -> response);
+            try (TestBackend backend = TestBackend.answering(_ -> response);
                     TestGateway gateway = TestGateway.start(document(backend.address(), "path", "", "")
                             .replace("/customer, to: /customerId", rules)
                             .replace("/customerId, to: /customer", "\"/*/customerId\", to: \"/*/customer\""));
@@ -255,8 +255,8 @@ final class AdaptationFormsTest {
 
     @Test
     void whatIsRetriedIsAdaptedOnce() {
-        try (TestBackend failing = TestBackend.answering(request -> "HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\n");
-                TestBackend good = TestBackend.answering(request -> json("", "{\"customerId\":1}"));
+        try (TestBackend failing = TestBackend.answering(_ -> "HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\n");
+                TestBackend good = TestBackend.answering(_ -> json("", "{\"customerId\":1}"));
                 TestGateway gateway = TestGateway.start(document(
                         failing.address() + "\", \"" + good.address(),
                         "path",
@@ -281,7 +281,7 @@ final class AdaptationFormsTest {
     @Test
     void cachesStoreWhatIsAdaptedForEachVersion() {
         AtomicInteger asked = new AtomicInteger();
-        try (TestBackend backend = TestBackend.answering(request -> json(
+        try (TestBackend backend = TestBackend.answering(_ -> json(
                         "Cache-Control: max-age=1, stale-while-revalidate=60\r\nETag: \"" + asked.get() + "\"\r\nAge: "
                                 + (asked.get() < 2 ? 5 : 0) + "\r\n",
                         "{\"customerId\":" + asked.getAndIncrement() + "}"));

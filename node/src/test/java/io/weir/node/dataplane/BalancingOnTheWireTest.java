@@ -32,7 +32,7 @@ final class BalancingOnTheWireTest {
     @Test
     void explainsWhyAServerThatFailsAtOnceGetsLess() {
         try (TestBackend good = TestBackend.saying("ok");
-                TestBackend bad = TestBackend.answering(request -> "HTTP/1.1 500 Oops\r\nContent-Length: 0\r\n\r\n");
+                TestBackend bad = TestBackend.answering(_ -> "HTTP/1.1 500 Oops\r\nContent-Length: 0\r\n\r\n");
                 TestGateway gateway = TestGateway.single(Documents.to(good, bad)
                         .upstream("balance: least-request")
                         .toString());
@@ -43,7 +43,7 @@ final class BalancingOnTheWireTest {
                 }
                 return SecretHeadersTest.explain(gateway).avoided().stream()
                         .anyMatch(one -> one.endpoint().equals(bad.address())
-                                && one.reasons().get(0).startsWith("failing: "));
+                                && one.reasons().getFirst().startsWith("failing: "));
             });
         }
     }
@@ -110,8 +110,8 @@ final class BalancingOnTheWireTest {
     @CsvSource({"2, 200", "3, 503", "4, 503"})
     void aSessionStaysUnlessAnotherEndpointServesIt(int failures, int status) {
         AtomicInteger left = new AtomicInteger();
-        Function<WireMessage, String> script = request ->
-                left.getAndDecrement() > 0 ? "HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\n" : TestBackend.ok("ok");
+        Function<WireMessage, String> script =
+                _ -> left.getAndDecrement() > 0 ? "HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\n" : TestBackend.ok("ok");
         String retry = "retry: { on: [503], same-endpoint: true, attempts: " + Math.max(2, failures - 1) + " }";
         try (TestBackend one = TestBackend.answering(script);
                 TestBackend two = TestBackend.answering(script);
@@ -208,8 +208,7 @@ final class BalancingOnTheWireTest {
     void bothSidesMaySpeakIpv6(Transport transport) throws IOException {
         Assumptions.assumeTrue(hasIpv6(), "this machine has no IPv6");
         try (TestBackend backend = TestBackend.on(
-                        InetAddress.getByName("::1"),
-                        connection -> connection.answerAll(request -> TestBackend.ok("six")));
+                        InetAddress.getByName("::1"), connection -> connection.answerAll(_ -> TestBackend.ok("six")));
                 TestGateway gateway = TestGateway.start(
                         transport,
                         2,

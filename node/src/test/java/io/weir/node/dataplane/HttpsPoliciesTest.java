@@ -154,7 +154,7 @@ final class HttpsPoliciesTest {
             """)
     void browsersAreToldOverTlsAndNeverOtherwise(String policy, String expected) {
         String answered = "HTTP/1.1 200 OK\r\nStrict-Transport-Security: max-age=1\r\nContent-Length: 0\r\n\r\n";
-        try (TestBackend backend = TestBackend.answering(request -> answered);
+        try (TestBackend backend = TestBackend.answering(_ -> answered);
                 TestGateway gateway = gateway(backend, "{}", policy, "");
                 WireClient plain = gateway.client();
                 WireClient secure = secure(gateway)) {

@@ -81,8 +81,8 @@ final class NodeOverloadTest {
         NetworkMemory memory = new NetworkMemory(8 * MIB, 1);
         String json = "{\"a\":\"" + "x".repeat(100_000) + "\"}";
         try (TestBackend backend = TestBackend.answering(
-                        request -> "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: "
-                                + json.length() + "\r\n\r\n" + json);
+                        _ -> "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: " + json.length()
+                                + "\r\n\r\n" + json);
                 TestGateway gateway = gateway(
                         Transport.AUTO,
                         memory,
@@ -111,7 +111,7 @@ final class NodeOverloadTest {
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.request();
                     responds.await();
-                    connection.write(TestBackend.ok("ok")).answerAll(request -> TestBackend.ok("ok"));
+                    connection.write(TestBackend.ok("ok")).answerAll(_ -> TestBackend.ok("ok"));
                 });
                 TestGateway gateway = gateway(new NodeCapacity(100, 2), backend);
                 WireClient first = gateway.client();
@@ -170,7 +170,7 @@ final class NodeOverloadTest {
                     connection.request();
                     arrived.countDown();
                     arrived.await();
-                    connection.write(TestBackend.ok("ok")).answerAll(request -> TestBackend.ok("ok"));
+                    connection.write(TestBackend.ok("ok")).answerAll(_ -> TestBackend.ok("ok"));
                 });
                 TestGateway gateway = gateway(new NodeCapacity(16, 100), backend)) {
             for (int i = 0; i < burst; i++) {

@@ -115,7 +115,7 @@ final class OwnFieldsTest {
                   - { name: refused, match: { path: /refused }, policies: [keys], response-headers: { set: { Content-Type: text/x-shop } }, to: backend }
                 """ + POLICIES;
         try (TestBackend backend = AnyWire.HTTP_1_1.backend(
-                        request -> Message.of("200", "hi", "via", "1.1 inner", "content-type", "text/plain"));
+                        _ -> Message.of("200", "hi", "via", "1.1 inner", "content-type", "text/plain"));
                 TestGateway gateway = TestGateway.single(Documents.to(backend)
                         .listener(AnyWire.LISTENER)
                         .more(document)

@@ -81,7 +81,7 @@ class RemovedRevisionsTest {
                 assertThat(client.get("/", "X-Key: secret\r\n").status()).isEqualTo(200);
                 if (i % 50 == 0) {
                     gateway.awaitLoops();
-                    gateway.snapshots().forgetRemoved(consumer -> false, () -> {});
+                    gateway.snapshots().forgetRemoved(_ -> false, () -> {});
                     Await.until(() -> "one connection", () -> backend.open() == 1);
                 }
             }

@@ -116,8 +116,8 @@ final class WebSocketHandshakesTest {
 
     @Test
     void a101ThatNobodyAskedForIsNotBelieved() {
-        try (TestBackend backend = TestBackend.answering(request ->
-                        "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n");
+        try (TestBackend backend = TestBackend.answering(
+                        _ -> "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n");
                 TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
             assertThat(client.get("/").problem()).isEqualTo("bad-answer");

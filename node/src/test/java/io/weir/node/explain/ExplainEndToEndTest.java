@@ -1,10 +1,8 @@
 package io.weir.node.explain;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import tools.jackson.databind.ObjectMapper;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.TestBackend;
@@ -14,6 +12,7 @@ import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.admin.ExplainReport;
 import io.weir.protocol.admin.WhatIfReport;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Explanations, replays, resets and registrations, compared with what two real nodes do. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -67,7 +67,7 @@ class ExplainEndToEndTest {
             """;
 
     private final TestBackend backend = TestBackend.answering(
-            request -> "HTTP/1.1 200 OK\r\nCache-Control: max-age=3600\r\nContent-Length: 3\r\n\r\napp");
+            _ -> "HTTP/1.1 200 OK\r\nCache-Control: max-age=3600\r\nContent-Length: 3\r\n\r\napp");
     private final String document = DOCUMENT.formatted(backend.address(), Sha256.hex("of-acme"), Sha256.hex("of-beta"));
     private EmbeddedCluster cluster;
 
@@ -94,7 +94,7 @@ class ExplainEndToEndTest {
     private ExplainReport explain(String json) {
         HttpResponse<String> response = cluster.post(0, "/v1/explain", json.replace('\'', '"'), cluster.token());
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-            return JSON.readValue(response.body(), ExplainReport.class);
+        return JSON.readValue(response.body(), ExplainReport.class);
     }
 
     @Test
@@ -157,7 +157,7 @@ class ExplainEndToEndTest {
 
         String request = "{'url': 'http://example.com/static/a'}";
         explain(request);
-        assertThat(explain(request).policies().get(0).detail()).startsWith("miss");
+        assertThat(explain(request).policies().getFirst().detail()).startsWith("miss");
         Await.until(() -> "a hit", () -> get(0, "/static/a").cacheStatus().contains("hit"));
         assertThat(explain(request).summary()).isEqualTo("The response comes from the cache.");
     }
@@ -182,7 +182,7 @@ class ExplainEndToEndTest {
                 .extracting(
                         WhatIfReport.Change::requests,
                         WhatIfReport.Change::consumers,
-                        change -> change.differences().get(0).after())
+                        change -> change.differences().getFirst().after())
                 .containsExactlyInAnyOrder(
                         tuple(2, List.of("acme"), "two: 9/h, burst 9, by consumer and route"),
                         tuple(1, List.of("beta"), "401 unauthenticated"),

@@ -214,7 +214,7 @@ final class Backends implements AutoCloseable {
                         .replace(
                                 "@KEYS@",
                                 "http://" + address + ":"
-                                        + servers.get(0).getAddress().getPort() + "/keys")
+                                        + servers.getFirst().getAddress().getPort() + "/keys")
                 + calm;
     }
 

@@ -33,8 +33,8 @@ record BrokenLink(Set<Host> ends, Host witness, Set<Host> outside, long begin, l
         return statuses(history)
                 .map(status -> ends.stream().filter(host -> !status.has(host)).toList())
                 .filter(missed -> missed.size() == 1)
-                .map(missed -> missed.get(0))
-                .reduce((earlier, later) -> later);
+                .map(missed -> missed.getFirst())
+                .reduce((_, later) -> later);
     }
 
     /** If the cluster removes neither end, only one of them may reject changes. */

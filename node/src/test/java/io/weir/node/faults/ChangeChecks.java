@@ -54,7 +54,7 @@ final class ChangeChecks {
                                     read.end(),
                                     read.end(),
                                     List.of(change, read)),
-                            (first, next) -> new Violation(
+                            (first, _) -> new Violation(
                                     Promise.CHANGES,
                                     first.text(),
                                     first.from(),
@@ -75,7 +75,7 @@ final class ChangeChecks {
     private static Optional<Change> decisive(List<Change> ofKey, Request read) {
         return ofKey.stream()
                 .filter(change -> change.at() <= read.end() && change.status() / 100 != 4)
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .filter(change -> change.acknowledged() && change.end() <= read.at());
     }
 
@@ -172,7 +172,7 @@ final class ChangeChecks {
         List<Violation> found = new ArrayList<>();
         for (Request read : reads) {
             if (read.at() >= ended && timeline.recovered(read.at(), read.end())) {
-                Request first = firstOfKey.computeIfAbsent(read.key(), key -> read);
+                Request first = firstOfKey.computeIfAbsent(read.key(), _ -> read);
                 if (first.status() != read.status()) {
                     found.add(Violation.at(
                             read.end(),

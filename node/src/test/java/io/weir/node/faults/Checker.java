@@ -56,7 +56,7 @@ final class Checker {
         List<Violation> found = new ArrayList<>();
         Map<Host, List<Status>> byHost = history.all(Status.class).stream()
                 .collect(Collectors.groupingBy(Status::host, TreeMap::new, Collectors.toList()));
-        byHost.forEach((host, statuses) -> {
+        byHost.forEach((_, statuses) -> {
             List<Status> run = new ArrayList<>();
             for (Status status : statuses) {
                 if (timeline.recovered(status.at(), status.end()) && !agrees(status, changes, timeline)) {
@@ -79,8 +79,8 @@ final class Checker {
 
     private static void endRun(List<Status> run, List<Violation> found) {
         if (!run.isEmpty()) {
-            Status first = run.get(0);
-            Status last = run.get(run.size() - 1);
+            Status first = run.getFirst();
+            Status last = run.getLast();
             found.add(new Violation(
                     Promise.AGREEMENT,
                     first.host() + " is not ready, lacks a member, or is on an old revision",
@@ -95,7 +95,7 @@ final class Checker {
     private static List<Violation> status(History history, Timeline timeline, List<Violation> broken) {
         List<Status> content = history.all(Status.class).stream()
                 .filter(Status::saysNoProblems)
-                .filter(status -> timeline.last(status.end(), fault -> true) < status.at() - timeline.recoveryMillis
+                .filter(status -> timeline.last(status.end(), _ -> true) < status.at() - timeline.recoveryMillis
                         || timeline.onMajoritySide(status.host(), status.at(), status.end()))
                 .toList();
         return broken.stream()

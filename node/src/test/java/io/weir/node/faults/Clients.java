@@ -2,8 +2,6 @@ package io.weir.node.faults;
 
 import static io.weir.node.testkit.JsonText.json;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 import io.weir.node.faults.Event.Change;
 import io.weir.node.faults.Event.Operation;
 import io.weir.node.faults.Event.Request;
@@ -25,6 +23,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** Sends one request on a connection of its own, never repeats it, and records the result. Any thread may use it. */
 final class Clients {

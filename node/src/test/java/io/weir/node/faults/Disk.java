@@ -144,7 +144,7 @@ final class Disk {
                             && file.toFile().length() > 0)
                     .sorted()
                     .toList();
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return List.of();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -83,7 +83,7 @@ final class EmbeddedPlatform implements Platform {
 
     @Override
     public void stallPeerPorts() {
-        cluster.links.cut(Relays.Port.PEER, (from, to) -> true);
+        cluster.links.cut(Relays.Port.PEER, (_, _) -> true);
     }
 
     @Override

@@ -99,7 +99,7 @@ final class FeatureChecks {
                 .filter(request -> request.status() == 200 || request.detail().equals(Backends.NO_ENDPOINT))
                 .flatMap(request -> switches.stream()
                         .filter(event -> event.at() <= request.end())
-                        .reduce((earlier, later) -> later)
+                        .reduce((_, later) -> later)
                         .filter(last -> !last.value().equals(request.detail()) && hadTimeToFollow(request, last))
                         .map(last -> Violation.at(
                                 request.end(),

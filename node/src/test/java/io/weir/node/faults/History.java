@@ -75,7 +75,7 @@ final class History {
     }
 
     private Queue<Event> listed(Object key) {
-        return events.computeIfAbsent(key, any -> new ConcurrentLinkedQueue<>());
+        return events.computeIfAbsent(key, _ -> new ConcurrentLinkedQueue<>());
     }
 
     static String line(Event event) {

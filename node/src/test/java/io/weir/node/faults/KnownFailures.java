@@ -27,7 +27,7 @@ record KnownFailures(Set<Promise> always, Set<Promise> sometimes) {
         Set<Promise> sometimes = EnumSet.noneOf(Promise.class);
         lines.stream()
                 .map(line -> List.of(line.strip().split("\\s+")))
-                .filter(words -> words.get(0).equals(run))
+                .filter(words -> words.getFirst().equals(run))
                 .flatMap(words -> words.stream().skip(1))
                 .forEach(word -> (word.endsWith("?") ? sometimes : always).add(promise(word.replace("?", ""))));
         return new KnownFailures(always, sometimes);

@@ -76,23 +76,23 @@ final class LimitChecks {
                         Request::host, Collectors.mapping(Request::end, Collectors.toCollection(TreeSet::new))));
         this.onCredit = history.requests(Route.CREDIT);
         this.forwarded = history.all(Forwarded.class).stream()
-                .collect(Collectors.toMap(Forwarded::id, Function.identity(), (first, retry) -> first));
+                .collect(Collectors.toMap(Forwarded::id, Function.identity(), (first, _) -> first));
     }
 
     List<Violation> all() {
         List<Violation> found = new ArrayList<>();
-        groups(Route.DENY, admitted -> "").forEach(group -> rate(group, 1).ifPresent(found::add));
-        groups(Route.SHARE, admitted -> "").forEach(group -> rate(group, 1).ifPresent(found::add));
+        groups(Route.DENY, _ -> "").forEach(group -> rate(group, 1).ifPresent(found::add));
+        groups(Route.SHARE, _ -> "").forEach(group -> rate(group, 1).ifPresent(found::add));
         isolated(Route.SHARE)
                 .forEach(group -> rate(group, rateParts(Host.ALL.size())).ifPresent(found::add));
         groups(Route.REGIONAL, this::region).forEach(group -> rate(group, 1).ifPresent(found::add));
-        groups(Route.QUOTA, admitted -> "").forEach(group -> quota(group).ifPresent(found::add));
+        groups(Route.QUOTA, _ -> "").forEach(group -> quota(group).ifPresent(found::add));
         history.all(Event.Count.class).forEach(count -> uncounted(count).ifPresent(found::add));
         groups(Route.SLOTS, this::slotsOf)
                 .forEach(group -> slots(group, SLOTS, this::slotShare).ifPresent(found::add));
         isolated(Route.SLOTS)
                 .forEach(group ->
-                        slots(group, slotShare(Host.ALL.size()), admitted -> 0).ifPresent(found::add));
+                        slots(group, slotShare(Host.ALL.size()), _ -> 0).ifPresent(found::add));
         return found;
     }
 

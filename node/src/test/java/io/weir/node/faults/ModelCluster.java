@@ -233,7 +233,7 @@ final class ModelCluster {
         if (isolated && made != Mistake.ISOLATED_NODE_USES_ITS_CACHE) {
             cached.remove(host);
         }
-        long fetch = cached.computeIfAbsent(host, absent -> id);
+        long fetch = cached.computeIfAbsent(host, _ -> id);
         history.add(new Request(now, now + 1, id, host, Route.CACHED, "page", 200, OnceChecks.response(fetch)));
         if (fetch == id) {
             history.add(new Forwarded(now, now + 1, id));
@@ -298,7 +298,7 @@ final class ModelCluster {
         once(host, "once-" + now / 20_000);
         spend(host);
         String session = "session-" + random.nextInt(10);
-        request(host, Route.SESSION, session, 200, sessions.computeIfAbsent(session, key -> "" + random.nextInt(3)));
+        request(host, Route.SESSION, session, 200, sessions.computeIfAbsent(session, _ -> "" + random.nextInt(3)));
         keys.stream().skip(random.nextInt(keys.size() + 1)).findFirst().ifPresent(key -> read(host, key));
         if (random.nextInt(10) == 0) {
             change(host);
@@ -339,7 +339,7 @@ final class ModelCluster {
 
     private void once(Host host, String key) {
         long id = ++ids;
-        long first = firstRequests.computeIfAbsent(key, absent -> id);
+        long first = firstRequests.computeIfAbsent(key, _ -> id);
         history.add(new Request(now, now + 1, id, host, Route.ONCE, key, 200, OnceChecks.response(first)));
         if (first == id) {
             history.add(new Forwarded(now, now + 1, id));

@@ -40,7 +40,7 @@ record Report(String text, List<String> objections) {
                         changes.size(),
                         history.now() / 1000));
         broken.forEach((promise, violations) -> {
-            Violation first = violations.get(0);
+            Violation first = violations.getFirst();
             text.append("%n  %s%s: %s (%s)%n  The first of %d violations: %s%n"
                     .formatted(
                             promise,
@@ -54,7 +54,7 @@ record Report(String text, List<String> objections) {
                             text.append("  ").append(History.line(event)).append('\n'));
         });
         broken.values().stream()
-                .map(violations -> violations.get(0))
+                .map(violations -> violations.getFirst())
                 .filter(first -> !known.has(first.promise()))
                 .mapToLong(Violation::from)
                 .min()

@@ -432,7 +432,7 @@ final class Run implements AutoCloseable {
         return reads.entrySet().stream()
                 .filter(ofKey -> !ofKey.getValue().stream()
                         .allMatch(read -> read.judgesKey()
-                                && read.status() == ofKey.getValue().get(0).status()))
+                                && read.status() == ofKey.getValue().getFirst().status()))
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -195,7 +195,7 @@ enum Scenario {
         @Override
         void play(Run run) {
             List<Host> first = run.awaitCores(C1, List.of());
-            Host observer = Fault.rest(first).get(0);
+            Host observer = Fault.rest(first).getFirst();
             Workload workload = run.startWorkload(1);
             for (Host lost : first) {
                 run.change(lost, ADD, "of-" + lost);

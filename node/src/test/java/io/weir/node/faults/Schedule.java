@@ -168,7 +168,7 @@ record Schedule(Discovery discovery, boolean autoRoles, List<Step> steps) {
         }
 
         boolean hasRecovered() {
-            return !steps.isEmpty() && steps.get(steps.size() - 1).awaitsRecovery();
+            return !steps.isEmpty() && steps.getLast().awaitsRecovery();
         }
 
         void linkEpisode(boolean betweenCores) {
@@ -182,9 +182,9 @@ record Schedule(Discovery discovery, boolean autoRoles, List<Step> steps) {
         }
 
         void regionEpisode() {
-            List<Host> region = shuffled(Host.CORES).get(0).neighbours();
+            List<Host> region = shuffled(Host.CORES).getFirst().neighbours();
             add(Fault.isolate(region));
-            RegionTrouble trouble = shuffled(List.of(RegionTrouble.values())).get(0);
+            RegionTrouble trouble = shuffled(List.of(RegionTrouble.values())).getFirst();
             switch (trouble) {
                 case CUT_OFF -> pause(0, 10);
                 case LOST -> add(Kind.POWER_CUT.of(region));
@@ -278,7 +278,7 @@ record Schedule(Discovery discovery, boolean autoRoles, List<Step> steps) {
         /** Of those that may be core nodes, one at most in an episode. */
         private List<Host> minority(List<Host> hosts) {
             List<Host> chosen = hosts.stream()
-                    .filter(host -> !host.isCore() && !autoRoles || !erased && host == hosts.get(0))
+                    .filter(host -> !host.isCore() && !autoRoles || !erased && host == hosts.getFirst())
                     .toList();
             erased = true;
             return chosen;
@@ -349,7 +349,7 @@ record Schedule(Discovery discovery, boolean autoRoles, List<Step> steps) {
         private void pause(int minSeconds, int maxSeconds) {
             long millis = 1000L * minSeconds + random.nextInt(1000 * (maxSeconds - minSeconds));
             if (!steps.isEmpty()) {
-                Step last = steps.remove(steps.size() - 1);
+                Step last = steps.removeLast();
                 steps.add(new Step(last.fault(), last.pauseMillis() + millis, last.awaitsStart()));
             }
         }

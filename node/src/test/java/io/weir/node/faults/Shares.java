@@ -27,7 +27,7 @@ final class Shares {
      * another core node had it as a member.
      */
     boolean hasJoined(Host host, long from, long to) {
-        long repaired = timeline.last(to, fault -> true);
+        long repaired = timeline.last(to, _ -> true);
         List<Host> cores = timeline.cores(from);
         return timeline.allConnected(repaired, to)
                 && last(repaired, from, status -> status.host() == host)
@@ -45,7 +45,7 @@ final class Shares {
     private Optional<Status> last(long from, long to, Predicate<Status> which) {
         return statuses.stream()
                 .filter(status -> status.at() > from && status.end() <= to && which.test(status))
-                .reduce((earlier, later) -> later);
+                .reduce((_, later) -> later);
     }
 
     /** Whether a cut has isolated the node for so long that it has only its share. Earlier faults could have changed the voters. */

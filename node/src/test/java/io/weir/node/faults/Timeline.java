@@ -259,7 +259,7 @@ final class Timeline {
     /** If a link breaks while the cluster recovers from another fault, the sides stay unclear. */
     private void findBrokenLinks(History history) {
         states.forEach((begin, state) -> state.brokenLink()
-                .filter(ends -> !sometime(
+                .filter(_ -> !sometime(
                         settledSince(begin - 1),
                         begin - 1,
                         before -> !before.cuts().isEmpty() || !before.runsAllCores()))
@@ -283,7 +283,7 @@ final class Timeline {
         Fault freeze = Kind.FREEZE.of(pause.host());
         states.put(pause.end(), stateAt(pause.end()));
         states.put(pause.at(), stateAt(pause.at()));
-        states.subMap(pause.at(), pause.end()).replaceAll((at, state) -> state.after(freeze));
+        states.subMap(pause.at(), pause.end()).replaceAll((_, state) -> state.after(freeze));
         faults.add(new Injected(pause.at(), freeze));
         faults.add(new Injected(pause.end(), Kind.THAW.of(pause.host())));
     }

@@ -67,7 +67,7 @@ final class TrafficChecks {
                 .filter(request -> request.status() == 200 && (route == Route.COOKIE || onMajoritySide(request)))
                 .sorted(Comparator.comparingLong(Request::end))
                 .forEach(request -> {
-                    Request first = assigned.computeIfAbsent(request.key(), key -> request);
+                    Request first = assigned.computeIfAbsent(request.key(), _ -> request);
                     if (first.end() <= request.at() && !first.detail().equals(request.detail())) {
                         assigned.put(request.key(), request);
                         long lastMove = lastMoves.getOrDefault(request.key(), Long.MIN_VALUE);

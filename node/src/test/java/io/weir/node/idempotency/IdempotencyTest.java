@@ -92,8 +92,8 @@ class IdempotencyTest {
         ClusterState delayed = (ClusterState) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {ClusterState.class},
-                (proxy, method, terms) -> delayed(state.records((ClusterRecords.Terms) terms[0])));
-        gateway = TestGateway.start(ports -> ports.with(PolicyStates.class, policy -> delayed), document(fields));
+                (_, _, terms) -> delayed(state.records((ClusterRecords.Terms) terms[0])));
+        gateway = TestGateway.start(ports -> ports.with(PolicyStates.class, _ -> delayed), document(fields));
     }
 
     private ClusterRecords delayed(ClusterRecords records) {
@@ -101,7 +101,7 @@ class IdempotencyTest {
             @Override
             public CompletionStage<Result> claim(String owner, String key, byte[] value) {
                 CompletionStage<Result> result = records.claim(owner, key, value);
-                CompletionStage<Result> reply = confirmed.thenCompose(done -> result);
+                CompletionStage<Result> reply = confirmed.thenCompose(_ -> result);
                 claims.incrementAndGet();
                 return reply;
             }
@@ -124,12 +124,12 @@ class IdempotencyTest {
 
     private static TestBackend counting() {
         AtomicInteger count = new AtomicInteger();
-        return TestBackend.answering(request -> TestBackend.ok("order " + count.incrementAndGet()));
+        return TestBackend.answering(_ -> TestBackend.ok("order " + count.incrementAndGet()));
     }
 
     /** Responds when the test allows it. */
     private TestBackend waiting() {
-        return TestBackend.answering(request -> {
+        return TestBackend.answering(_ -> {
             responses.acquireUninterruptibly();
             return TestBackend.ok("done");
         });
@@ -182,7 +182,7 @@ class IdempotencyTest {
     void replaysStatusHeadersAndBodyUntilTheLifetimeEnds() {
         start(
                 "lifetime: 1h",
-                TestBackend.answering(request -> WireMessage.lines(
+                TestBackend.answering(_ -> WireMessage.lines(
                         "HTTP/1.1 201 Created",
                         "Location: /orders/7",
                         "Set-Cookie: s=1",
@@ -221,7 +221,7 @@ class IdempotencyTest {
         String coded = Gzip.of(text);
         start(
                 "",
-                TestBackend.answering(request -> "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\n"
+                TestBackend.answering(_ -> "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\n"
                         + "Content-Encoding: gzip\r\nContent-Length: " + coded.length() + "\r\n\r\n" + coded));
         String gzip = KEY + "Accept-Encoding: gzip\r\n";
 
@@ -234,7 +234,7 @@ class IdempotencyTest {
     @ParameterizedTest
     @CsvSource({"'500 Error\r\nContent-Length: 2\r\n\r\nno', 500, sorry", "'204 No Content\r\n\r\n', 204, ''"})
     void replaysErrorsAndEmptyResponses(String response, int status, String body) {
-        start("", TestBackend.answering(request -> "HTTP/1.1 " + response));
+        start("", TestBackend.answering(_ -> "HTTP/1.1 " + response));
 
         for (WireMessage each : List.of(post(KEY), post(KEY))) {
             assertThat(each.status()).isEqualTo(status);
@@ -248,7 +248,7 @@ class IdempotencyTest {
         start(
                 "",
                 TestBackend.answering(
-                        request -> "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}"));
+                        _ -> "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}"));
         String edit = "{ body: [{ merge: { by: \"{request.header.X-By}\" } }] }";
         gateway.change(
                 document("").replace("compress: {}", "transform: { request: " + edit + ", response: " + edit + " }"));
@@ -269,7 +269,7 @@ class IdempotencyTest {
                                 unused(LimitQuery.class),
                                 unused(RecentRequests.class),
                                 new LocalCalls("one"),
-                                config -> gateway.snapshots().current())
+                                _ -> gateway.snapshots().current())
                         .explain(new ExplainService.Request("public", "POST", "a", "/", headers, "", "127.0.0.1", ""))
                         .toCompletableFuture()
                         .join()
@@ -279,10 +279,9 @@ class IdempotencyTest {
     }
 
     private static <T> T unused(Class<T> type) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-                    throw new UnsupportedOperationException(method.getName());
-                }));
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, _) -> {
+            throw new UnsupportedOperationException(method.getName());
+        }));
     }
 
     @Test
@@ -525,7 +524,7 @@ class IdempotencyTest {
         String large = "x".repeat(0x800);
         start(
                 "max-response: 1KiB",
-                TestBackend.answering(request -> chunked
+                TestBackend.answering(_ -> chunked
                         ? "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n800\r\n" + large + "\r\n0\r\n\r\n"
                         : TestBackend.ok(large)));
 

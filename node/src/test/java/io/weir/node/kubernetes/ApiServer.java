@@ -1,13 +1,11 @@
 package io.weir.node.kubernetes;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +26,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A real kube-apiserver with etcd and without nodes. Its ports are fixed, so it needs a network namespace of its own. */
 final class ApiServer implements AutoCloseable {
@@ -99,7 +99,7 @@ final class ApiServer implements AutoCloseable {
             assertThat(server.isAlive()).as(() -> log()).isTrue();
             try {
                 return send("GET", "/readyz", "application/json", "").statusCode() == 200;
-            } catch (UncheckedIOException e) {
+            } catch (UncheckedIOException _) {
                 return false;
             }
         });
@@ -275,7 +275,7 @@ final class ApiServer implements AutoCloseable {
     }
 
     private static JsonNode read(HttpResponse<String> response) {
-            return JSON.readTree(response.body());
+        return JSON.readTree(response.body());
     }
 
     private HttpResponse<String> send(String method, String path, String type, String body) {

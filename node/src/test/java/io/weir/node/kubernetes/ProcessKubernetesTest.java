@@ -3,7 +3,6 @@ package io.weir.node.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.support.Daemons;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.Hammer;
@@ -42,6 +41,7 @@ import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Three core nodes and an edge node as real processes, with the service account and role of the rendered chart, beside a real API server.
@@ -615,7 +615,7 @@ class ProcessKubernetesTest {
             InetAddress address = InetAddress.getByName(Namespaces.ROUTER);
             TestBackend pod = pods.computeIfAbsent(
                     name,
-                    any -> TestBackend.on(
+                    _ -> TestBackend.on(
                             address,
                             connection -> connection.answerAll(request -> {
                                 if (request.start().contains("/cart/slow")) {
@@ -660,8 +660,8 @@ class ProcessKubernetesTest {
                         .write("GET /cart HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
                 String status = new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
                 return Optional.of(socket.getSession().getPeerCertificates()[0])
-                        .filter(any -> status.endsWith(port < HTTPS + NODES ? "200" : "404"));
-            } catch (IOException e) {
+                        .filter(_ -> status.endsWith(port < HTTPS + NODES ? "200" : "404"));
+            } catch (IOException _) {
                 return Optional.empty();
             }
         }

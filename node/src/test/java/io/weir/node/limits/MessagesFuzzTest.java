@@ -58,7 +58,7 @@ public final class MessagesFuzzTest {
             } catch (IllegalArgumentException
                     | IndexOutOfBoundsException
                     | ArithmeticException
-                    | BufferUnderflowException e) {
+                    | BufferUnderflowException _) {
                 return Optional.empty();
             }
         });

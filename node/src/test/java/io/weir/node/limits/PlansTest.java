@@ -78,7 +78,7 @@ class PlansTest {
 
     private static List<Integer> statuses(WireClient client, String path, int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> client.get(path, "X-Key: k\r\n").status())
+                .mapToObj(_ -> client.get(path, "X-Key: k\r\n").status())
                 .toList();
     }
 

@@ -4,7 +4,6 @@ import static io.weir.node.testkit.JsonText.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.Admissions;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.CountedLoad;
@@ -37,6 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Three core nodes and two edge nodes, as real processes with TLS in network namespaces, while packets between them are delayed
@@ -265,7 +265,7 @@ class ProcessPartitionTest {
         /** A core node still sends, but receives nothing. In a long run that lasts until it is removed. */
         private void oneWayLoss() {
             long cut = System.nanoTime();
-            network.drop((from, to) -> to == DEAF_CORE);
+            network.drop((_, to) -> to == DEAF_CORE);
             Await.sleep(Scale.of(2_000, 25_000));
             network.heal();
             awaitMembers(NODES - 1);

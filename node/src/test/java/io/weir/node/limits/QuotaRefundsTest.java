@@ -51,8 +51,7 @@ class QuotaRefundsTest {
         AtomicReference<ClusterLimits> limits = new AtomicReference<>();
         try (InProcessCluster cluster =
                         InProcessCluster.of(1, folder, system -> limits.set(ClusterLimits.start(system)));
-                TestBackend backend =
-                        TestBackend.answering(request -> "HTTP/1.1 422 No\r\nContent-Length: 0\r\n\r\n")) {
+                TestBackend backend = TestBackend.answering(_ -> "HTTP/1.1 422 No\r\nContent-Length: 0\r\n\r\n")) {
             ClusterLog.get(cluster.system(0))
                     .whenCaughtUp()
                     .toCompletableFuture()

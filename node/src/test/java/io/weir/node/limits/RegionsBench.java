@@ -1,10 +1,8 @@
 package io.weir.node.limits;
 
-import io.weir.protocol.json.DataFormat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.Hashes;
@@ -13,6 +11,7 @@ import io.weir.node.testkit.Namespaces;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.SlowLink;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** {@code ./weir bench regions}: a core node and an edge node in each of three regions. It is not part of the test suite. */
 @Tag("process")
@@ -231,7 +231,7 @@ class RegionsBench {
             Load control = new Load(1, 100, get("/key", 0)); // shows the delays of the machine
             Await.sleep(20_000);
             stop(List.of(load, control));
-            List<Answer> all = load.of(node -> true);
+            List<Answer> all = load.of(_ -> true);
             note("between regions for a million requests, at " + all.size() / 20 + " a second: "
                     + (link.bytes() - before) / all.size() + " MB");
             note(String.format(
@@ -239,7 +239,7 @@ class RegionsBench {
                     "as slow as a round trip: %.2f %% on core nodes, %.2f %% on edge nodes, and %.2f %% without any limit",
                     slowPercent(load.of(node -> node < REGIONS.size())),
                     slowPercent(load.of(node -> node >= REGIONS.size())),
-                    slowPercent(control.of(node -> true))));
+                    slowPercent(control.of(_ -> true))));
             return slowPercent(all);
         }
 
@@ -316,7 +316,7 @@ class RegionsBench {
             for (int each = 0; each < NODES; each++) {
                 int node = each;
                 Answer first = Await.result(
-                                none -> "the change on node " + node,
+                                _ -> "the change on node " + node,
                                 () -> probes.of(other -> other == node).stream()
                                         .filter(one -> one.status() == (admitted ? 200 : 401))
                                         .findFirst(),
@@ -404,7 +404,8 @@ class RegionsBench {
                                 .mapToLong(load -> load.failed(inside, 200))
                                 .sum());
                 Await.sleep(2_000);
-                JsonNode quota = DataFormat.JSON.mapper()
+                JsonNode quota = DataFormat.JSON
+                        .mapper()
                         .readTree(cluster.get((leader + 1) % NODES, "/v1/limits?policy=large&key=customer-0"))
                         .path("quota");
                 note("after the return, " + counted.admitted() + " requests of a customer count as "
@@ -468,9 +469,7 @@ class RegionsBench {
             }
 
             long admitted() {
-                return of(node -> true).stream()
-                        .filter(one -> one.status() == 200)
-                        .count();
+                return of(_ -> true).stream().filter(one -> one.status() == 200).count();
             }
 
             /** Prints the first of each node. */

@@ -1,16 +1,14 @@
 package io.weir.node.membership;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.StringNode;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.KeepAliveClient;
 import io.weir.node.testkit.TestBackend;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
@@ -24,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Only the link between two nodes fails. */
 @Tag("cluster")
@@ -280,7 +280,7 @@ class BrokenLinkEndToEndTest {
 
     private int leader() {
         return Await.result(
-                        leaders -> "one leader",
+                        _ -> "one leader",
                         () -> {
                             List<Integer> leaders = new ArrayList<>();
                             json(cluster.get(0, "/v1/cluster")).get("voters").forEach(voter -> {
@@ -291,7 +291,7 @@ class BrokenLinkEndToEndTest {
                             return leaders;
                         },
                         leaders -> leaders.size() == 1)
-                .get(0);
+                .getFirst();
     }
 
     private boolean isMember(int observer, int node) {
@@ -326,6 +326,6 @@ class BrokenLinkEndToEndTest {
     }
 
     private static JsonNode json(String text) {
-            return DataFormat.JSON.mapper().readTree(text);
+        return DataFormat.JSON.mapper().readTree(text);
     }
 }

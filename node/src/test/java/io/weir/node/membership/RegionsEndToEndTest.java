@@ -3,7 +3,6 @@ package io.weir.node.membership;
 import static io.weir.node.testkit.JsonText.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.KeepAliveClient;
 import io.weir.policy.api.testkit.Await;
@@ -20,6 +19,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Gives a running cluster regions, adds one and removes it again, while clients use all nodes that run. */
 @Tag("cluster")

@@ -1,9 +1,7 @@
 package io.weir.node.membership;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.app.EmbeddedNode;
 import io.weir.node.testkit.Answer;
 import io.weir.node.testkit.EmbeddedCluster;
@@ -11,6 +9,7 @@ import io.weir.node.testkit.KeepAliveClient;
 import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Three nodes with the same settings, in a cluster that wants fewer core nodes. */
 @Tag("cluster")
@@ -93,7 +93,7 @@ class RolesEndToEndTest {
             awaitRoles(0, "node-0 core, node-1 edge, node-2 edge");
             assertThat(cluster.delete(0, "/v1/cluster/cut-off/node-1").statusCode())
                     .isEqualTo(409);
-            IntStream.range(0, REQUESTS).forEach(i -> get(0, "/counted"));
+            IntStream.range(0, REQUESTS).forEach(_ -> get(0, "/counted"));
 
             theOnlyCoreNodeHandsOverWhenItStops(started.node(0));
             aNodeFindsTheClusterWithoutItsSeed();
@@ -185,14 +185,14 @@ class RolesEndToEndTest {
         return json(node, "/v1/cluster")
                 .path("members")
                 .valueStream()
-                .map(member ->
-                        member.path("name").asString() + " " + member.path("role").asString())
+                .map(member -> member.path("name").asString() + " "
+                        + member.path("role").asString())
                 .sorted()
                 .collect(Collectors.joining(", "));
     }
 
     private JsonNode json(int node, String path) {
-            return DataFormat.JSON.mapper().readTree(cluster.get(node, path));
+        return DataFormat.JSON.mapper().readTree(cluster.get(node, path));
     }
 
     private Answer get(int node, String path) {

@@ -61,7 +61,7 @@ class PeerConnectionsEndToEndTest {
         awaitFrames();
 
         double batches = sent(EDGE, BATCHES);
-        cluster.links.cut(Port.PEER, (from, to) -> true);
+        cluster.links.cut(Port.PEER, (_, _) -> true);
         limitsAreExact();
         assertThat(sent(EDGE, BATCHES)).as("on the cluster port").isGreaterThan(batches);
         Await.until(() -> "the status names the port", () -> {
@@ -86,7 +86,7 @@ class PeerConnectionsEndToEndTest {
         cluster = EmbeddedCluster.start(folder, 4, DOCUMENT, "3:weir.node.role=edge");
         awaitFrames();
 
-        cluster.links.cut(Port.CLUSTER, (from, to) -> from == 2);
+        cluster.links.cut(Port.CLUSTER, (from, _) -> from == 2);
         Await.until(
                 () -> "it is removed",
                 () -> cluster.node(0).output().contains("has been removed from the cluster")

@@ -3,7 +3,6 @@ package io.weir.node.portal;
 import static io.weir.node.testkit.NeedsFeature.Feature.PORTAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.node.testkit.Chromium;
 import io.weir.node.testkit.EmbeddedCluster;
@@ -31,6 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A company's way from the public page to the bill, in a browser and through an edge node. The API has another host than the portal. */
 @Tag("process")
@@ -298,7 +298,7 @@ class PortalEndToEndTest {
                                 Integer::sum)))
                 .isEqualTo(Map.of("free", 1 + 3, "gold", 3));
         assertThat(backend.requests()).hasSize(3);
-        int days = lines.get(lines.size() - 1).path("days").asInt();
+        int days = lines.getLast().path("days").asInt();
         String fee = String.format(Locale.ROOT, "%.2f", 49.0 * days / month.lengthOfMonth());
         assertThat(days).isPositive();
         assertThat(weir("bill last -o csv"))

@@ -179,7 +179,7 @@ final class CorsPolicyTest {
                 "Access-Control-Expose-Headers: X",
                 "Content-Length: 0",
                 "");
-        try (TestBackend backend = TestBackend.answering(request -> answered);
+        try (TestBackend backend = TestBackend.answering(_ -> answered);
                 TestGateway gateway = TestGateway.single(document(backend, LISTED));
                 WireClient client = gateway.client()) {
             WireMessage response = client.get(path, field + "\r\n");

@@ -26,7 +26,7 @@ final class AddHeadersTest {
     @BeforeAll
     void start() {
         backend = TestBackend.answering(
-                request -> "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: 0\r\n\r\n");
+                _ -> "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: 0\r\n\r\n");
         gateway = TestGateway.start("""
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:0" }]

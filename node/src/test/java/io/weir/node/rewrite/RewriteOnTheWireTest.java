@@ -260,7 +260,7 @@ final class RewriteOnTheWireTest {
     }
 
     private List<String> fieldsOfAPlainOne() {
-        return backend.requests().get(0).fields();
+        return backend.requests().getFirst().fields();
     }
 
     private static String value(Random random) {

@@ -98,7 +98,7 @@ class ChangeCostTest {
         CompilerPorts ports = ports();
         SnapshotCompiler cancelling = new SnapshotCompiler(
                 IncrementalCompilationTest.with(
-                        ports, ports.secrets(), new ConfigFiles(folder, read -> compilation.cancel())),
+                        ports, ports.secrets(), new ConfigFiles(folder, _ -> compilation.cancel())),
                 cache);
 
         assertThatThrownBy(

@@ -144,7 +144,8 @@ class FilterOrderTest {
     void aVersionThatIsAdaptedToAnotherOne() {
         assertThat(filters(read(VERSIONS), "GET /a/x HTTP/1.1\r\nX-Version: v1"))
                 .isEqualTo("VersionNameFilter CorsFilter DenyFilter CompressFilter UnmarkingFilter AdaptFilter"
- + " TransformFilter RewriteFilter"); assertThat(filters(read(VERSIONS), "GET /a/x HTTP/1.1\r\nX-Version: v2"))
+                        + " TransformFilter RewriteFilter");
+        assertThat(filters(read(VERSIONS), "GET /a/x HTTP/1.1\r\nX-Version: v2"))
                 .isEqualTo("VersionNameFilter CorsFilter DenyFilter CompressFilter UnmarkingFilter TransformFilter"
                         + " RewriteFilter");
     }

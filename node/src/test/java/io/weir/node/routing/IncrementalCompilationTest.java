@@ -107,10 +107,10 @@ class IncrementalCompilationTest {
         private final Map<String, String> policies = new TreeMap<>();
         private final Map<String, String> routes = new TreeMap<>();
         private final Map<String, String> files =
-                new TreeMap<>(Map.of("a.json", SCHEMAS.get(0), "b.json", SCHEMAS.get(1)));
+                new TreeMap<>(Map.of("a.json", SCHEMAS.getFirst(), "b.json", SCHEMAS.get(1)));
         private final Map<String, String> secrets = new TreeMap<>(Map.of("A", "a", "B", "b"));
         private final Map<String, String> upstreams =
-                new TreeMap<>(Map.of("one", UPSTREAMS.get(0), "raw", UPSTREAMS.get(1)));
+                new TreeMap<>(Map.of("one", UPSTREAMS.getFirst(), "raw", UPSTREAMS.get(1)));
         private final List<String> counted = new CopyOnWriteArrayList<>();
 
         World(Random random, String backend) {
@@ -135,7 +135,7 @@ class IncrementalCompilationTest {
                         if (rejection.isEmpty()) {
                             assertThat(responses(changed)).as(text(false)).isEqualTo(responses(fresh));
                         } else {
-                            files.replaceAll((name, content) -> any(SCHEMAS.subList(0, 3)));
+                            files.replaceAll((_, _) -> any(SCHEMAS.subList(0, 3)));
                         }
                     }
                 }
@@ -149,10 +149,10 @@ class IncrementalCompilationTest {
                 case 2 ->
                     policies.replaceAll((name, before) ->
                             random.nextBoolean() ? before : any(Objects.requireNonNull(POLICIES.get(name))));
-                case 3 -> files.replaceAll((name, before) -> any(SCHEMAS));
+                case 3 -> files.replaceAll((_, _) -> any(SCHEMAS));
                 case 4 -> upstreams.put(any(List.of("one", "raw")), any(UPSTREAMS));
                 case 5 -> upstreams.put("added" + upstreams.size(), "");
-                default -> secrets.replaceAll((name, before) -> "s" + random.nextInt(100));
+                default -> secrets.replaceAll((_, _) -> "s" + random.nextInt(100));
             }
         }
 
@@ -170,7 +170,7 @@ class IncrementalCompilationTest {
 
         private String text(boolean reversed) {
             Map<String, String> withEndpoints = new TreeMap<>(upstreams);
-            withEndpoints.replaceAll((name, fields) -> "endpoints: ['" + backend + "']" + fields);
+            withEndpoints.replaceAll((_, fields) -> "endpoints: ['" + backend + "']" + fields);
             List<String> lines = items(routes);
             if (reversed) {
                 Collections.reverse(lines);
@@ -192,9 +192,8 @@ class IncrementalCompilationTest {
         }
 
         private CompilerPorts ports(CompilerPorts plain) {
-            ConfigFiles reader =
-                    new ConfigFiles(Path.of(""), path -> {}, (path, read) -> bytes(files, path.toString()));
-            return with(plain, ref -> bytes(secrets, ref.name()), reader).with(Limiter.Limiters.class, policy -> this);
+            ConfigFiles reader = new ConfigFiles(Path.of(""), _ -> {}, (path, _) -> bytes(files, path.toString()));
+            return with(plain, ref -> bytes(secrets, ref.name()), reader).with(Limiter.Limiters.class, _ -> this);
         }
 
         private static byte[] bytes(Map<String, String> contents, String name) {

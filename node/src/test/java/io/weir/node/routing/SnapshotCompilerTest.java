@@ -45,7 +45,7 @@ final class SnapshotCompilerTest {
     private final List<Policy.RateLimit> limits = new ArrayList<>();
     private final EndpointStatuses statuses = new EndpointStatuses();
     private final SnapshotCompiler compiler = new SnapshotCompiler(AuthFakes.asking(
-                    call -> new CompletableFuture<>(), ref -> new byte[] {1}, Revocations.NONE, Runnable::run)
+                    _ -> new CompletableFuture<>(), _ -> new byte[] {1}, Revocations.NONE, Runnable::run)
             .apply(FakePorts.compiler(
                     statuses,
                     new Limiter.Limiters() {

@@ -1,11 +1,7 @@
 package io.weir.node.secrets;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.BooleanNode;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.LiveFiles;
@@ -15,6 +11,7 @@ import io.weir.node.testkit.TestKey;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -31,6 +28,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.BooleanNode;
 
 /** A whole node: whatever clients show, right or wrong, is in no answer, log, metric or file of it, and goes to no backend. */
 @Tag("cluster")

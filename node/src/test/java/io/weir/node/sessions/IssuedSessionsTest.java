@@ -68,7 +68,7 @@ final class IssuedSessionsTest {
                         ClusterSessions.start(
                                 cluster.system(0),
                                 ClusterCalls.start(cluster.system(0)),
-                                any -> 600_000,
+                                _ -> 600_000,
                                 directory.resolve("0")),
                         key,
                         a,
@@ -78,7 +78,7 @@ final class IssuedSessionsTest {
                         ClusterSessions.start(
                                 cluster.system(1),
                                 ClusterCalls.start(cluster.system(1)),
-                                any -> 600_000,
+                                _ -> 600_000,
                                 directory.resolve("1")),
                         key,
                         c,
@@ -131,7 +131,7 @@ final class IssuedSessionsTest {
     void aStreamWaitsUntilTheOwnerHasReplacedAnEarlierAssignment() throws IOException {
         SlowOwner owner = new SlowOwner();
         try (TestBackend backend = TestBackend.answering(
-                        request -> "HTTP/1.1 200 OK\r\nX-Id: 1\r\nContent-Type: text/event-stream\r\n\r\nevent");
+                        _ -> "HTTP/1.1 200 OK\r\nX-Id: 1\r\nContent-Type: text/event-stream\r\n\r\nevent");
                 TestGateway gateway = gateway(owner, "header:X-Id", backend);
                 WireClient client = gateway.client().send("GET / HTTP/1.1\r\nHost: a\r\n\r\n")) {
             owner.reply(0, "other:1");
@@ -216,7 +216,7 @@ final class IssuedSessionsTest {
     void aWebSocketHandshakeIssuesKeysToo() {
         SlowOwner owner = new SlowOwner();
         String upgrade = "Connection: Upgrade\r\nUpgrade: websocket\r\n";
-        try (TestBackend backend = TestBackend.answering(request -> "HTTP/1.1 101 Switching Protocols\r\n" + upgrade
+        try (TestBackend backend = TestBackend.answering(_ -> "HTTP/1.1 101 Switching Protocols\r\n" + upgrade
                         + "Set-Cookie: sid=1\r\nSec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n");
                 TestGateway gateway = gateway(owner, "cookie:sid", backend);
                 WireClient client = gateway.client()) {
@@ -249,7 +249,7 @@ final class IssuedSessionsTest {
                             ClusterSessions.start(
                                     cluster.system(node),
                                     ClusterCalls.start(cluster.system(node)),
-                                    any -> 600_000,
+                                    _ -> 600_000,
                                     directory.resolve("sessions-" + node)),
                             split(old, next, sticky, branch, 50)))
                     .toList();

@@ -256,7 +256,7 @@ final class Churn implements AutoCloseable {
             return client.socket().getInputStream().read() >= 0;
         } catch (SocketTimeoutException silent) {
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

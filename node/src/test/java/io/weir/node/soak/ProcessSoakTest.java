@@ -78,7 +78,7 @@ class ProcessSoakTest {
         Files.writeString(
                 REPORT,
                 "\nBytes of heap added since revision " + middle.revision() + "\n"
-                        + samples.get(samples.size() - 1).growthSince(middle),
+                        + samples.getLast().growthSince(middle),
                 StandardOpenOption.APPEND);
         assertThat(Footprint.growing(samples)).as(Files.readString(REPORT)).isEmpty();
     }

@@ -54,8 +54,8 @@ class BrokenRoutesTest {
                     new ConfigMark.Note("", List.of(new ObjectChange(words[1], words[2], words[3])), 1)));
         }
         Instant now = START.plusSeconds(60L * rows.size() - 1);
-        UsageReport report =
-                new UsageReport("", "", rows.get(0).figures(), null, rows, 0, 0, List.of(), List.of(), List.of(), 0);
+        UsageReport report = new UsageReport(
+                "", "", rows.getFirst().figures(), null, rows, 0, 0, List.of(), List.of(), List.of(), 0);
 
         List<String> found = BrokenRoutes.of(BrokenRoutes.recent(history, now), report, now).stream()
                 .map(finding -> finding.name() + " " + finding.text())

@@ -75,7 +75,7 @@ public class DiagnosticsTest {
                 .join("old")
                 .serve(
                         new NodeCalls.Topic<>("diagnostics", DiagnosticsResource.Time.class, OldReport.class),
-                        now -> CompletableFuture.completedFuture(new OldReport(List.of(), List.of())));
+                        _ -> CompletableFuture.completedFuture(new OldReport(List.of(), List.of())));
         Worker worker = new Worker("weir-test");
         new OnDemandTask("hourly", Duration.ofHours(1), worker.scheduler(node.logCalls.timers()), () -> false).wake();
         try (AdminClient admin = AdminClient.of(node)) {

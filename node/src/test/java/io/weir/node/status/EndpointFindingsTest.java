@@ -46,8 +46,8 @@ class EndpointFindingsTest {
                     null,
                     null));
         }
-        UsageReport report =
-                new UsageReport("", "", rows.get(0).figures(), null, rows, 0, 0, List.of(), List.of(), List.of(), 0);
+        UsageReport report = new UsageReport(
+                "", "", rows.getFirst().figures(), null, rows, 0, 0, List.of(), List.of(), List.of(), 0);
         assertThat(EndpointFindings.of(report, known))
                 .map(found -> found.name() + " " + found.text())
                 .isEqualTo(expected == null ? List.of() : List.of(expected));

@@ -31,7 +31,7 @@ public final class NodeFakes implements FakeNode.Feature {
         node.provide(BackupModule.Schedules.class, () -> new BackupsReport(List.of()));
         node.provide(InvitationService.class, new FakeInvitations());
         node.provide(ExplainService.class, new NoExplanations());
-        node.provide(VerificationResource.Voters.class, id -> CompletableFuture.completedFuture(true));
+        node.provide(VerificationResource.Voters.class, _ -> CompletableFuture.completedFuture(true));
         node.provide(
                 StatusModule.Sources.class,
                 new StatusModule.Sources(

@@ -2,7 +2,6 @@ package io.weir.node.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.controller.ControllerProblem;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.AdminRole;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 @Timeout(value = Await.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("wire")
@@ -217,7 +217,7 @@ class StatusResourceTest {
             } else {
                 node.tokens.create("ann", AdminRole.VIEWER, Optional.of(Instant.EPOCH), "test", "");
             }
-            lines.forEachRemaining(line -> {});
+            lines.forEachRemaining(_ -> {});
         }
     }
 

@@ -122,7 +122,7 @@ class DamageEndToEndTest {
 
         // A node that writes a file anew also removes its damage.
         Await.until(() -> "the usage of " + requests + " requests on disk", () -> storedRequests(0) >= requests);
-        Path usage = usageFiles(0).get(0);
+        Path usage = usageFiles(0).getFirst();
         writeUntilSnapshot(1);
         flipBitInTable(data(2));
         for (Path file : List.of(
@@ -207,9 +207,9 @@ class DamageEndToEndTest {
         cluster.node(0).kill();
         cluster.node(2).kill();
         List<Path> kept = new Quarantine(data(2)).folders();
-        assertThat(EmbeddedCommand.run(0, "recover", data(2), "--from", kept.get(kept.size() - 1)))
+        assertThat(EmbeddedCommand.run(0, "recover", data(2), "--from", kept.getLast()))
                 .contains("give up their logs", "the table consumers is damaged");
-        assertThat(EmbeddedCommand.run(2, "recover", data(2), "--from", kept.get(kept.size() - 1)))
+        assertThat(EmbeddedCommand.run(2, "recover", data(2), "--from", kept.getLast()))
                 .contains("would undo changes");
         cluster.startAgain(2);
         cluster.startAgain(0);

@@ -66,7 +66,7 @@ class StorageProblemTest {
                 .extracting(StorageProblem::kind)
                 .containsExactly(Kind.REPAIRING, Kind.WAITING, Kind.DAMAGED, Kind.DIFFERENT);
         assertThat(StorageProblem.ofLog(status(Peer.Role.LEADER, List.of("a"), "x is damaged", "", none), DATA)
-                        .get(0)
+                        .getFirst()
                         .text())
                 .contains("x is damaged", "weir recover /data");
     }

@@ -1,10 +1,7 @@
 package io.weir.node.telemetry;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.AdminRole;
@@ -19,6 +16,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.usage.NameCheck;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -35,6 +33,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Two nodes with real traffic. The first writes an access log, the second does not. */
 @Tag("wire")

@@ -123,7 +123,7 @@ class MetricsDocumentTest {
                             metrics);
             new IdentityProviders(
                             new OutboundCalls(new TestClock()),
-                            ref -> new byte[0],
+                            _ -> new byte[0],
                             Sealer.UNAVAILABLE,
                             Runnable::run,
                             AuthFakes.NO_ENDS,

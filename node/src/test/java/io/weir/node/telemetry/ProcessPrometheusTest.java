@@ -1,10 +1,7 @@
 package io.weir.node.telemetry;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.weir.node.certificates.local.CertFolder;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.Ports;
@@ -14,6 +11,7 @@ import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -34,6 +32,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The files in {@code docker/}, with a real Prometheus that scrapes two nodes. The third one is down. */
 @Tag("process")
@@ -81,7 +81,8 @@ final class ProcessPrometheusTest {
         startNodes();
         startPrometheus();
         Await.until(
-                () -> api("targets") + nodes.get(0).output(), () -> hasData("count(weir_config_revision > 0) == 2"));
+                () -> api("targets") + nodes.getFirst().output(),
+                () -> hasData("count(weir_config_revision > 0) == 2"));
 
         List<String> empty = new ArrayList<>(boardQueries());
         List<String> rules = api("rules").findValuesAsString("query");
@@ -89,12 +90,12 @@ final class ProcessPrometheusTest {
         rules.forEach(rule -> empty.add(rule.replaceFirst(" (<|>|==) [\\d.]+$", "")));
         Await.until(() -> "no data for\n" + String.join("\n", empty), () -> {
             sendTraffic();
-            while (!empty.isEmpty() && hasData(empty.get(0))) {
-                empty.remove(0);
+            while (!empty.isEmpty() && hasData(empty.getFirst())) {
+                empty.removeFirst();
             }
             // So little traffic may cause no collection for a minute.
-            if (!empty.isEmpty() && empty.get(0).contains("gc_pause")) {
-                nodes.get(0).jcmd("GC.run");
+            if (!empty.isEmpty() && empty.getFirst().contains("gc_pause")) {
+                nodes.getFirst().jcmd("GC.run");
             }
             return empty.isEmpty();
         });
@@ -116,7 +117,8 @@ final class ProcessPrometheusTest {
             assertThat(service.path("restart").asString()).isEqualTo(runsOnce ? "" : "unless-stopped");
             for (JsonNode volume : service.path("volumes")) {
                 if (volume.asString().startsWith("./")) {
-                    assertThat(DOCKER.resolve(volume.asString().split(":", 2)[0])).exists();
+                    assertThat(DOCKER.resolve(volume.asString().split(":", 2)[0]))
+                            .exists();
                 }
             }
         }

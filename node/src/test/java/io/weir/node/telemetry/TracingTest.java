@@ -65,8 +65,7 @@ class TracingTest {
               - { name: broken, match: { path: /broken }, respond: { status: 500 } }
             """;
 
-    private final TestBackend failing =
-            TestBackend.answering(request -> "HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\n");
+    private final TestBackend failing = TestBackend.answering(_ -> "HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\n");
     private final TestBackend good =
             TestBackend.answering(request -> request.target().equals("/plain/cut")
                     ? "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nx"
@@ -133,7 +132,7 @@ class TracingTest {
             client.send("GET /broken HTTP/1.1\r\nHost: [::1]:8443\r\n\r\n").answer();
         }
 
-        assertThat(map(spans(1).get(0).getAttributesList()))
+        assertThat(map(spans(1).getFirst().getAttributesList()))
                 .containsEntry("server.address", "::1")
                 .containsEntry("server.port", "8443");
     }
@@ -296,7 +295,7 @@ class TracingTest {
         Node node = start("weir.tracing.sample=0", "weir.tracing.sample-routes=outside=100%");
         node.get("public", "/nothing", "");
         node.get("public", "/outside", PARENT + "1\r\n");
-        assertThat(spans(2).get(0).getName()).isEqualTo("GET /outside");
+        assertThat(spans(2).getFirst().getName()).isEqualTo("GET /outside");
         assertThat(good.request().values("traceparent")).isEmpty();
     }
 
@@ -304,7 +303,7 @@ class TracingTest {
     @ValueSource(strings = {"", PARENT + "x\r\n", PARENT + "1\r\n" + PARENT + "1\r\n"})
     void startsATraceWithoutOneValidParent(String header) throws Exception {
         start().get("inner", "/plain/a", header + "tracestate: a=1\r\n");
-        Span server = spans(2).get(0);
+        Span server = spans(2).getFirst();
         assertThat(hex(server.getParentSpanId())).isEmpty();
         assertThat(good.request().values("traceparent").toString())
                 .contains(hex(server.getTraceId()))
@@ -392,8 +391,7 @@ class TracingTest {
         TestGateway gateway = TestGateway.reporting(
                 telemetry,
                 FakePorts.NO_LIMITS,
-                AuthFakes.asking(
-                        new OutboundCalls(new TestClock()), ref -> new byte[0], Revocations.NONE, Runnable::run),
+                AuthFakes.asking(new OutboundCalls(new TestClock()), _ -> new byte[0], Revocations.NONE, Runnable::run),
                 """
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:0" }]
@@ -432,8 +430,7 @@ class TracingTest {
         TestGateway gateway = TestGateway.reporting(
                 telemetry,
                 FakePorts.NO_LIMITS,
-                AuthFakes.asking(
-                        new OutboundCalls(new TestClock()), ref -> new byte[0], Revocations.NONE, Runnable::run),
+                AuthFakes.asking(new OutboundCalls(new TestClock()), _ -> new byte[0], Revocations.NONE, Runnable::run),
                 """
                 weir: 1
                 listeners: [{ name: public, address: "127.0.0.1:0" }]
@@ -447,7 +444,7 @@ class TracingTest {
                     .answer();
         }
 
-        Span server = spans(2).get(0);
+        Span server = spans(2).getFirst();
         assertThat(map(server.getAttributesList()))
                 .containsEntry("gen_ai.operation.name", "chat")
                 .containsEntry("gen_ai.request.model", "m")

@@ -73,7 +73,7 @@ public final class CountedLoad implements AutoCloseable {
     }
 
     private Queue<Answer> of(String path) {
-        return arrivals.computeIfAbsent(path, key -> new ConcurrentLinkedQueue<>());
+        return arrivals.computeIfAbsent(path, _ -> new ConcurrentLinkedQueue<>());
     }
 
     @Override

@@ -51,7 +51,7 @@ public final class EmbeddedCluster extends NodeCluster {
 
     /** The node uses it from its next start on. */
     public TestClock ownClock(int node) {
-        return ownClocks.computeIfAbsent(node, any -> new TestClock());
+        return ownClocks.computeIfAbsent(node, _ -> new TestClock());
     }
 
     @Override
@@ -80,7 +80,7 @@ public final class EmbeddedCluster extends NodeCluster {
     private static String value(List<String> options, String key) {
         return options.stream()
                 .filter(option -> option.startsWith(key + "="))
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .orElseThrow()
                 .substring(key.length() + 1);
     }

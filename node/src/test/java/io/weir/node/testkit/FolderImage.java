@@ -53,7 +53,7 @@ public final class FolderImage {
                 entries.put(file, new Entry(content, facts.permissions(), facts.lastModifiedTime()));
             }
             return Optional.of(entries);
-        } catch (NoSuchFileException | UncheckedIOException e) {
+        } catch (NoSuchFileException | UncheckedIOException _) {
             return Optional.empty();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

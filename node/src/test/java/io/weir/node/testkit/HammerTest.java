@@ -36,7 +36,7 @@ class HammerTest {
         DemoBackend first = start("b1");
         try (DemoBackend other = start("b2")) {
             int port = first.port();
-            Hammer hammer = Hammer.start(4, List.of(port, other.port()), client -> new Hammer.Target(port, "/x", ""));
+            Hammer hammer = Hammer.start(4, List.of(port, other.port()), _ -> new Hammer.Target(port, "/x", ""));
             try (hammer) {
                 // The JDK's server leaves a connection open that it accepts while it stops.
                 Await.until(

@@ -107,7 +107,7 @@ public final class KeepAliveClient implements AutoCloseable {
     public void close() {
         try {
             socket.close();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // It is gone, which is what was wanted.
         }
     }

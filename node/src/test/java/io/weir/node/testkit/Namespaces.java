@@ -201,7 +201,7 @@ public final class Namespaces implements AutoCloseable {
 
     /** The same for only the packets to these TCP ports, on all hosts. */
     public void dropToPorts(int first, int last) {
-        add((from, to) -> true, "ipproto tcp dport " + first + "-" + last + " priority 1 blackhole");
+        add((_, _) -> true, "ipproto tcp dport " + first + "-" + last + " priority 1 blackhole");
     }
 
     /** Holds back the packets from one host to another, until {@link #heal}. Call once. */

@@ -198,7 +198,8 @@ public abstract sealed class NodeCluster implements AutoCloseable permits Embedd
             if (Character.isUpperCase(setting.charAt(0)) || setting.startsWith("_")) {
                 variables.put(setting.split("=", 2)[0], setting.split("=", 2)[1]);
             } else if (!Character.isDigit(setting.charAt(0))) {
-                settings.add(setting.replace("@CLUSTER@", clusterPorts.get(0).toString()));
+                settings.add(
+                        setting.replace("@CLUSTER@", clusterPorts.getFirst().toString()));
             }
         }
         if (tls) {
@@ -240,7 +241,7 @@ public abstract sealed class NodeCluster implements AutoCloseable permits Embedd
     public boolean isReady(int node) {
         try {
             return send(HttpRequest.newBuilder(admin(node, "/health/ready"))).statusCode() == 200;
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             return false;
         }
     }
@@ -249,7 +250,7 @@ public abstract sealed class NodeCluster implements AutoCloseable permits Embedd
     public boolean serves(int node) {
         try (WireClient client = new WireClient(new InetSocketAddress(host(node), dataPort(node)))) {
             return client.get("/").status() > 0;
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             return false;
         }
     }
@@ -258,7 +259,7 @@ public abstract sealed class NodeCluster implements AutoCloseable permits Embedd
     public String readiness(int node) {
         try {
             return send(HttpRequest.newBuilder(admin(node, "/health/ready"))).body();
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             return "";
         }
     }

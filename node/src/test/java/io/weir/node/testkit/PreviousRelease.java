@@ -237,6 +237,6 @@ public enum PreviousRelease {
                 .redirectErrorStream(true)
                 .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return process.onExit().join().exitValue() == 0 ? "" : command.get(0) + " failed: " + output;
+        return process.onExit().join().exitValue() == 0 ? "" : command.getFirst() + " failed: " + output;
     }
 }

@@ -47,7 +47,7 @@ public final class Relays implements AutoCloseable {
 
     private final Map<Integer, Integer> nodesByPort = new HashMap<>();
 
-    private BiPredicate<Integer, Integer> distant = (from, to) -> false;
+    private BiPredicate<Integer, Integer> distant = (_, _) -> false;
     private Duration delay = Duration.ZERO;
 
     public enum Port {
@@ -243,7 +243,7 @@ public final class Relays implements AutoCloseable {
         private void send(Queue<Object> held, Channel receiver) {
             for (Object next = held.poll(); next != null; next = held.poll()) {
                 if (next.equals(END)) {
-                    receiver.writeAndFlush(receiver.alloc().buffer(0)).addListener(written -> close());
+                    receiver.writeAndFlush(receiver.alloc().buffer(0)).addListener(_ -> close());
                 } else {
                     receiver.writeAndFlush(next);
                 }

@@ -47,7 +47,7 @@ public final class Tour {
             } else if (inside && line.startsWith("$ ")) {
                 steps.add(new Step(line.substring(2), ""));
             } else if (inside) {
-                Step last = steps.remove(steps.size() - 1);
+                Step last = steps.removeLast();
                 steps.add(new Step(last.command(), last.expected() + line + "\n"));
             }
         }

@@ -2,7 +2,6 @@ package io.weir.node.tokens;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.AdminRole;
 import io.weir.node.admin.AdminTokens;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 @Tag("wire")
 class TokenResourceTest {

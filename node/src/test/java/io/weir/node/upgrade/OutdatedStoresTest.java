@@ -56,7 +56,7 @@ class OutdatedStoresTest {
                 "weir.node.data-dir=" + folder.resolve("node-" + index),
                 "weir.node.role=core",
                 "weir.cluster.port=" + ports.get(index),
-                "weir.cluster.seeds=127.0.0.1:" + ports.get(0));
+                "weir.cluster.seeds=127.0.0.1:" + ports.getFirst());
         Membership node = Membership.start(
                 NodeSettingsReader.read(new SettingSources(Optional.empty(), settings, Map.of(), "host")),
                 new DurableDataAge(since, Optional.empty()).role());

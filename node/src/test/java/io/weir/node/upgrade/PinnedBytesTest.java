@@ -50,20 +50,25 @@ final class PinnedBytesTest {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
             Serialization pekko = SerializationExtension.get(cluster.system(0));
             assertThat(pinned("message")).isNotEmpty().allSatisfy(pinned -> {
-                Object message = pekko.deserialize(Base64.getDecoder().decode(pinned.text), SERIALIZER, pinned.type).get();
+                Object message = pekko.deserialize(Base64.getDecoder().decode(pinned.text), SERIALIZER, pinned.type)
+                        .get();
                 assertThat(pekko.findSerializerFor(message).identifier()).isEqualTo(SERIALIZER);
                 assertThat(pekko.serialize(message).get()).asBase64Encoded().isEqualTo(pinned.text);
             });
             for (String other : List.of("java.util.HashMap", "io.weir.protocol.cluster.OfALaterRelease")) {
-                assertThat(pekko.deserialize(new byte[] {(byte) 0xa0}, SERIALIZER, other).failed().get())
+                assertThat(pekko.deserialize(new byte[] {(byte) 0xa0}, SERIALIZER, other)
+                                .failed()
+                                .get())
                         .isInstanceOf(NotSerializableException.class);
             }
         }
     }
 
     private static List<Pinned> pinned(String format) throws IOException {
-        try (InputStream file = Objects.requireNonNull(PinnedBytesTest.class.getResourceAsStream("/stored-data/records.txt"))) {
-            return new String(file.readAllBytes(), UTF_8).lines()
+        try (InputStream file =
+                Objects.requireNonNull(PinnedBytesTest.class.getResourceAsStream("/stored-data/records.txt"))) {
+            return new String(file.readAllBytes(), UTF_8)
+                    .lines()
                     .map(line -> line.split(" ", 3))
                     .filter(words -> words[0].equals(format))
                     .map(words -> new Pinned(words[1], words[2]))

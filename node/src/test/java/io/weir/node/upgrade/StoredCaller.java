@@ -65,7 +65,7 @@ enum StoredCaller {
 
     /** The path for its top-ups. */
     String topUps() {
-        return "/v1/budgets/" + budgets().get(0) + "/top-ups";
+        return "/v1/budgets/" + budgets().getFirst() + "/top-ups";
     }
 
     /** {@code wallet} counts by consumer, and takes top-ups only for those. So other subjects also use one that counts by {@code claim:sub}. */

@@ -2,7 +2,6 @@ package io.weir.node.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.storage.DataFiles;
 import io.weir.node.support.RecordTexts;
 import io.weir.node.testkit.DamageTrials;
@@ -39,6 +38,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The nodes that write or open the stored data directories of a release. They run at a fixed date, so that no period or retention
@@ -84,8 +84,8 @@ public final class StoredData implements AutoCloseable {
     private final Properties generated = new Properties();
     final TestBackend webhook = TestBackend.saying("ok");
 
-    final TestBackend backend = TestBackend.answering(
-            request -> "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n" + withLength(RESPONSE));
+    final TestBackend backend =
+            TestBackend.answering(_ -> "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n" + withLength(RESPONSE));
 
     /** @param prepare makes a cluster with these settings, and starts no node */
     StoredData(PreviousRelease release, Function<String[], NodeCluster> prepare) {
@@ -102,7 +102,7 @@ public final class StoredData implements AutoCloseable {
 
     /** Today's nodes on the data directories of a release, ten minutes after those were written. They are not started yet. */
     public static StoredData open(Path folder, PreviousRelease release) throws IOException {
-        unpack(archive(release), folder, name -> true);
+        unpack(archive(release), folder, _ -> true);
         Path first = folder.resolve("node-0");
         Map<Path, byte[]> before = DamageTrials.contents(first);
         assertThat(DataFiles.verifyStopped(first))
@@ -120,7 +120,7 @@ public final class StoredData implements AutoCloseable {
 
     /** Unpacks the data directory {@code node-0} of a node that has invited others. Returns the values of {@link #GENERATED}. */
     public static Properties unpackInviter(Path folder, PreviousRelease release) throws IOException {
-        unpack(inviterArchive(release), folder, name -> true);
+        unpack(inviterArchive(release), folder, _ -> true);
         return readGenerated(folder);
     }
 

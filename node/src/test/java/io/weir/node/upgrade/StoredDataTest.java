@@ -13,7 +13,6 @@ import static io.weir.node.upgrade.StoredData.bearer;
 import static io.weir.node.upgrade.StoredData.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.cluster.UnmergedData;
 import io.weir.node.testkit.NeedsFeature;
 import io.weir.node.testkit.NodeCluster;
@@ -44,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.JsonNode;
 
 /** Starts nodes on the data directories that {@link StoredDataWriter} has made with each release. */
 @Tag("cluster")
@@ -699,7 +699,7 @@ class StoredDataTest {
 
         String client = "2001:db8:1:2::a";
         assertThat(IntStream.range(0, 9)
-                        .mapToObj(i -> data.requestWith("/addresses", "X-Forwarded-For: " + client)
+                        .mapToObj(_ -> data.requestWith("/addresses", "X-Forwarded-For: " + client)
                                 .status()))
                 .containsExactly(200, 200, 200, 200, 200, 200, 200, 200, 429);
         assertThat(spent(data, 0, "addresses", client)).isEqualTo(16);

@@ -14,8 +14,6 @@ import static io.weir.node.upgrade.StoredData.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.StringNode;
 import io.weir.node.testkit.FakeTime;
 import io.weir.node.testkit.NodeCluster;
 import io.weir.node.testkit.Ports;
@@ -48,6 +46,8 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Runs the release that {@code -Dweir.release} names, and packs its data directories for {@link StoredDataTest}. It is not part
@@ -216,7 +216,7 @@ class StoredDataWriter {
     @Test
     void writeInviter(@TempDir Path folder) throws Exception {
         assumeTrue(release.isAtLeast(V0_7_0), "the release has no invitations");
-        try (StoredData data = new StoredData(release, settings -> ProcessCluster.prepare(folder, 2))) {
+        try (StoredData data = new StoredData(release, _ -> ProcessCluster.prepare(folder, 2))) {
             ProcessCluster cluster = (ProcessCluster) data.cluster;
             FakeTime.startingAt(WRITTEN).forEach(cluster::set);
             // The node keeps its options, so paths are given as variables.
@@ -502,7 +502,7 @@ class StoredDataWriter {
         countCallers(data);
 
         for (StoredCaller caller : StoredCaller.values()) {
-            String header = caller.credentials().get(0);
+            String header = caller.credentials().getFirst();
             Await.until(
                     () -> caller + " is banned",
                     () -> data.requestWith("/misuse", header).status() == 403);
@@ -539,7 +539,7 @@ class StoredDataWriter {
         }
         expect(200, data.requestWith("/subjects", bearer(ISSUER, "sam")));
         StoredData.ADDRESSES.forEach((address, requests) -> IntStream.range(0, requests)
-                .forEach(i -> expect(200, data.requestWith("/addresses", "X-Forwarded-For: " + address))));
+                .forEach(_ -> expect(200, data.requestWith("/addresses", "X-Forwarded-For: " + address))));
     }
 
     private void writeWithdrawals(StoredData data) {

@@ -140,7 +140,7 @@ final class WarmUpTest {
     void repeatsAFailedRoundTwice() {
         warmUp = new WarmUp(WarmUpMode.ALWAYS, clock);
         warmUp.begin(
-                () -> goOn -> {
+                () -> _ -> {
                     starts.incrementAndGet();
                     throw new ExecutionException(new IOException("a wrong status"));
                 },

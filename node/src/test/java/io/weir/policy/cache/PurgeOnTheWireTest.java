@@ -72,7 +72,7 @@ final class PurgeOnTheWireTest {
     })
     void whatIsMeant(Purge.Kind kind, String value, int asked, String reason) {
         CacheStores caches = new CacheStores();
-        try (TestBackend backend = TestBackend.answering(request -> answer("x"));
+        try (TestBackend backend = TestBackend.answering(_ -> answer("x"));
                 TestGateway gateway = gateway(backend, caches);
                 WireClient client = gateway.client()) {
             client.get(PATH);
@@ -86,7 +86,7 @@ final class PurgeOnTheWireTest {
     @Test
     void whatIsStoredForAnAddressIsFoundUntilItIsPurged() {
         CacheStores caches = new CacheStores();
-        try (TestBackend backend = TestBackend.answering(request -> answer("hello"));
+        try (TestBackend backend = TestBackend.answering(_ -> answer("hello"));
                 TestGateway gateway = gateway(backend, caches);
                 WireClient client = gateway.client()) {
             client.get(PATH);
@@ -94,9 +94,9 @@ final class PurgeOnTheWireTest {
             caches.purge(new Purge(Purge.Kind.TAG, "red"));
 
             assertEquals(1, found.size());
-            assertEquals(600, found.get(0).ttl() + found.get(0).age());
-            assertEquals(List.of("red", "blue", "one", "two"), found.get(0).tags());
-            assertEquals(5, found.get(0).bytes());
+            assertEquals(600, found.getFirst().ttl() + found.getFirst().age());
+            assertEquals(List.of("red", "blue", "one", "two"), found.getFirst().tags());
+            assertEquals(5, found.getFirst().bytes());
             assertEquals(List.of(), caches.find("http://example.com/p/a?id=1", 10));
         }
     }
@@ -105,7 +105,7 @@ final class PurgeOnTheWireTest {
     void whatWasOnItsWayWhenItWasPurgedIsNotStored() {
         CacheStores caches = new CacheStores();
         AtomicInteger asked = new AtomicInteger();
-        TestBackend backend = TestBackend.answering(request -> {
+        TestBackend backend = TestBackend.answering(_ -> {
             if (asked.getAndIncrement() == 0) {
                 caches.purge(new Purge(Purge.Kind.TAG, "red"));
             }
@@ -127,7 +127,7 @@ final class PurgeOnTheWireTest {
         CacheStores caches = new CacheStores();
         AtomicBoolean current = new AtomicBoolean(true);
         caches.trust(current::get, () -> true);
-        try (TestBackend backend = TestBackend.answering(request -> answer("x"));
+        try (TestBackend backend = TestBackend.answering(_ -> answer("x"));
                 TestGateway gateway = gateway(backend, caches);
                 WireClient client = gateway.client()) {
             client.get(PATH);
@@ -147,7 +147,7 @@ final class PurgeOnTheWireTest {
         List<CacheStores> caches = new ArrayList<>();
         List<ClusterPurges> purges = new ArrayList<>();
         List<TestGateway> gateways = new ArrayList<>();
-        try (TestBackend backend = TestBackend.answering(request -> answer("v" + version.get()));
+        try (TestBackend backend = TestBackend.answering(_ -> answer("v" + version.get()));
                 InProcessCluster cluster = InProcessCluster.of(3, directory, system -> {
                     CacheStores own = new CacheStores();
                     caches.add(own);

@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class BoundedWork {
     /** The stack of a worker. Validating the deepest body that a policy can allow takes about 1 MiB. */
-public static final long STACK_BYTES = 4 << 20;
+    public static final long STACK_BYTES = 4 << 20;
 
-private static final Logger LOG = LoggerFactory.getLogger(BoundedWork.class);
+    private static final Logger LOG = LoggerFactory.getLogger(BoundedWork.class);
 
     private final Executor workers;
     private final int parallel;
@@ -75,7 +75,7 @@ private static final Logger LOG = LoggerFactory.getLogger(BoundedWork.class);
         try {
             workers.execute(this::work);
             return true;
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             return activeWorkers.decrementAndGet() > 0;
         }
     }

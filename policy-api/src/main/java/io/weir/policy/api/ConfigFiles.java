@@ -34,11 +34,11 @@ public record ConfigFiles(
     }
 
     public ConfigFiles(Path folder, Consumer<Path> onRead) {
-        this(folder, onRead, (path, read) -> read.get());
+        this(folder, onRead, (_, read) -> read.get());
     }
 
     public ConfigFiles(Path folder) {
-        this(folder, path -> {});
+        this(folder, _ -> {});
     }
 
     /** As {@link #read}, for text in any of the usual encodings. */

@@ -57,7 +57,7 @@ public record RouteRules(
      */
     public static RouteRules of(Api api, Api.Version version, List<Policy> policies) {
         List<Api.Version> chain = api.chain(version);
-        Api.Version end = chain.get(chain.size() - 1);
+        Api.Version end = chain.getLast();
         List<Adaptation> adaptations =
                 chain.stream().flatMap(one -> one.adapt().stream()).toList();
         String text = text(end.rewrite(), version.request());

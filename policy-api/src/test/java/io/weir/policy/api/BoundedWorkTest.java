@@ -88,7 +88,7 @@ class BoundedWorkTest {
     @Test
     void whereNobodyWorksNothingIsTaken() {
         BoundedWork work = new BoundedWork(
-                task -> {
+                _ -> {
                     throw new RejectedExecutionException();
                 },
                 1,

@@ -108,7 +108,7 @@ public record UsageReport(
                 return this;
             }
             Map<String, String> values = new LinkedHashMap<>(key);
-            values.computeIfPresent(dimension, (same, value) -> replacement.apply(value));
+            values.computeIfPresent(dimension, (_, value) -> replacement.apply(value));
             return new Row(time, values, figures, previous, last);
         }
     }

@@ -68,7 +68,7 @@ public final class MaskedText {
             String word = prefix + variables.size() + "x";
             variables.add(variable);
             if (mode == Mode.KNOWN) {
-                String value = fill(variable.written, UnaryOperator.identity(), reportedWhenUnmasked -> {});
+                String value = fill(variable.written, UnaryOperator.identity(), _ -> {});
                 word = value.equals(variable.written) || HARMLESS.matcher(value).matches() ? value : word;
             }
             found.appendReplacement(masked, Matcher.quoteReplacement(word));
@@ -88,7 +88,7 @@ public final class MaskedText {
 
     /** For a text whose variables are not filled in. */
     public static MaskedText unchanged(String source) {
-        return new MaskedText(source, "", name -> Optional.empty(), Mode.NONE);
+        return new MaskedText(source, "", _ -> Optional.empty(), Mode.NONE);
     }
 
     private static String balanced(int depth) {

@@ -1,10 +1,10 @@
 package io.weir.protocol.bundle;
 
-import java.io.IOException;
 import io.weir.protocol.json.DataFormat;
-import tools.jackson.databind.JsonNode;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /** Recognizes files with a private key, which belong in a secret. A key that an API description quotes as an example does not count. Pure. */
 public final class PrivateKeys {

@@ -24,7 +24,7 @@ public final class SavedText {
     public static String decodeAny(byte[] bytes) {
         try {
             return decode(bytes);
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             return new String(bytes, Charset.forName("windows-1252"));
         }
     }

@@ -23,7 +23,7 @@ public record UpgradeOffer(List<String> protocols) {
     public Optional<UpgradeOffer> choice(ParsedResponse response) {
         List<String> chosen = named(response.buffer(), response.headers());
         return chosen.size() == 1
-                        && contains(protocols, chosen.get(0))
+                        && contains(protocols, chosen.getFirst())
                         && response.headers().contentLength() <= 0
                 ? Optional.of(new UpgradeOffer(chosen))
                 : Optional.empty();

@@ -44,7 +44,9 @@ public final class DataFormat {
     /** Adds the settings that all formats share. */
     public static <B extends MapperBuilder<?, B>> B builder(B format) {
         return format.disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
-                .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .disable(
+                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+                        DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                 .disable(EnumFeature.READ_ENUMS_USING_TO_STRING, EnumFeature.WRITE_ENUMS_USING_TO_STRING)
                 .enable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS, DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
                 .enable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
@@ -56,7 +58,7 @@ public final class DataFormat {
     }
 
     /** @throws UncheckedIOException if the format cannot have the value, as CBOR cannot have a lone surrogate */
-public byte[] bytes(@Nullable Object value) {
+    public byte[] bytes(@Nullable Object value) {
         return trusted(() -> mapper.writeValueAsBytes(value));
     }
 

@@ -29,7 +29,7 @@ final class RankingTest {
             pexample.com/c | 10.0.0.1:7400 | likewise
             """)
     void ownersAreTheSameForEver(String key, String owner, String reason) {
-        assertEquals(owner, Rendezvous.cacheRanking(key, FIVE).get(0), reason);
+        assertEquals(owner, Rendezvous.cacheRanking(key, FIVE).getFirst(), reason);
     }
 
     @Test

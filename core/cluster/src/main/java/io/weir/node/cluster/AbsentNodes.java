@@ -30,7 +30,7 @@ public final class AbsentNodes implements Extension {
     private final ActorSystem<?> system;
     private final Absences absences = new Absences();
     private final SharedEntries entries;
-    private volatile BiConsumer<String, String> onLost = (name, id) -> {};
+    private volatile BiConsumer<String, String> onLost = (_, _) -> {};
     private boolean wasIsolated;
 
     private AbsentNodes(ActorSystem<?> system) {

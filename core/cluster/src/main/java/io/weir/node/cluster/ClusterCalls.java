@@ -1,16 +1,16 @@
 package io.weir.node.cluster;
 
-import java.io.UncheckedIOException;
-import io.weir.node.support.CborFormat;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.node.state.NodeCalls;
+import io.weir.node.support.CborFormat;
 import io.weir.node.support.NodeClock;
 import io.weir.node.support.PeriodicWork;
 import io.weir.protocol.cluster.CallMessage;
 import io.weir.protocol.cluster.CallMessage.Part;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class ClusterCalls implements NodeCalls {
     private final Cache<Long, byte[]> unfinished = Caffeine.newBuilder()
             .expireAfterAccess(Duration.ofSeconds(20))
             .maximumWeight(2L * MAX_REPLY_BYTES)
-            .weigher((Long id, byte[] reply) -> reply.length)
+            .weigher((Long _, byte[] reply) -> reply.length)
             .build();
 
     private ClusterCalls(
@@ -203,7 +203,9 @@ public final class ClusterCalls implements NodeCalls {
         return clock().orTimeout(
                         CompletableFuture.completedFuture(request)
                                 .thenCompose(body -> send(node, topic.name(), encode(body, PART_BYTES), timeout))
-                                .thenApplyAsync(reply -> CborFormat.CBOR.decode(reply, topic.reply()), system.executionContext()),
+                                .thenApplyAsync(
+                                        reply -> CborFormat.CBOR.decode(reply, topic.reply()),
+                                        system.executionContext()),
                         timeout);
     }
 
@@ -266,7 +268,8 @@ public final class ClusterCalls implements NodeCalls {
     private static byte[] encode(Object value, int maxBytes) {
         byte[] bytes = CborFormat.CBOR.bytes(value);
         if (bytes.length > maxBytes) {
-            throw new UncheckedIOException(new IOException("a message has " + bytes.length + " bytes (expected at most " + maxBytes + ")"));
+            throw new UncheckedIOException(
+                    new IOException("a message has " + bytes.length + " bytes (expected at most " + maxBytes + ")"));
         }
         return bytes;
     }

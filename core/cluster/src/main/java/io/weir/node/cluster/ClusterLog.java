@@ -141,7 +141,7 @@ public final class ClusterLog implements Extension {
         final LogNetwork network;
         final CompletableFuture<Void> first = new CompletableFuture<>();
         final List<Runnable> onCaughtUp = new CopyOnWriteArrayList<>();
-        volatile Consumer<String> onSearch = voter -> {};
+        volatile Consumer<String> onSearch = _ -> {};
         volatile boolean hearsLeader;
         volatile boolean admitted;
         volatile boolean startsAlone;
@@ -255,7 +255,7 @@ public final class ClusterLog implements Extension {
     private CompletableFuture<Optional<LogClient.Written>> whenWritable(Command command, Duration timeout) {
         return writable.isDone()
                 ? client.claim(command, timeout)
-                : clock().orTimeout(writable.copy(), timeout).thenCompose(open -> client.claim(command, timeout));
+                : clock().orTimeout(writable.copy(), timeout).thenCompose(_ -> client.claim(command, timeout));
     }
 
     /** As {@link #write}, for a command with rows. */
@@ -358,7 +358,7 @@ public final class ClusterLog implements Extension {
     public CompletionStage<ReplicationResult> writeAndReport(Command command) {
         return withMajority(() -> propose(command, TIMEOUT))
                 .thenCompose(position -> report(position.orElseThrow(), !gate.mayDefer(command)))
-                .exceptionally(failure -> new ReplicationResult(List.of(), List.of(), false));
+                .exceptionally(_ -> new ReplicationResult(List.of(), List.of(), false));
     }
 
     /** Waits until the members have applied a command. A node that joins later catches up before it serves. */
@@ -370,9 +370,9 @@ public final class ClusterLog implements Extension {
     private CompletionStage<ReplicationResult> report(Position position, boolean onArrival) {
         Map<String, CompletableFuture<Boolean>> replies = new TreeMap<>();
         return askOthers(replies, position, onArrival)
-                .thenCompose(done -> CutOffNodes.get(system()).names())
+                .thenCompose(_ -> CutOffNodes.get(system()).names())
                 .thenCompose(cutOff -> askOthers(replies, position, onArrival)
-                        .thenApply(done -> new ReplicationResult(names(replies, true), names(replies, false), true)
+                        .thenApply(_ -> new ReplicationResult(names(replies, true), names(replies, false), true)
                                 .missingAlso(cutOff)));
     }
 
@@ -391,7 +391,7 @@ public final class ClusterLog implements Extension {
                                     position,
                                     onArrival,
                                     roundTrips().extend(confirmWithin, 3))
-                            .handle((done, failure) -> failure == null)
+                            .handle((_, failure) -> failure == null)
                     : CompletableFuture.completedFuture(false);
             replies.merge(Members.name(member), reply, (one, other) -> one.thenCombine(other, Boolean::logicalAnd));
         }
@@ -417,18 +417,18 @@ public final class ClusterLog implements Extension {
     public CompletionStage<Map<String, Map<String, String>>> readAll() {
         Map<String, Map<String, String>> sets = new TreeMap<>();
         return catchUp(TIMEOUT)
-                .thenCompose(done -> client.entries())
+                .thenCompose(_ -> client.entries())
                 .thenAcceptAsync(
-                        entries -> entries.forEach(entry -> sets.computeIfAbsent(entry.set(), name -> new TreeMap<>())
+                        entries -> entries.forEach(entry -> sets.computeIfAbsent(entry.set(), _ -> new TreeMap<>())
                                 .put(entry.id(), entry.text())),
                         process.executionContext())
-                .thenCompose(done -> unfollowedSets())
+                .thenCompose(_ -> unfollowedSets())
                 .thenCompose(names -> {
                     CompletionStage<?> all = CompletableFuture.completedFuture(null);
                     for (String name : names) {
-                        all = all.thenCompose(done -> read(name, TIMEOUT)).thenAccept(texts -> sets.put(name, texts));
+                        all = all.thenCompose(_ -> read(name, TIMEOUT)).thenAccept(texts -> sets.put(name, texts));
                     }
-                    return all.thenApply(done -> sets);
+                    return all.thenApply(_ -> sets);
                 });
     }
 
@@ -460,8 +460,8 @@ public final class ClusterLog implements Extension {
         return Members.of(process).isIsolated()
                 ? CompletableFuture.failedFuture(new NotReplicatedException("the log", "this node is isolated"))
                 : call.get()
-                        .exceptionallyCompose(failure ->
-                                CompletableFuture.failedFuture(new NotReplicatedException("the log", "no reply")));
+                        .exceptionallyCompose(
+                                _ -> CompletableFuture.failedFuture(new NotReplicatedException("the log", "no reply")));
     }
 
     /** Whether this node is a member, and {@link #hasAllChanges}. Only then may it judge entries by its list of the members. */
@@ -707,7 +707,7 @@ public final class ClusterLog implements Extension {
 
     private void confirm(Attachment present, Connection how, int ofAttempt, int ofAbsences) {
         client.catchUp(TIMEOUT)
-                .whenComplete((done, failure) -> mailbox.execute(() -> {
+                .whenComplete((_, failure) -> mailbox.execute(() -> {
                     if (attempt == ofAttempt && failure != null) {
                         confirm(present, how, ofAttempt, ofAbsences);
                     } else if (attempt == ofAttempt) {

@@ -30,7 +30,7 @@ public interface ConditionalEntries {
 
     /** @param set part of the stored format */
     static ConditionalEntries start(ActorSystem<?> system, String set) {
-        return start(system, set, ids -> {});
+        return start(system, set, _ -> {});
     }
 
     /** @param onChange gets the ids of entries after they have changed in {@link #local} */

@@ -184,7 +184,7 @@ public final class CoreLog implements Extension {
                 ? CompletableFuture.completedFuture(Done.getInstance())
                 : scope.whileStopping(own.server
                         .thenComposeAsync(LogServer::leave, own::execute)
-                        .handle((left, failure) -> Done.getInstance()));
+                        .handle((_, _) -> Done.getInstance()));
     }
 
     /**
@@ -285,7 +285,7 @@ public final class CoreLog implements Extension {
             Loop loop, LogServer own, long index, long endMillis, CompletableFuture<FixedState> result) {
         try {
             Optional<FixedState> state =
-                    own.tables().filter(applied -> applied.index() >= index).flatMap(any -> own.fix());
+                    own.tables().filter(applied -> applied.index() >= index).flatMap(_ -> own.fix());
             if (state.isPresent()) {
                 result.complete(state.get());
             } else if (!loop.isMissed(loop.millis() - endMillis)) {
@@ -331,7 +331,7 @@ public final class CoreLog implements Extension {
 
     /** The same for a feature, whose listener stays when the node joins again. */
     public void follow(Consumer<LogStatus> listener) {
-        MemberSystem.forEach(scope.system(), member -> onChange(listener));
+        MemberSystem.forEach(scope.system(), _ -> onChange(listener));
     }
 
     /** Runs the listeners soon. */

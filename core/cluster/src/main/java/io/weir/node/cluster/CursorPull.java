@@ -68,12 +68,12 @@ public final class CursorPull<C> {
         timer = new OnDemandTask(settings.name() + "-copy", settings.interval(), scheduler, this::tick);
         changedTopic = new Topic<>(settings.name() + "-changed", String.class, Boolean.class);
         syncTopic = new Topic<>(settings.sync(), String.class, Boolean.class);
-        calls.serve(changedTopic, node -> peer(node).pull().whenComplete((done, failure) -> pulled(node)));
+        calls.serve(changedTopic, node -> peer(node).pull().whenComplete((_, _) -> pulled(node)));
         calls.serve(
                 syncTopic,
                 node -> (calls.isCore() ? peer(node).pull() : done())
-                        .thenCompose(pulled -> store.save())
-                        .thenApply(saved -> true));
+                        .thenCompose(_ -> store.save())
+                        .thenApply(_ -> true));
     }
 
     /** Further calls do nothing. */
@@ -122,9 +122,9 @@ public final class CursorPull<C> {
                     } else if (!calls.isCore()) {
                         return CompletableFuture.failedFuture(new IllegalStateException("this is an edge node"));
                     }
-                    return bounded(saved.thenCompose(any -> sync ? sync(node) : done())
-                            .thenCompose(any -> peer(node).pull())
-                            .thenCompose(any -> peer(node).unfinished
+                    return bounded(saved.thenCompose(_ -> sync ? sync(node) : done())
+                            .thenCompose(_ -> peer(node).pull())
+                            .thenCompose(_ -> peer(node).unfinished
                                     ? CompletableFuture.failedFuture(new IOException(node + " has further changes"))
                                     : done()));
                 })
@@ -141,13 +141,13 @@ public final class CursorPull<C> {
                 .thenCompose(pulled -> pulled.byNode().isEmpty()
                         ? CompletableFuture.failedFuture(
                                 new IOException("no core node has sent its " + settings.name()))
-                        : store.save().thenApply(saved -> true));
+                        : store.save().thenApply(_ -> true));
     }
 
     /** Makes all core nodes store this node's changes now, and completes with those for which that failed. Never fails. */
     public CompletionStage<List<String>> handOver() {
-        CompletionStage<Boolean> saved = store.save().handle((any, failure) -> failure == null);
-        return calls.gather(calls.cores(), node -> bounded(saved.thenCompose(any -> sync(node))))
+        CompletionStage<Boolean> saved = store.save().handle((_, failure) -> failure == null);
+        return calls.gather(calls.cores(), node -> bounded(saved.thenCompose(_ -> sync(node))))
                 .thenApply(NodeCalls.Replies::missing);
     }
 
@@ -156,7 +156,7 @@ public final class CursorPull<C> {
     }
 
     private CompletionStage<Boolean> bounded(CompletionStage<?> work) {
-        return calls.clock().orTimeout(work.thenApply(any -> true), settings.timeout());
+        return calls.clock().orTimeout(work.thenApply(_ -> true), settings.timeout());
     }
 
     private boolean tick() {
@@ -165,7 +165,7 @@ public final class CursorPull<C> {
                 peers.keySet().retainAll(nodes.stream().map(Node::name).toList());
         boolean produced = changed.getAndSet(false);
         boolean isCore = calls.isCore();
-        CompletionStage<?> saved = store.save().whenComplete((any, failure) -> {
+        CompletionStage<?> saved = store.save().whenComplete((_, failure) -> {
             if (failure != null) {
                 wake();
             }
@@ -193,7 +193,7 @@ public final class CursorPull<C> {
             }
 
             if (node.reachable()) {
-                saved.whenComplete((any, failure) -> peer.announcement.runIfDue());
+                saved.whenComplete((_, _) -> peer.announcement.runIfDue());
                 peer.catchUp.runIfDue();
             }
         }
@@ -236,7 +236,7 @@ public final class CursorPull<C> {
         void runIfDue() {
             if (due.get() && running.compareAndSet(false, true)) {
                 due.set(false);
-                call.get().whenComplete((any, failure) -> {
+                call.get().whenComplete((_, failure) -> {
                     failing = failure != null;
                     due.compareAndSet(false, failing);
                     running.set(false);
@@ -267,7 +267,7 @@ public final class CursorPull<C> {
         }
 
         CompletionStage<Boolean> pullToEnd() {
-            return pull().thenCompose(any -> unfinished ? pullToEnd() : done());
+            return pull().thenCompose(_ -> unfinished ? pullToEnd() : done());
         }
 
         /** One round at a time. */
@@ -275,7 +275,7 @@ public final class CursorPull<C> {
             if (node.equals(calls.self())) {
                 return done();
             }
-            last = last.exceptionally(failure -> false).thenCompose(before -> page(0));
+            last = last.exceptionally(_ -> false).thenCompose(_ -> page(0));
             return last;
         }
 

@@ -194,7 +194,7 @@ public final class CutOffNodes implements Extension {
             long now = clock.nanos();
             if (!closed) {
                 closedSinceNanos.remove(id);
-            } else if (!clock.isMissed(now - closedSinceNanos.computeIfAbsent(id, first -> now) - RESTART.toNanos())) {
+            } else if (!clock.isMissed(now - closedSinceNanos.computeIfAbsent(id, _ -> now) - RESTART.toNanos())) {
                 timer.wake();
             } else {
                 forgetIds(List.of(id));
@@ -263,7 +263,7 @@ public final class CutOffNodes implements Extension {
             }
         });
         return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> left(noteRemovedSilent()));
+                .thenApply(_ -> left(noteRemovedSilent()));
     }
 
     /** An edge node is listed just before it is removed. */
@@ -354,9 +354,9 @@ public final class CutOffNodes implements Extension {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(there.host(), there.port()), (int) PROBE_BOUND.toMillis());
             return false;
-        } catch (ConnectException e) {
+        } catch (ConnectException _) {
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

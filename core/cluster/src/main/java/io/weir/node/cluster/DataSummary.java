@@ -1,12 +1,12 @@
 package io.weir.node.cluster;
 
-import io.weir.protocol.json.DataFormat;
-import tools.jackson.databind.JsonNode;
 import io.weir.node.log.Table;
+import io.weir.protocol.json.DataFormat;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /** The facts by which an operator tells the cluster that has the real data from one that was founded by mistake. */
 final class DataSummary {

@@ -141,7 +141,7 @@ public final class EdgeReplica implements Replica, Extension {
     private static CompletionStage<Result> ask(
             ActorSystem<?> system, Address node, Function<ActorRef<Result>, ReplicaMessage> request, Duration timeout) {
         return SystemActors.ask(system, SystemActors.on(system, node, ReplicaServer.WIRE), request, timeout)
-                .exceptionally(failure -> FAILED);
+                .exceptionally(_ -> FAILED);
     }
 
     /** From any node: has a member apply its value, which an edge node first reads from its home. Never completes exceptionally. */
@@ -160,7 +160,7 @@ public final class EdgeReplica implements Replica, Extension {
     @Override
     public <D extends ReplicatedData> void subscribe(Key<D> key, Consumer<D> listener) {
         actor.tell(() -> {
-            Copy copy = copies.computeIfAbsent(key.id(), id -> new Copy(encode(system, key)));
+            Copy copy = copies.computeIfAbsent(key.id(), _ -> new Copy(encode(system, key)));
             copy.listeners.add(value -> listener.accept(decode(system, value)));
             Encoded known = copy.value;
             if (known != null) {

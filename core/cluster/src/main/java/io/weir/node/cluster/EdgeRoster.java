@@ -81,7 +81,7 @@ public final class EdgeRoster implements Extension {
         ActorRef<Runnable> actor = roster.actor;
         ReplicaServer.start(system);
         SystemActors.receive(system, WIRE, actor::tell, roster::onMessage);
-        roster.replica.subscribe(KEY, all -> actor.tell(roster::reload));
+        roster.replica.subscribe(KEY, _ -> actor.tell(roster::reload));
         Runnable update = () -> actor.tell(() -> {
             roster.state.setCores(roster.cores(), System.nanoTime());
             roster.load();
@@ -97,7 +97,7 @@ public final class EdgeRoster implements Extension {
         }
         loading = true;
         replica.read(KEY, Quorum.MAJORITY, WRITE_TIMEOUT)
-                .whenComplete((found, failure) -> actor.tell(() -> {
+                .whenComplete((found, _) -> actor.tell(() -> {
                     if (found == null || found.outcome() != Outcome.CONFIRMED) {
                         SystemActors.later(system, actor, WRITE_TIMEOUT, () -> {
                             loading = false;
@@ -301,8 +301,8 @@ public final class EdgeRoster implements Extension {
                         : after.map(entry -> map.put(self, edge, text(entry))).orElseGet(() -> map.remove(self, edge));
             };
             replica.write(KEY, LWWMap.create(), Quorum.ALL, WRITE_TIMEOUT, modify)
-                    .thenCompose(outcome -> reload())
-                    .whenComplete((done, failure) -> actor.tell(then));
+                    .thenCompose(_ -> reload())
+                    .whenComplete((_, _) -> actor.tell(then));
         }
 
         @Override

@@ -81,7 +81,7 @@ record Edit(ReplicatedData added, Map<String, Long> removed) {
     private static LWWMap<String, Object> put(
             LWWMap<String, Object> map, SelfUniqueAddress self, Map.Entry<String, LWWRegister<Object>> entry) {
         LWWRegister<Object> register = entry.getValue();
-        return map.put(self, entry.getKey(), register.getValue(), (previous, value) -> register.timestamp());
+        return map.put(self, entry.getKey(), register.getValue(), (_, _) -> register.timestamp());
     }
 
     private static Map<String, LWWRegister<Object>> registers(ReplicatedData map) {

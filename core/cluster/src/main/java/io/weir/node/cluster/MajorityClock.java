@@ -36,7 +36,7 @@ final class MajorityClock implements Extension {
 
     void serve(NodeCalls others) {
         others.serve(
-                MILLIS, any -> CompletableFuture.completedFuture(others.clock().millis()));
+                MILLIS, _ -> CompletableFuture.completedFuture(others.clock().millis()));
         calls = others;
     }
 

@@ -299,7 +299,7 @@ public final class Members {
 
     /** It changes only when that node leaves or is lost, so the next one has seen its work. */
     public Optional<Member> oldestActiveCore() {
-        return oldestActiveCore(member -> true);
+        return oldestActiveCore(_ -> true);
     }
 
     /** The same among those that can do a job. */
@@ -353,7 +353,7 @@ public final class Members {
     public boolean isIsolated() {
         boolean winsTie = voters.isEmpty()
                 && reachableCores * 2 == cores.size()
-                && (cores.isEmpty() || isReachable(cores.get(0)));
+                && (cores.isEmpty() || isReachable(cores.getFirst()));
         return !cores.isEmpty() && !seesMajority() && !winsTie;
     }
 
@@ -567,7 +567,7 @@ public final class Members {
             this.system = system;
             cluster = Cluster.get(system);
             core = isCore(cluster.selfMember()) && !cluster.selfMember().hasRole(AUTO_ROLE);
-            onEvent(system, "weir-members", ClusterDomainEvent.class, event -> checkAfterEvent(FIRST_CHECK));
+            onEvent(system, "weir-members", ClusterDomainEvent.class, _ -> checkAfterEvent(FIRST_CHECK));
         }
 
         /** Compares by identity: between two equal states there may have been another, which a listener has read. */

@@ -52,14 +52,15 @@ public final class MessageSerializer extends SerializerWithStringManifest {
         try {
             Class<?> type = Class.forName(manifest, false, ClusterMessage.class.getClassLoader());
             return FORMAT.read(bytes, type.asSubclass(ClusterMessage.class));
-        } catch (ClassNotFoundException | ClassCastException | IOException e) {
+        } catch (ClassNotFoundException | ClassCastException | IOException _) {
             throw new NotSerializableException(manifest); // the cause may quote a secret
         }
     }
 
     /** That of the actor system which sends or receives the message. */
     private static ActorRefResolver resolver() {
-        return ActorRefResolver.get(Adapter.toTyped(Serialization.getCurrentTransportInformation().system()));
+        return ActorRefResolver.get(
+                Adapter.toTyped(Serialization.getCurrentTransportInformation().system()));
     }
 
     private static final class RefWriter extends ValueSerializer<Object> {

@@ -98,7 +98,7 @@ public final class NodeScope extends Setup implements Extension, AutoCloseable {
 
     /** Limits a task of one of the {@link #STOP_PHASES}. */
     public CompletionStage<Done> whileStopping(CompletionStage<Done> task) {
-        return clock().within(stopTimeout(system().settings().config()), ofPhase -> task);
+        return clock().within(stopTimeout(system().settings().config()), _ -> task);
     }
 
     /** How long each of the {@link #STOP_PHASES} may take. */

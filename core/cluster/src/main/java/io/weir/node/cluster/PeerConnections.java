@@ -56,7 +56,7 @@ public final class PeerConnections implements Extension, Executor {
     private PeerConnections(ActorSystem<?> system) {
         this.system = system;
         dispatcher = Periodic.scheduler(system);
-        system.getWhenTerminated().whenComplete((done, failure) -> close());
+        system.getWhenTerminated().whenComplete((_, _) -> close());
     }
 
     public static PeerConnections of(ActorSystem<?> system) {
@@ -144,7 +144,7 @@ public final class PeerConnections implements Extension, Executor {
                 ? Optional.empty()
                 : Optional.of(
                         "the messages of rate limits take the cluster port, which costs several times the CPU, because "
-                                + failures.get(0)
+                                + failures.getFirst()
                                 + (failures.size() > 1 ? ", and " + (failures.size() - 1) + " more" : "")
                                 + ". Open weir.cluster.peer-port between all nodes");
     }

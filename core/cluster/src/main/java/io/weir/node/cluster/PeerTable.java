@@ -221,7 +221,7 @@ final class PeerTable {
                             sockets.execute(() -> sockets.connect(address, new Connection(peer, greeting)));
                         },
                         system.dispatchers().lookup(DispatcherSelector.blocking()))
-                .whenComplete((done, failure) -> {
+                .whenComplete((_, failure) -> {
                     if (failure != null) {
                         sockets.execute(() -> endAttempt(peer));
                     }

@@ -44,7 +44,7 @@ public final class Periodic {
         return onDemand(actor.getSystem(), name, interval, () -> {
             if (!waits.getAndSet(true)) {
                 // The function runs when the actor takes the message.
-                actor.pipeToSelf(CompletableFuture.completedFuture(tick), (same, never) -> {
+                actor.pipeToSelf(CompletableFuture.completedFuture(tick), (_, _) -> {
                     waits.set(false);
                     return tick;
                 });

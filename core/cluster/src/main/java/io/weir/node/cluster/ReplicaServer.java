@@ -63,15 +63,15 @@ final class ReplicaServer {
         // Outside of a cluster, the replicator would take this node for a majority.
         boolean serving = Members.of(system).isServing();
         switch (message) {
-case ReplicaMessage.Read read -> reply(read.replyTo(), serving ? read(read) : failed());
-case ReplicaMessage.Write write -> reply(write.replyTo(), serving ? write(write) : failed());
-case ReplicaMessage.Refresh refresh -> reply(refresh.replyTo(), refresh(refresh));
-case ReplicaMessage.Follow follow -> {
-            Address edge = AddressFromURIString.parse(follow.edge());
-            follow.keys().forEach(key -> follow(edge, decode(system, key.key()), key.digest()));
+            case ReplicaMessage.Read read -> reply(read.replyTo(), serving ? read(read) : failed());
+            case ReplicaMessage.Write write -> reply(write.replyTo(), serving ? write(write) : failed());
+            case ReplicaMessage.Refresh refresh -> reply(refresh.replyTo(), refresh(refresh));
+            case ReplicaMessage.Follow follow -> {
+                Address edge = AddressFromURIString.parse(follow.edge());
+                follow.keys().forEach(key -> follow(edge, decode(system, key.key()), key.digest()));
+            }
+            case ReplicaMessage.Changed _ -> {}
         }
-case ReplicaMessage.Changed _ -> {}
-}
     }
 
     private static CompletionStage<Result> failed() {
@@ -95,7 +95,7 @@ case ReplicaMessage.Changed _ -> {}
         return read(new ReplicaMessage.Read(refresh.key(), ReplicaMessage.Quorum.ONE, 0, refresh.replyTo()))
                 .thenCompose(result -> Subscribers.get(system)
                         .catchUp(ReplicaServer.<Key<ReplicatedData>>decode(system, refresh.key()))
-                        .thenApply(applied -> result));
+                        .thenApply(_ -> result));
     }
 
     private CompletionStage<Result> write(ReplicaMessage.Write write) {

@@ -77,7 +77,7 @@ public final class ReplicatedValue<D extends ReplicatedData> {
         return write(Quorum.ALL, change)
                 .thenCompose(all -> all == Outcome.CONFIRMED
                         ? CompletableFuture.completedFuture(WriteQuorum.EVERY_NODE)
-                        : confirmMajority(all).thenApply(done -> WriteQuorum.MAJORITY));
+                        : confirmMajority(all).thenApply(_ -> WriteQuorum.MAJORITY));
     }
 
     private CompletionStage<Void> confirmMajority(Outcome written) {

@@ -197,7 +197,7 @@ public final class RevisionGate {
     }
 
     private Pending last() {
-        return pending.get(pending.size() - 1);
+        return pending.getLast();
     }
 
     @SuppressWarnings("ReferenceEquality")

@@ -76,7 +76,7 @@ final class RunningVoter implements Loop {
         stop();
         try {
             thread.awaitTermination(1, TimeUnit.MINUTES);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -125,7 +125,7 @@ public final class Seating {
     }
 
     private static Map<String, String> zonesOf(Stream<Node> nodes) {
-        return nodes.collect(Collectors.toMap(Node::name, Node::zone, (one, other) -> one));
+        return nodes.collect(Collectors.toMap(Node::name, Node::zone, (one, _) -> one));
     }
 
     private boolean isOver(String name, Granted one, long now) {
@@ -187,7 +187,7 @@ public final class Seating {
     /** Fills all free seats, and remembers that. */
     public List<Appointment> appoint(List<Candidate> asking, long now) {
         // A voter that returns with an empty disk has as long to join as any other node.
-        asking.forEach(one -> awaySince.computeIfPresent(one.name(), (name, since) -> now));
+        asking.forEach(one -> awaySince.computeIfPresent(one.name(), (_, _) -> now));
         List<Appointment> made = new ArrayList<>();
         for (Optional<Appointment> next = plan(asking, now).next();
                 next.isPresent();

@@ -77,7 +77,7 @@ public final class SentMessages implements Extension {
     /** Counts a message that has not gone through Pekko. */
     void add(Class<?> type, Address to) {
         LongAdder count = counts.get(type);
-        (count != null ? count : counts.computeIfAbsent(type, same -> new LongAdder())).increment();
+        (count != null ? count : counts.computeIfAbsent(type, _ -> new LongAdder())).increment();
         LongAdder region = far.isEmpty() ? null : far.get(to);
         if (region != null) {
             region.increment();
@@ -102,8 +102,7 @@ public final class SentMessages implements Extension {
         Map<Address, LongAdder> found = new HashMap<>();
         for (Member member : members.all()) {
             if (!members.isNear(member)) {
-                found.put(
-                        member.address(), toRegions.computeIfAbsent(members.region(member), region -> new LongAdder()));
+                found.put(member.address(), toRegions.computeIfAbsent(members.region(member), _ -> new LongAdder()));
             }
         }
         far = found;
@@ -127,7 +126,7 @@ public final class SentMessages implements Extension {
                 @Nullable ActorRef recipient, Object message, ActorRef sender, int size, long time) {
             Object content = PrivateValues.unwrap(message);
             sent.counts
-                    .computeIfAbsent(type(recipient, content), same -> new LongAdder())
+                    .computeIfAbsent(type(recipient, content), _ -> new LongAdder())
                     .increment();
             LongAdder region = recipient == null || sent.far.isEmpty()
                     ? null

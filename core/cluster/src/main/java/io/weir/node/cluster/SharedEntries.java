@@ -21,7 +21,7 @@ public final class SharedEntries {
     private final String set;
     private final CompletableFuture<Void> subscribed;
 
-    private volatile Function<Change, List<Rows>> companions = change -> List.of();
+    private volatile Function<Change, List<Rows>> companions = _ -> List.of();
 
     private SharedEntries(ClusterLog log, String set, CompletionStage<Void> subscribed) {
         this.log = log;
@@ -73,7 +73,7 @@ public final class SharedEntries {
 
     /** As {@link #putAll}, but completes with whether a majority has them on disk, and asks no member. */
     public CompletionStage<Boolean> store(Map<String, String> texts) {
-        return log.write(command(texts), ClusterLog.TIMEOUT).handle((position, failure) -> failure == null);
+        return log.write(command(texts), ClusterLog.TIMEOUT).handle((_, failure) -> failure == null);
     }
 
     /** Does not wait, and may be lost. */
@@ -83,7 +83,7 @@ public final class SharedEntries {
 
     /** Removes obsolete entries without waiting. */
     public void forget(Collection<String> ids) {
-        log.publish(command(ids.stream().distinct().collect(Collectors.toMap(id -> id, id -> ""))));
+        log.publish(command(ids.stream().distinct().collect(Collectors.toMap(id -> id, _ -> ""))));
     }
 
     /** See {@link ClusterLog#caughtUp}. */
@@ -93,6 +93,6 @@ public final class SharedEntries {
 
     /** Completes when this node has caught up for the first time. */
     public CompletionStage<Void> whenCaughtUp() {
-        return log.whenCaughtUp().thenCompose(done -> subscribed);
+        return log.whenCaughtUp().thenCompose(_ -> subscribed);
     }
 }

@@ -61,7 +61,7 @@ final class Subscribers implements Extension {
         });
         String name = "weir-follow-" + Integer.toHexString(key.id().hashCode()) + "-" + UUID.randomUUID();
         ActorRef subscriber = Adapter.toClassic(system.systemActorOf(behavior, name, Props.empty()));
-        byKey.computeIfAbsent(key.id(), id -> new CopyOnWriteArrayList<>()).add(subscriber);
+        byKey.computeIfAbsent(key.id(), _ -> new CopyOnWriteArrayList<>()).add(subscriber);
         replicator.tell(new Replicator.Subscribe<>(key, subscriber), subscriber);
     }
 

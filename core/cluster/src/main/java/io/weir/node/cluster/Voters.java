@@ -70,7 +70,7 @@ public final class Voters implements Extension {
     }
 
     public void serve(NodeCalls nodes) {
-        nodes.serve(VIEW, any -> CompletableFuture.completedFuture(view()));
+        nodes.serve(VIEW, _ -> CompletableFuture.completedFuture(view()));
         calls = Optional.of(nodes);
     }
 

@@ -94,8 +94,8 @@ record ClusterCredential(
         PrivateKey key = key(texts.key());
         try {
             KeyManager[] keys = TlsContexts.presenting(key, chain);
-            checkKeyMatches(key, chain.get(0));
-            Set<String> names = names(chain.get(0));
+            checkKeyMatches(key, chain.getFirst());
+            Set<String> names = names(chain.getFirst());
             NamesakesTrust trust = NamesakesTrust.of(TlsContexts.trusting(authorities), names, onServer, revoked);
             return new ClusterCredential(
                     TlsContexts.of(NodeKeys.of(keys, chain, onServer), new TrustManager[] {trust}),
@@ -121,7 +121,7 @@ record ClusterCredential(
     /** Does not show the key. */
     @Override
     public String toString() {
-        return "the credential of " + chain.get(0).getSubjectX500Principal();
+        return "the credential of " + chain.getFirst().getSubjectX500Principal();
     }
 
     /** Why other nodes reject the certificate at this time. */
@@ -183,7 +183,7 @@ record ClusterCredential(
                     names.add(String.valueOf(name.get(1)).toLowerCase(Locale.ROOT));
                 }
             }
-        } catch (CertificateParsingException e) {
+        } catch (CertificateParsingException _) {
             return Set.of();
         }
         return names;
@@ -216,7 +216,7 @@ record ClusterCredential(
                     KeyPair both = new JcaPEMKeyConverter().getKeyPair(pair);
                     return both.getPrivate();
                 }
-            } catch (PEMException e) {
+            } catch (PEMException _) {
                 throw new IOException("weir.cluster.tls.key cannot be read (expected PKCS#8, PKCS#1 or SEC1)");
             }
         }
@@ -230,7 +230,7 @@ record ClusterCredential(
                 parts.add(part);
             }
             return parts;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             // The parser's message may quote the content.
             throw new IOException("weir.cluster.tls." + setting + " is not PEM");
         }

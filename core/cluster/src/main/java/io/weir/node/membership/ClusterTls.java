@@ -137,7 +137,7 @@ public final class ClusterTls implements SSLEngineProvider {
 
     /** Makes the transport of a member system use the instance. */
     ActorSystemSetup addTo(ActorSystemSetup setup) {
-        return setup.withSetup(SSLEngineProviderSetup.create(system -> this));
+        return setup.withSetup(SSLEngineProviderSetup.create(_ -> this));
     }
 
     public RevokedNodes revoked() {
@@ -250,7 +250,7 @@ public final class ClusterTls implements SSLEngineProvider {
                             .isPresent()
                     ? Optional.empty()
                     : held.credential.trust().rejection(chain);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.of("cannot be read");
         }
     }
@@ -268,7 +268,7 @@ public final class ClusterTls implements SSLEngineProvider {
     /** Reads a node's own certificate as a start or a reload would. */
     public static X509Certificate readCertificate(Path file) throws IOException {
         return ClusterCredential.certificates(Texts.text("certificate", file), "certificate")
-                .get(0);
+                .getFirst();
     }
 
     /** Reloads the files and checks certificate expiry. Blocks; one thread at a time. */
@@ -276,7 +276,7 @@ public final class ClusterTls implements SSLEngineProvider {
         ClusterCredential credential = reload().credential;
         Instant end = ExpiryLevel.end(credential.chain());
         // That of an autoscaled node is short-lived, and is renewed daily.
-        boolean renewed = NodeIdentity.of(credential.chain().get(0))
+        boolean renewed = NodeIdentity.of(credential.chain().getFirst())
                         .filter(own -> !own.invitation().isEmpty())
                         .isPresent()
                 && now.plus(RENEWED_UNTIL).isBefore(end);

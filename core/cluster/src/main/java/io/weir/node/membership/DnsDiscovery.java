@@ -95,7 +95,7 @@ final class DnsDiscovery {
             ActorContext<Command> context, TimerScheduler<Command> timers, long sinceNanos, List<Address> asked) {
         Cluster cluster = Cluster.get(context.getSystem());
         return Behaviors.receive(Command.class)
-                .onMessage(Command.Look.class, look -> {
+                .onMessage(Command.Look.class, _ -> {
                     if (!cluster.selfMember().status().equals(MemberStatus.removed())) {
                         return Behaviors.stopped();
                     }
@@ -149,7 +149,7 @@ final class DnsDiscovery {
                                             Comparator.<byte[]>comparingInt(bytes -> bytes.length)
                                                     .thenComparing(Arrays::compareUnsigned)))
                                     .toList();
-                        } catch (UnknownHostException e) {
+                        } catch (UnknownHostException _) {
                             return List.of();
                         }
                     },

@@ -98,7 +98,7 @@ final class EndedProcesses {
             Address address = member.address();
             watched.computeIfAbsent(
                     member,
-                    added -> PortWatch.start(
+                    _ -> PortWatch.start(
                             () -> new InetSocketAddress(
                                     address.getHost().orElseThrow(),
                                     address.getPort().orElseThrow()),

@@ -56,7 +56,7 @@ public final class GossipBursts implements Extension {
         cluster = Cluster.get(system);
         replicators = PrivateActors.replicators(system);
         OnDemandTask burst = Periodic.onDemand(system, "gossip-burst", INTERVAL, this::step);
-        Members.onEvent(system, "weir-gossip-bursts", ClusterDomainEvent.class, event -> {
+        Members.onEvent(system, "weir-gossip-bursts", ClusterDomainEvent.class, _ -> {
             sinceChange.set(0);
             burst.wake();
         });

@@ -169,7 +169,7 @@ final class Joining {
             }
         });
         applyAgainIfRemoved();
-        logOpened.exceptionally(failure -> {
+        logOpened.exceptionally(_ -> {
             role.complete(Verdict.CORE);
             return null;
         }); // the join reports it
@@ -268,7 +268,7 @@ final class Joining {
         Optional<List<String>> seeds = Optional.of(wanted.seeds().stream()
                         .map(seed -> Membership.addressOf(seed).toString())
                         .toList())
-                .filter(any -> wanted.discoveryService().isEmpty());
+                .filter(_ -> wanted.discoveryService().isEmpty());
         LogJoin join = new LogJoin(seeds, wanted.formAfter(), forced, new JoinEffects(waiting), clock.nanos());
         log.onChange(status -> {
             Members members = Members.of(system);
@@ -350,7 +350,7 @@ final class Joining {
                             system,
                             settings.dataDir(),
                             node,
-                            () -> followLog(false, reason -> {}),
+                            () -> followLog(false, _ -> {}),
                             () -> life.on(system, NodeLife.Event.REMOVED))
                     .serve(calls);
         }

@@ -36,7 +36,7 @@ public record KnownCores(String cluster, List<String> addresses) {
                 known.write(dataDir);
             }
             return known;
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return NONE;
         } catch (DamagedException e) {
             new Quarantine(dataDir).setAside(file, e.getMessage() + "; the node finds its cluster only by the seeds");
@@ -57,11 +57,11 @@ public record KnownCores(String cluster, List<String> addresses) {
                 .toList();
         // A seal that does not match is no address either.
         if (lines.size() < 2
-                || !lines.get(0).matches("[\\w-]+")
+                || !lines.getFirst().matches("[\\w-]+")
                 || !lines.stream().skip(1).allMatch(line -> line.matches(ADDRESS))) {
             throw new DamagedException(file + " is damaged");
         }
-        return new KnownCores(lines.get(0), lines.subList(1, lines.size()));
+        return new KnownCores(lines.getFirst(), lines.subList(1, lines.size()));
     }
 
     private byte[] encode() {

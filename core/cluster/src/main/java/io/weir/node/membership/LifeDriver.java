@@ -57,7 +57,7 @@ public final class LifeDriver {
     /** Of the log with which this node has last been up to date. */
     private Optional<History> history = Optional.empty();
 
-    private Consumer<CompletionStage<?>> onEnding = ended -> {};
+    private Consumer<CompletionStage<?>> onEnding = _ -> {};
     private CompletableFuture<Void> back = CompletableFuture.completedFuture(null);
 
     /** @param leave begins an orderly leave */
@@ -86,7 +86,7 @@ public final class LifeDriver {
         }
         pauses.start();
         Members.onChange(system, this::update);
-        next.voter.onChange(status -> update());
+        next.voter.onChange(_ -> update());
         next.log.onCaughtUp(this::update);
     }
 

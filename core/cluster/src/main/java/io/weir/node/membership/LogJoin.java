@@ -95,7 +95,7 @@ public final class LogJoin {
         otherClusterSince = others.isEmpty() ? OptionalLong.empty() : OptionalLong.of(otherClusterSince.orElse(now));
         if (!others.isEmpty() && givesWay(status.self(), others, now - otherClusterSince.getAsLong())) {
             effects.warn("the voters have formed a cluster around "
-                    + others.get(0).name() + " while they could not reach this node");
+                    + others.getFirst().name() + " while they could not reach this node");
             effects.joinAgain();
         } else if (status.hasLog()
                 && view.standing == Standing.OUTSIDE

@@ -58,7 +58,7 @@ final class LoggedRemovals implements RemovalPlan.Effects {
         LoggedRemovals own = new LoggedRemovals(system, overload);
         own.removals.setFenced(Set.of());
         own.removals.onChange(own::changed, system.getWhenTerminated());
-        Members.onEvent(system, "weir-removal-reports", ReachabilityReports.EVENT, event -> own.changed());
+        Members.onEvent(system, "weir-removal-reports", ReachabilityReports.EVENT, _ -> own.changed());
         Members.onChange(system, own::changed);
         return own;
     }
@@ -128,8 +128,8 @@ final class LoggedRemovals implements RemovalPlan.Effects {
             if (link.mutual()) {
                 String one = nameOf(link.one().id());
                 String other = nameOf(link.other().id());
-                ends.computeIfAbsent(one, name -> new ArrayList<>()).add(other);
-                ends.computeIfAbsent(other, name -> new ArrayList<>()).add(one);
+                ends.computeIfAbsent(one, _ -> new ArrayList<>()).add(other);
+                ends.computeIfAbsent(other, _ -> new ArrayList<>()).add(one);
             }
         }
         return ends;

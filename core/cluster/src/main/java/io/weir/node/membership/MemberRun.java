@@ -138,7 +138,7 @@ final class MemberRun {
         Duration timeout = clock.timeout(NodeScope.stopTimeout(pekko));
         return ConfigFactory.parseMap(NodeScope.STOP_PHASES.stream()
                 .collect(Collectors.toMap(
-                        phase -> "pekko.coordinated-shutdown.phases." + phase + ".timeout", phase -> timeout)));
+                        phase -> "pekko.coordinated-shutdown.phases." + phase + ".timeout", _ -> timeout)));
     }
 
     private void watchShutdown() {

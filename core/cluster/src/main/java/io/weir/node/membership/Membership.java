@@ -248,7 +248,7 @@ public final class Membership {
         if (!run.await(mayJoin)) {
             return;
         }
-        run.join(forced, up.isDone() ? reason -> {} : mayJoin.join());
+        run.join(forced, up.isDone() ? _ -> {} : mayJoin.join());
         if (run.await(run.whenUp())) {
             warnOfDuplicateNames();
             ReleaseGuard.start(run.system);
@@ -291,7 +291,7 @@ public final class Membership {
     private CompletionStage<Done> drain() {
         CoordinatedShutdown.get(system.classicSystem())
                 .runAll(MemberRun.Leaving.INSTANCE)
-                .whenComplete((done, failure) -> drained.complete(Done.getInstance()));
+                .whenComplete((_, _) -> drained.complete(Done.getInstance()));
         return drained;
     }
 
@@ -328,7 +328,7 @@ public final class Membership {
 
     /** Joins without reporting what it waits for. */
     public void join() {
-        join(reason -> {});
+        join(_ -> {});
     }
 
     /**
@@ -440,8 +440,7 @@ public final class Membership {
         announceStop();
         Duration bound = LEAVE_TIMEOUT.plus(settings.shutdownMaxWait()).plusSeconds(1);
         return current.handOver()
-                .thenCompose(
-                        any -> NodeScope.clock(system).orTimeout(drain().thenCompose(done -> current.leave()), bound));
+                .thenCompose(_ -> NodeScope.clock(system).orTimeout(drain().thenCompose(_ -> current.leave()), bound));
     }
 
     /** Ends the actor systems without finishing requests. */
@@ -470,7 +469,7 @@ public final class Membership {
     private static boolean isSameHost(String seed, String own) {
         try {
             return InetAddress.getByName(seed).equals(InetAddress.getByName(own));
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return false;
         }
     }

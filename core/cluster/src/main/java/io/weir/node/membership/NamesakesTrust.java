@@ -79,13 +79,13 @@ final class NamesakesTrust extends X509ExtendedTrustManager {
 
     /** Why a handshake would reject this chain, apart from a revocation. Logs nothing. */
     Optional<String> rejection(List<X509Certificate> chain) {
-        if (Collections.disjoint(names, ClusterCredential.names(chain.get(0)))) {
+        if (Collections.disjoint(names, ClusterCredential.names(chain.getFirst()))) {
             return Optional.of("lacks a shared subject alternative name");
         }
         try {
             chains.checkClientTrusted(
                     chain.toArray(X509Certificate[]::new),
-                    chain.get(0).getPublicKey().getAlgorithm());
+                    chain.getFirst().getPublicKey().getAlgorithm());
             return Optional.empty();
         } catch (CertificateException e) {
             return Optional.of(reason(e));

@@ -37,7 +37,7 @@ final class NodeKeys extends X509ExtendedKeyManager {
     public @Nullable String chooseEngineClientAlias(String[] types, Principal @Nullable [] issuers, SSLEngine engine) {
         if (issuers != null && issuers.length > 0 && Arrays.stream(issuers).noneMatch(this::isInChain)) {
             onServer.accept(Optional.of("weir.cluster.tls.trust of another node lacks this node's authority "
-                    + chain.get(chain.size() - 1).getIssuerX500Principal()));
+                    + chain.getLast().getIssuerX500Principal()));
         }
         return keys.chooseEngineClientAlias(types, issuers, engine);
     }

@@ -59,7 +59,7 @@ final class PortWatch {
                 return;
             }
             next.connect(address.get(), this, outcome);
-            outcome.orTimeout(CONNECT_MILLIS, TimeUnit.MILLISECONDS).whenComplete((done, failure) -> {
+            outcome.orTimeout(CONNECT_MILLIS, TimeUnit.MILLISECONDS).whenComplete((_, failure) -> {
                 if (failure == null) {
 
                     awaitClose(next, attempt, System.nanoTime());
@@ -78,7 +78,7 @@ final class PortWatch {
     private void awaitClose(AsynchronousSocketChannel open, int attempt, long sinceNanos) {
         Outcome<Integer> read = new Outcome<>();
         open.read(ByteBuffer.allocate(1), this, read);
-        read.whenComplete((count, failure) -> {
+        read.whenComplete((_, _) -> {
             boolean lasted = System.nanoTime() - sinceNanos > TimeUnit.MILLISECONDS.toNanos(MAX_DELAY_MILLIS);
             connectLater(lasted ? 0 : attempt + 1, true);
         });
@@ -100,7 +100,7 @@ final class PortWatch {
             if (channel != null) {
                 channel.close();
             }
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             // Nothing was written that could be lost.
         }
     }

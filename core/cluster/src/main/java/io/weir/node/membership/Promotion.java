@@ -172,7 +172,7 @@ final class Promotion {
                         return null;
                     })
                     .thenComposeAsync(
-                            any -> node.catchUp().get(),
+                            _ -> node.catchUp().get(),
                             CompletableFuture.delayedExecutor(FETCH_AGAIN.toMillis(), TimeUnit.MILLISECONDS));
         } else if (fetched.isDone() || lasts(MAX_FETCHING)) {
             enter(Step.STANDING);

@@ -36,9 +36,8 @@ public final class ReleaseGuard {
      */
     public static void start(ActorSystem<?> system) {
         List<Member> old = tooOld(system);
-        if (!old.isEmpty()
-                && !wasUpdated(system).exceptionally(failure -> false).join()) {
-            throw new IllegalStateException(problem(old.get(0))
+        if (!old.isEmpty() && !wasUpdated(system).exceptionally(_ -> false).join()) {
+            throw new IllegalStateException(problem(old.getFirst())
                     + "; update all nodes to 0.7.0 first, or stop them all before you start this release");
         }
         CoreRole.onTake(system, () -> mark(system));
@@ -62,7 +61,7 @@ public final class ReleaseGuard {
     /** If it fails, the next core node that starts writes the mark. */
     private static void mark(ActorSystem<?> system) {
         ClusterLog log = ClusterLog.get(system);
-        log.whenCaughtUpAsMember().thenCompose(done -> wasUpdated(system)).thenAccept(marked -> {
+        log.whenCaughtUpAsMember().thenCompose(_ -> wasUpdated(system)).thenAccept(marked -> {
             if (!marked) {
                 log.write(Command.of(Housekeeping.FORMATS, Map.of(MARK, "1")), ClusterLog.PATIENCE);
             }

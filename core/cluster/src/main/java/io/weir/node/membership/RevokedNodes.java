@@ -74,7 +74,7 @@ public record RevokedNodes(Map<String, Long> entries) {
                 : NONE.with(Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
                         .map(line -> line.split(" "))
                         .filter(words -> words.length == 2)
-                        .collect(Collectors.toMap(words -> words[0], words -> words[1], (one, other) -> one)));
+                        .collect(Collectors.toMap(words -> words[0], words -> words[1], (one, _) -> one)));
     }
 
     /** Blocks. */

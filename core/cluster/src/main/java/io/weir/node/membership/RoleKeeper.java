@@ -62,7 +62,7 @@ final class RoleKeeper {
 
     private final CompletableFuture<Void> relieved = new CompletableFuture<>();
     private BiFunction<String, String, CompletionStage<Boolean>> promotion =
-            (name, succeeds) -> CompletableFuture.completedFuture(false);
+            (_, _) -> CompletableFuture.completedFuture(false);
 
     private Runnable resign = () -> {};
     private OptionalLong surplusSince = OptionalLong.empty();
@@ -90,7 +90,7 @@ final class RoleKeeper {
     /** Any thread. */
     void start() {
         Members.onChange(system, () -> actor.tell(() -> update(false)));
-        CoreLog.get(system).onChange(status -> actor.tell(() -> update(false)));
+        CoreLog.get(system).onChange(_ -> actor.tell(() -> update(false)));
     }
 
     /** Any thread. Sets the call that promotes a member, with the name of the voter that it succeeds. */
@@ -251,7 +251,7 @@ final class RoleKeeper {
         });
         if (isBeforeLog(members)) {
             relieve();
-            return applicants.keySet().stream().collect(Collectors.toMap(node -> node, node -> Verdict.CORE));
+            return applicants.keySet().stream().collect(Collectors.toMap(node -> node, _ -> Verdict.CORE));
         }
         List<CorePlan.Candidate> asking = List.copyOf(applicants.values());
         Optional<LogStatus> status = status();
@@ -300,7 +300,7 @@ final class RoleKeeper {
                 "{} is promoted to a core node{}",
                 name,
                 appointment.succeeds().isEmpty() ? "" : ", in place of " + appointment.succeeds());
-        promotion.apply(name, appointment.succeeds()).whenComplete((accepted, failure) -> {
+        promotion.apply(name, appointment.succeeds()).whenComplete((accepted, _) -> {
             // After a timeout it may have accepted.
             if (Boolean.FALSE.equals(accepted)) {
                 LOG.info("{} is starting or stopping, and stays an edge node", name);

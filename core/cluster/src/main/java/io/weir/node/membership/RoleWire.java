@@ -1,10 +1,10 @@
 package io.weir.node.membership;
 
-import io.weir.node.support.CborFormat;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.weir.node.cluster.SystemActors;
 import io.weir.node.cluster.decide.CorePlan;
+import io.weir.node.support.CborFormat;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -23,7 +23,6 @@ import org.slf4j.LoggerFactory;
 final class RoleWire {
     private static final Logger LOG = LoggerFactory.getLogger(RoleWire.class);
     private static final String WIRE = "weir-roles";
-
 
     /**
      * @param cluster if not empty, only a node of this cluster replies

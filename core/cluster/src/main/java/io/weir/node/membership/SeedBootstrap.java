@@ -240,7 +240,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
         getContext()
                 .pipeToSelf(
                         SystemActors.identify(getContext().getSystem(), there, seed.toString(), REPLY_BOUND),
-                        (reply, failure) -> reply instanceof ActorIdentity identity
+                        (reply, _) -> reply instanceof ActorIdentity identity
                                 ? new Command.Identified(
                                         seed,
                                         identity.getActorRef().isPresent()
@@ -254,7 +254,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
             ask(identified.seed(), "");
         } else if (identified.state() != ClusterFormation.Seed.SILENT) {
             heard.put(identified.seed(), new Heard(identified.state(), System.nanoTime()));
-        } else if (seeds.get(0).equals(self) || heard.containsKey(identified.seed())) {
+        } else if (seeds.getFirst().equals(self) || heard.containsKey(identified.seed())) {
             checkIfStopped(identified.seed());
         }
     }
@@ -460,10 +460,10 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
                 return waited.compareTo(formAfter.dividedBy(2)) >= 0 ? Step.FORM : Step.WAIT;
             }
             if (heard.containsValue(Seed.SOLITARY)) {
-                return seeds.get(0).equals(self) && patient ? Step.FORM : Step.WAIT;
+                return seeds.getFirst().equals(self) && patient ? Step.FORM : Step.WAIT;
             }
             if (patient
-                    && seeds.get(0).equals(self)
+                    && seeds.getFirst().equals(self)
                     && heard.containsValue(Seed.ENDED)
                     && isNobodySilent(self, seeds, heard)) {
                 return Step.FORM;
@@ -474,7 +474,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
                     .toList();
             long all = seeds.stream().distinct().count();
             boolean enough = waiting.size() == all || patient && isMajority(waiting.size(), all);
-            return enough && waiting.get(0).equals(self) ? Step.ASK_FOR_VOTES : Step.WAIT;
+            return enough && waiting.getFirst().equals(self) ? Step.ASK_FOR_VOTES : Step.WAIT;
         }
 
         private static boolean isNobodySilent(HostPort self, List<HostPort> seeds, Map<HostPort, Seed> heard) {
@@ -498,7 +498,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
             List<HostPort> others = new ArrayList<>(found);
             // A node not yet listed in DNS must not form a cluster that the others cannot find.
             boolean listed = others.remove(self);
-            boolean lowest = listed && found.get(0).equals(self);
+            boolean lowest = listed && found.getFirst().equals(self);
             if (lowest && waited.compareTo(formAfter) >= 0) {
                 others.add(0, self);
             }

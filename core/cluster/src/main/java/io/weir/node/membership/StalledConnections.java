@@ -40,7 +40,7 @@ final class StalledConnections {
     }
 
     static void watch(ActorSystem<?> system) {
-        StalledConnections own = of(system, node -> true);
+        StalledConnections own = of(system, _ -> true);
         Members.onChange(
                 system,
                 () -> own.onReachable(Members.of(system).reachable().stream()

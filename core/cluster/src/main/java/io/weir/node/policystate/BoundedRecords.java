@@ -91,7 +91,7 @@ public final class BoundedRecords {
         return new Page(
                 records,
                 records.size() == PAGE_ROWS || bytes >= PAGE_BYTES
-                        ? records.get(records.size() - 1).nextKey()
+                        ? records.getLast().nextKey()
                         : Row.NONE);
     }
 
@@ -167,7 +167,7 @@ public final class BoundedRecords {
                     .toArray(CompletableFuture<?>[]::new);
             if (!expired.isEmpty()) {
                 CompletableFuture.allOf(removals).thenRun(() -> {
-                    sweptUntil = expired.get(expired.size() - 1).nextKey();
+                    sweptUntil = expired.getLast().nextKey();
                     if (expired.size() == PAGE_ROWS) {
                         nextSweepNanos.set(nanos.getAsLong() + SWEEP_NANOS);
                         sweep(sweptUntil);
@@ -253,7 +253,7 @@ public final class BoundedRecords {
             // An isolated node fails at once, and has sent nothing. Otherwise the claim may have taken effect.
             // It cannot follow its release, because the commands of a node keep their order.
             if (!reply.isCompletedExceptionally()) {
-                reply.whenComplete((written, failure) -> {
+                reply.whenComplete((_, failure) -> {
                     if (failure != null) {
                         release();
                     }
@@ -265,7 +265,7 @@ public final class BoundedRecords {
         }
 
         private ClusterRecords.Result inserted(LogClient.Written written) {
-            fill.put(policy, Math.min(1, (double) written.counts().get(0) / terms.maxBytes()));
+            fill.put(policy, Math.min(1, (double) written.counts().getFirst() / terms.maxBytes()));
             Set<Integer> withoutRoom = written.refused();
             if (withoutRoom.isEmpty()) {
                 return this;
@@ -312,7 +312,7 @@ public final class BoundedRecords {
                             ? CompletableFuture.failedFuture(failure)
                             : new CompletableFuture<Boolean>()
                                     .completeOnTimeout(true, RETRY_SECONDS, TimeUnit.SECONDS)
-                                    .thenCompose(later -> patiently(command, sinceNanos)));
+                                    .thenCompose(_ -> patiently(command, sinceNanos)));
         }
 
         private CompletionStage<Boolean> change(RecordHead expected, Function<RecordHead, Command> command) {

@@ -112,7 +112,7 @@ public final class ClusterPolicyStates implements PolicyStates {
                     0,
                     key.length,
                     Runnable::run,
-                    (decision, status) -> taken.complete(decision == Limiter.Admission.ADMITTED));
+                    (decision, _) -> taken.complete(decision == Limiter.Admission.ADMITTED));
             return taken;
         }
 

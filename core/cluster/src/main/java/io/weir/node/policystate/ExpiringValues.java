@@ -56,12 +56,12 @@ public final class ExpiringValues {
 
     CompletionStage<Void> put(byte[] key, byte[] value, Instant until) {
         return write(Command.of(rows(Rows.Op.PUT, List.of(row(key, value, until)))))
-                .thenAccept(done -> {});
+                .thenAccept(_ -> {});
     }
 
     CompletionStage<Void> remove(byte[] key) {
         return write(Command.of(rows(Rows.Op.PUT, List.of(new Row(key, Row.NONE)))))
-                .thenAccept(done -> {});
+                .thenAccept(_ -> {});
     }
 
     CompletionStage<Optional<byte[]>> get(byte[] key) {
@@ -72,7 +72,7 @@ public final class ExpiringValues {
     }
 
     private CompletionStage<Row> read(byte[] key) {
-        return log.get(TABLE, List.of(key)).thenApply(found -> found.rows().get(0));
+        return log.get(TABLE, List.of(key)).thenApply(found -> found.rows().getFirst());
     }
 
     private CompletionStage<Boolean> replace(Row before, Row after) {

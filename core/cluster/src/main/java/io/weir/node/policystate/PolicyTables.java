@@ -63,6 +63,6 @@ public final class PolicyTables {
     }
 
     private static boolean isOfSums(String table) {
-        return table.startsWith(SUMS.get(0));
+        return table.startsWith(SUMS.getFirst());
     }
 }

@@ -149,7 +149,7 @@ public final class ClusterSecret implements Sealer {
                     ? HexFormat.of().parseHex(text)
                     : Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/'));
             return bytes.length == SECRET_BYTES ? bytes : null;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return null;
         }
     }
@@ -161,7 +161,7 @@ public final class ClusterSecret implements Sealer {
 
     @Override
     public byte[] seal(String purpose, String name, byte[] content) {
-        Secret secret = secrets.get(0);
+        Secret secret = secrets.getFirst();
         byte[] nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
         byte[] head =
@@ -191,7 +191,7 @@ public final class ClusterSecret implements Sealer {
         try {
             return cipher(Cipher.DECRYPT_MODE, secret.key(purpose), nonce, head, purpose, name)
                     .doFinal(sealed, start, sealed.length - start);
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return null;
         }
     }
@@ -199,7 +199,7 @@ public final class ClusterSecret implements Sealer {
     @Override
     public boolean isOutdated(byte[] sealed) {
         Secret secret = secretOf(sealed);
-        return secret != null && !Arrays.equals(secret.id, secrets.get(0).id);
+        return secret != null && !Arrays.equals(secret.id, secrets.getFirst().id);
     }
 
     private @Nullable Secret secretOf(byte[] sealed) {

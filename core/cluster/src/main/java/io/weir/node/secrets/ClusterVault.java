@@ -94,7 +94,7 @@ public final class ClusterVault implements Vault {
     @Override
     public Set<String> names(String kind) {
         Set<String> names = new TreeSet<>();
-        records.forEach((id, kept) -> {
+        records.forEach((id, _) -> {
             if (id.kind().equals(kind)) {
                 names.add(id.name());
             }
@@ -109,12 +109,12 @@ public final class ClusterVault implements Vault {
 
     @Override
     public CompletionStage<Optional<byte[]>> fetch(RecordId id) {
-        return log.catchUp(ClusterLog.TIMEOUT).handle((done, failure) -> get(id));
+        return log.catchUp(ClusterLog.TIMEOUT).handle((_, _) -> get(id));
     }
 
     @Override
     public CompletionStage<Optional<byte[]>> fetchAgreed(RecordId id) {
-        return log.catchUp(ClusterLog.TIMEOUT).thenApply(done -> get(id));
+        return log.catchUp(ClusterLog.TIMEOUT).thenApply(_ -> get(id));
     }
 
     @Override

@@ -40,7 +40,7 @@ class ClusterCallsTest {
             assertThat(replies.byNode().values()).hasSize(2).allMatch(countTo(150_000)::equals);
             assertThat(replies.missing()).containsExactly(nodes.get(2).self());
 
-            nodes.get(1).serve(COUNT, end -> {
+            nodes.get(1).serve(COUNT, _ -> {
                 throw new IllegalStateException("broken");
             });
             assertThat(nodes.get(0)

@@ -38,7 +38,7 @@ class CursorPullTest {
             pull = new CursorPull<>(
                     new CursorPull.Settings<>("items", "items-sync", 0, minute, minute, relayed),
                     calls,
-                    (task, delay) -> {
+                    (task, _) -> {
                         timers.add(task);
                         return () -> timers.remove(task);
                     },
@@ -128,7 +128,7 @@ class CursorPullTest {
         tick(1);
         List<Node> first = cores.stream().filter(core -> !core.items.isEmpty()).toList();
         assertThat(first).hasSize(1);
-        first.get(0).calls.remove();
+        first.getFirst().calls.remove();
         cores.removeAll(first);
         settle();
 

@@ -44,7 +44,7 @@ final class CutOffNodesTest {
                         () -> "both know of " + name,
                         () -> names(cluster, 0).equals(List.of(name))
                                 && names(cluster, 1).equals(List.of(name)));
-                SharedEntries entries = SharedEntries.start(cluster.system(0), "test", changed -> {});
+                SharedEntries entries = SharedEntries.start(cluster.system(0), "test", _ -> {});
                 assertThat(entries.put("id", "text")
                                 .toCompletableFuture()
                                 .get(Await.SECONDS, TimeUnit.SECONDS)
@@ -127,7 +127,7 @@ final class CutOffNodesTest {
                     () -> ClusterLog.get(edge).caughtUp()
                             && Members.of(cluster.system(0)).expected().size() == 2);
             assertThat(report).isNotDone();
-            SharedEntries entries = SharedEntries.start(cluster.system(0), "test", changed -> {});
+            SharedEntries entries = SharedEntries.start(cluster.system(0), "test", _ -> {});
             for (int write = 0; !log.position().includes(later); write++) {
                 entries.put("id", "text " + write).toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
             }
@@ -150,7 +150,7 @@ final class CutOffNodesTest {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory, CutOffNodes::get);
                 ServerSocket edge = new ServerSocket(0, 1000, InetAddress.getLoopbackAddress())) {
             long expiry = cluster.clock.millis() - Duration.ofMinutes(50).toMillis();
-            SharedEntries.start(cluster.system(0), "cut-off", changed -> {})
+            SharedEntries.start(cluster.system(0), "cut-off", _ -> {})
                     .store(Map.of("edge " + expiry + " 7", "e1 " + edge.getLocalPort() + " 127.0.0.1"));
             Await.until(() -> "it is listed", () -> names(cluster, 0).equals(List.of("e1")));
 
@@ -164,7 +164,7 @@ final class CutOffNodesTest {
     void aRemovalDuringTheProbeOfAnotherNodeIsNotTakenForAReturn(@TempDir Path directory) throws Exception {
         try (InProcessCluster cluster = InProcessCluster.of(3, directory, CutOffNodes::get);
                 ServerSocket edge = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            SharedEntries.start(cluster.system(0), "cut-off", changed -> {})
+            SharedEntries.start(cluster.system(0), "cut-off", _ -> {})
                     .store(Map.of("edge " + Long.MAX_VALUE + " 7", "e1 " + edge.getLocalPort() + " 127.0.0.1"));
             Await.until(() -> "it is listed", () -> names(cluster, 0).contains("e1"));
             Address silent = cluster.silence(2);
@@ -196,7 +196,7 @@ final class CutOffNodesTest {
             try (ServerSocket restarted = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
                 restarted.setSoTimeout(Math.toIntExact(TimeUnit.SECONDS.toMillis(Await.SECONDS)));
                 if (replaced) {
-                    CutOffNodes.get(cluster.system(0)).replaced(name.get(0));
+                    CutOffNodes.get(cluster.system(0)).replaced(name.getFirst());
                     ClusterLog.get(cluster.system(0))
                             .catchUp(ClusterLog.PATIENCE)
                             .toCompletableFuture()

@@ -152,7 +152,7 @@ class EdgeNodeTest {
     }
 
     private Map<String, String> seen(ActorSystem<?> system) {
-        return seen.computeIfAbsent(system.address(), address -> new ConcurrentHashMap<>());
+        return seen.computeIfAbsent(system.address(), _ -> new ConcurrentHashMap<>());
     }
 
     private static <T> T join(CompletionStage<T> stage) {

@@ -16,7 +16,7 @@ final class EdgeRosterTest {
     @CsvSource({"1, 2, 3, '', a", "4, 2, 3, '', b", "4, 5, 3, '', c", "4, 2, 3, b, c", "7, 7, 7, '', a"})
     void anEdgeNodeHasTheSameOldestCoreNodeAsItsHome(int a, int b, int c, String unreachable, String oldest) {
         List<Member> cores = List.of(up("a", a), up("b", b), up("c", c));
-        Members home = new Members(cores.get(0), cores, Set.of(up(unreachable, 0)), null);
+        Members home = new Members(cores.getFirst(), cores, Set.of(up(unreachable, 0)), null);
         Member edge = up("e", Integer.MAX_VALUE, Members.EDGE_ROLE);
 
         Members view = EdgeRoster.members(edge, EdgeRoster.coreNodes(home), null);

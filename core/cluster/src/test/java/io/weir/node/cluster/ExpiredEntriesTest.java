@@ -27,7 +27,7 @@ class ExpiredEntriesTest {
             List<SharedEntries> sets = new ArrayList<>();
             for (int node : List.of(0, 1)) {
                 SharedEntries set =
-                        SharedEntries.start(cluster.system(node), "test", node == 0 ? texts -> {} : seen::putAll);
+                        SharedEntries.start(cluster.system(node), "test", node == 0 ? _ -> {} : seen::putAll);
                 sets.add(set);
                 ExpiredEntries.of(cluster.system(node)).watch(set, now -> {
                     if (!now.equals(NOW)) {
@@ -37,7 +37,7 @@ class ExpiredEntriesTest {
                     return List.of("old");
                 });
             }
-            sets.get(0)
+            sets.getFirst()
                     .putAll(Map.of("old", "a", "new", "b"))
                     .toCompletableFuture()
                     .join();

@@ -65,7 +65,7 @@ class MemberSystemTest {
                 return Behaviors.same();
             }));
             ReplicatedValue<Flag> flag = new ReplicatedValue<>(system, FlagKey.create("flag"), Flag.create());
-            flag.subscribe(on -> received.add("flag"));
+            flag.subscribe(_ -> received.add("flag"));
             SharedEntries entries = SharedEntries.start(system, "things", texts -> received.addAll(texts.values()));
             node.join();
 
@@ -96,7 +96,7 @@ class MemberSystemTest {
             var serialization = SerializationExtension.get(MemberSystem.of(node.system()));
             ActorRef<TrafficMessage.Told> local =
                     node.system().systemActorOf(Behaviors.ignore(), "local", Props.empty());
-            Wire<TrafficMessage.Told> wire = Wire.open(node.system(), "replies", told -> {});
+            Wire<TrafficMessage.Told> wire = Wire.open(node.system(), "replies", _ -> {});
 
             assertThat(serialization
                             .serialize(new TrafficMessage.Ask(wire.ref()))

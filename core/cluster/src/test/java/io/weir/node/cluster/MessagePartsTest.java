@@ -13,7 +13,7 @@ class MessagePartsTest {
         List<List<String>> parts = MessageParts.of(items, MessageParts::bytes);
         assertThat(parts).hasSizeGreaterThan(5).allMatch(part -> part.size() * 300 < MessageParts.MAX_BYTES);
         assertThat(parts.stream().mapToInt(List::size).sum()).isEqualTo(5_000);
-        assertThat(MessageParts.first(items, MessageParts::bytes)).isEqualTo(parts.get(0));
+        assertThat(MessageParts.first(items, MessageParts::bytes)).isEqualTo(parts.getFirst());
     }
 
     @Test

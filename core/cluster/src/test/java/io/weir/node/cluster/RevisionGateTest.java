@@ -40,7 +40,7 @@ final class RevisionGateTest {
     private final RevisionGate gate = new RevisionGate(new Source(), clock(), loop::add);
     private final LogClient.Listener bans = gate.guard(
             BANS,
-            texts -> texts.forEach((id, text) -> inForce.compute(id, (same, before) -> text.isEmpty() ? null : text)),
+            texts -> texts.forEach((id, text) -> inForce.compute(id, (_, _) -> text.isEmpty() ? null : text)),
             "ended"::equals);
 
     private History history = new History("cluster", 0);
@@ -74,7 +74,7 @@ final class RevisionGateTest {
     @ValueSource(booleans = {true, false})
     void aStartingNodeConfirmsOnlyWhatItsFirstRevisionWillShow(boolean isLift) {
         RevisionGate starting = new RevisionGate(new Source(), clock(), loop::add);
-        LogClient.Listener revocations = starting.guard(BANS, texts -> {}, "ended"::equals);
+        LogClient.Listener revocations = starting.guard(BANS, _ -> {}, "ended"::equals);
         List<Long> confirmed = new ArrayList<>();
         for (long revision = 1; revision <= 2; revision++) {
             long after = revision;
@@ -202,7 +202,7 @@ final class RevisionGateTest {
     void aLaterRevisionDoesNotExtendTheWait() {
         log(2);
         store("");
-        Runnable first = deadlines.get(0);
+        Runnable first = deadlines.getFirst();
         log(3);
         gate.keepsConfiguredConsumers(3, HASH);
         first.run();
@@ -332,7 +332,7 @@ final class RevisionGateTest {
     /** It has only deadlines, which the test runs. */
     private NodeClock clock() {
         return (NodeClock) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {NodeClock.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {NodeClock.class}, (_, _, arguments) -> {
                     assertThat(arguments[0]).isEqualTo(Duration.ofSeconds(60));
                     Runnable task = (Runnable) arguments[1];
                     deadlines.add(task);

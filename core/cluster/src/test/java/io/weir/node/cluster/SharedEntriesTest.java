@@ -18,7 +18,7 @@ class SharedEntriesTest {
         try (InProcessCluster cluster = InProcessCluster.of(3, folder)) {
             Map<String, String> seen = new ConcurrentHashMap<>();
             SharedEntries.start(cluster.system(2), "test", seen::putAll);
-            SharedEntries entries = SharedEntries.start(cluster.system(1), "test", texts -> {});
+            SharedEntries entries = SharedEntries.start(cluster.system(1), "test", _ -> {});
             // More than fits in one message, and in one entry of the log.
             Map<String, String> texts = Map.of("kept", "\u00e9".repeat(300_000), "removed", "x");
             Await.until(
@@ -42,7 +42,7 @@ class SharedEntriesTest {
     void aNodeThatStopsInOrderLeavesTheOtherAMajority(@TempDir Path folder) {
         try (InProcessCluster cluster = InProcessCluster.of(2, folder)) {
             cluster.stop(0);
-            SharedEntries entries = SharedEntries.start(cluster.system(0), "test", texts -> {});
+            SharedEntries entries = SharedEntries.start(cluster.system(0), "test", _ -> {});
             assertThat(entries.put("id", "text").toCompletableFuture().join().stored())
                     .isTrue();
         }

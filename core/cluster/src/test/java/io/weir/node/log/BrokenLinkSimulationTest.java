@@ -185,7 +185,7 @@ class BrokenLinkSimulationTest {
         world.require(
                 out.size() == 1 && ends.containsAll(out),
                 "without a majority: " + out.stream().map(core -> core.name).toList());
-        return out.get(0);
+        return out.getFirst();
     }
 
     /** All nodes but that one have a majority and write, that one gets their changes, and no membership ends. */

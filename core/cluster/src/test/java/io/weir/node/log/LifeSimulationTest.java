@@ -59,7 +59,7 @@ class LifeSimulationTest {
     @Test
     void aRegionServesThroughASecondCutJustAfterItsCoreNodeWasAdmitted() {
         cutTwice(world(Seeds.ofCommit(), true), world -> {
-            ModelLife core = ModelLife.of(world.machines.get(0));
+            ModelLife core = ModelLife.of(world.machines.getFirst());
             world.require(
                     world.runUntil(
                             RECOVERY_IN_REGIONS_MILLIS,

@@ -190,7 +190,7 @@ final class ModelLife implements Machine.Life, LogJoin.Effects {
     }
 
     private Standing standing() {
-        return link.filter(own -> system.standing() != Standing.MEMBER)
+        return link.filter(_ -> system.standing() != Standing.MEMBER)
                 .map(own -> own.joined ? Standing.MEMBER : Standing.OUTSIDE)
                 .orElse(system.standing());
     }
@@ -217,7 +217,7 @@ final class ModelLife implements Machine.Life, LogJoin.Effects {
             catchingUp = true;
             ModelSystem present = system;
             run.client.repeat();
-            run.client.catchUp(TIMEOUT).whenComplete((done, failure) -> {
+            run.client.catchUp(TIMEOUT).whenComplete((_, failure) -> {
                 if (present.runs()) {
                     catchingUp = false;
                     current = failure == null;

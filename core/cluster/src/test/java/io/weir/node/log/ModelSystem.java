@@ -141,7 +141,7 @@ final class ModelSystem {
             }
             if (members.keySet().stream().noneMatch(removals::isReported)
                     && members.keySet().stream().allMatch(other -> other.equals(this) || hears(other))) {
-                members.replaceAll((member, standing) -> Standing.MEMBER);
+                members.replaceAll((_, _) -> Standing.MEMBER);
             }
         }
     }

@@ -38,7 +38,7 @@ class RoleSimulationTest {
     @Test
     void aRestartChangesNoRoleAndALongAbsenceDoes() {
         World world = world(Seeds.orReplayed(2));
-        Machine core = world.followers().get(0);
+        Machine core = world.followers().getFirst();
         core.crash();
         world.run(Roles.REPLACE_AFTER.toMillis());
         world.heal();

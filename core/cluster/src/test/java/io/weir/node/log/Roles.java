@@ -30,7 +30,7 @@ final class Roles {
     /** For a core node that runs. */
     void tick(Machine machine) {
         Machine.Run run = machine.run();
-        Seating seating = seatings.computeIfAbsent(run, any -> new Seating(WANTED, inPairs, REPLACE_AFTER));
+        Seating seating = seatings.computeIfAbsent(run, _ -> new Seating(WANTED, inPairs, REPLACE_AFTER));
         if (!run.presence().majority()) {
             seating.forget();
             return;
@@ -72,7 +72,7 @@ final class Roles {
         world.machines.stream()
                 .filter(edge -> edge.name.equals(appointment.node().name()))
                 .filter(edge -> edge.runs() && !edge.core && world.connects(leader, edge))
-                .filter(edge -> world.random.nextDouble() >= world.loss)
+                .filter(_ -> world.random.nextDouble() >= world.loss)
                 .forEach(edge -> {
                     world.trace(edge.name + " is promoted for '" + appointment.succeeds() + "'");
                     Machine.Run run = edge.run();

@@ -19,7 +19,7 @@ class EndedProcessesTest {
     void downsAMemberOnlyIfAMajorityOfAllCoreNodesMissesIt(
             int cores, String witnesses, String reporting, boolean downed, String why) {
         assertThat(EndedProcesses.isConfirmed(
-                        "x", cores, List.of(witnesses.split(" ")), (witness, member) -> reporting.contains(witness)))
+                        "x", cores, List.of(witnesses.split(" ")), (witness, _) -> reporting.contains(witness)))
                 .isEqualTo(downed);
     }
 }

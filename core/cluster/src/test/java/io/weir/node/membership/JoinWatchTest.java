@@ -43,7 +43,7 @@ class JoinWatchTest {
                     () -> "it is admitted",
                     () -> Members.of(cluster.system(0)).count() == 3
                             && Members.of(cluster.system(1)).count() == 3);
-            NodeCalls first = nodes.get(0);
+            NodeCalls first = nodes.getFirst();
             for (String id : List.of(Members.id(Members.of(cluster.system(1)).self()), "another")) {
                 assertThat(first.call(first.self(), JoinWatch.IS_MEMBER, id, Duration.ofSeconds(Await.SECONDS))
                                 .toCompletableFuture()
@@ -54,7 +54,7 @@ class JoinWatchTest {
             // It takes three denials in a row, and the third reply is a confirmation.
 
             AtomicInteger asked = new AtomicInteger();
-            first.serve(JoinWatch.IS_MEMBER, id -> CompletableFuture.completedFuture(asked.incrementAndGet() == 3));
+            first.serve(JoinWatch.IS_MEMBER, _ -> CompletableFuture.completedFuture(asked.incrementAndGet() == 3));
             Await.until(() -> "it starts over", () -> !startedOver.isEmpty());
             assertThat(asked).hasValueGreaterThanOrEqualTo(6);
             assertThat(startedOver).containsExactly(cluster.system(1).address());

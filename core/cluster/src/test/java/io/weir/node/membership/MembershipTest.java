@@ -105,7 +105,7 @@ class MembershipTest {
         Membership other = join(settings("other", Profile.LOCAL, 0, List.of()));
         CompletableFuture<Boolean> stopped = new CompletableFuture<>();
         Behavior<Object> witness = Behaviors.receive(Object.class)
-                .onSignal(PostStop.class, signal -> {
+                .onSignal(PostStop.class, _ -> {
                     stopped.complete(true);
                     return Behaviors.same();
                 })
@@ -129,7 +129,7 @@ class MembershipTest {
     @Test
     void aNodeWithoutSeedsIsAClusterOfOne() throws Exception {
         Membership only = join(settings("only", Profile.LOCAL, 0, List.of()));
-        Await.until(() -> "it leads", () -> only.view().members().get(0).leader());
+        Await.until(() -> "it leads", () -> only.view().members().getFirst().leader());
 
         assertThat(only.view().up()).isTrue();
         assertThat(Cluster.get(MemberSystem.of(only.system())).selfMember().getRoles())
@@ -181,15 +181,15 @@ class MembershipTest {
         for (HostPort seed : seeds) {
             NodeSettings settings = settings("node-" + nodes.size(), Profile.STATIC, seed.port(), seeds);
             nodes.add(Membership.start(settings));
-            started.add(nodes.get(nodes.size() - 1));
-            nodes.get(nodes.size() - 1).join();
+            started.add(nodes.getLast());
+            nodes.getLast().join();
         }
         awaitEverywhere(nodes, "node-0", "node-1", "node-2");
 
-        nodes.get(0).leave();
-        nodes.remove(0).whenEnded().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
+        nodes.getFirst().leave();
+        nodes.removeFirst().whenEnded().toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
         awaitEverywhere(nodes, "node-1", "node-2");
-        nodes.add(join(settings("node-0", Profile.STATIC, seeds.get(0).port(), seeds)));
+        nodes.add(join(settings("node-0", Profile.STATIC, seeds.getFirst().port(), seeds)));
         awaitEverywhere(nodes, "node-0", "node-1", "node-2");
     }
 
@@ -232,13 +232,13 @@ class MembershipTest {
         ServiceKey<String> service = ServiceKey.create(String.class, "service");
         Membership first = join(settings("first", Profile.LOCAL, 0, List.of()));
         flag(first).updateCores(Flag::switchOn).toCompletableFuture().get(Await.SECONDS, TimeUnit.SECONDS);
-        Services.register(first.system(), service, message -> {});
+        Services.register(first.system(), service, _ -> {});
         NodeSettings settings = settings("second", Profile.LOCAL, 0, List.of(new HostPort("127.0.0.1", port(first))));
         Membership second = Membership.start(settings);
         started.add(second);
         List<Object> arrived = new CopyOnWriteArrayList<>();
-        flag(second).subscribe(flag -> arrived.add("flag"));
-        Services.subscribe(second.system(), service, actors -> actors.forEach(actor -> arrived.add("service")));
+        flag(second).subscribe(_ -> arrived.add("flag"));
+        Services.subscribe(second.system(), service, actors -> actors.forEach(_ -> arrived.add("service")));
         second.join();
 
         awaitEverywhere(List.of(first, second), "first", "second");
@@ -285,14 +285,15 @@ class MembershipTest {
             node.join();
         }
         awaitEverywhere(nodes, "node-1", "node-2");
-        nodes.add(join(settings("node-0", Profile.STATIC, seeds.get(0).port(), seeds, Duration.ofSeconds(1))));
+        nodes.add(join(settings("node-0", Profile.STATIC, seeds.getFirst().port(), seeds, Duration.ofSeconds(1))));
         awaitEverywhere(nodes, "node-0", "node-1", "node-2");
     }
 
     @Test
     void theFirstSeedFormsAClusterAloneWhenNothingRunsWhereTheOthersWouldBe() throws Exception {
         List<HostPort> seeds = List.of(new HostPort("127.0.0.1", freePort()), new HostPort("127.0.0.1", freePort()));
-        Membership first = join(settings("first", Profile.STATIC, seeds.get(0).port(), seeds, Duration.ofSeconds(1)));
+        Membership first =
+                join(settings("first", Profile.STATIC, seeds.getFirst().port(), seeds, Duration.ofSeconds(1)));
         awaitEverywhere(List.of(first), "first");
     }
 
@@ -367,7 +368,7 @@ class MembershipTest {
     }
 
     static int freePort() {
-        return Ports.lasting(1).get(0);
+        return Ports.lasting(1).getFirst();
     }
 
     private NodeSettings settings(String name, Profile profile, int port, List<HostPort> seeds) {

@@ -54,14 +54,14 @@ class NodeCertificateTest {
         ClusterTls tls = start(first);
 
         replacement.issue().write(folder, "node");
-        UsedCertificate kept = tls.inUse().get(0);
+        UsedCertificate kept = tls.inUse().getFirst();
         assertThat(kept.chain()).isEqualTo(first.chain());
         assertThat(kept.problem()).contains("a restart will use the replacement or fail", reason);
         assertThat(kept.fault().critical()).isTrue();
         assertThat(tls.obstacle()).isEmpty();
 
         TestCertificate second = CA.leaf("weir-node").both().issue().write(folder, "node");
-        assertThat(tls.inUse().get(0).chain()).isEqualTo(second.chain());
+        assertThat(tls.inUse().getFirst().chain()).isEqualTo(second.chain());
         assertThat(tls.inUse()).allMatch(one -> one.problem().isEmpty());
     }
 
@@ -69,7 +69,7 @@ class NodeCertificateTest {
     void aNodeStartsWithACertificateOnlyForServersAndReportsIt() throws IOException {
         ClusterTls tls = start(CA.leaf("weir-node").issue());
 
-        assertThat(tls.inUse().get(0).problem())
+        assertThat(tls.inUse().getFirst().problem())
                 .isEqualTo("is not for TLS clients: its extended key usage lacks clientAuth");
         assertThat(tls.obstacle().orElseThrow()).contains("node.pem", "clientAuth");
     }
@@ -111,7 +111,7 @@ class NodeCertificateTest {
 
     private String replace(ClusterTls tls, TestLeaf leaf) {
         leaf.both().issue().write(folder, "node");
-        return tls.inUse().get(0).problem();
+        return tls.inUse().getFirst().problem();
     }
 
     @Test

@@ -192,19 +192,19 @@ final class PauseDetectorTest {
 
         guard.extend(later);
         guard.expire(start);
-        loop.remove(0).run();
+        loop.removeFirst().run();
         assertThat(goneOn).isEmpty();
 
         guard.extend(later);
-        loop.remove(0).run();
+        loop.removeFirst().run();
         assertThat(goneOn).containsExactly("current: true");
     }
 
     @Test
     void requestsGoOnAsSoonAsWhatTheyNeedIsKnown() {
         nowMillis += 10_000;
-        configuration.await(now(), Runnable::run, current -> goneOn.add("open"));
-        credentials.await(now(), Runnable::run, current -> goneOn.add("credential"));
+        configuration.await(now(), Runnable::run, _ -> goneOn.add("open"));
+        credentials.await(now(), Runnable::run, _ -> goneOn.add("credential"));
         pass(100);
         assertThat(goneOn).isEmpty();
         configurationKnown = true;
@@ -222,9 +222,9 @@ final class PauseDetectorTest {
     @Test
     void whoHasWaitedForTooLongIsToldAndThoseBehindWaitOn() {
         nowMillis += 10_000;
-        configuration.await(now(), Runnable::run, current -> goneOn.add("early"));
+        configuration.await(now(), Runnable::run, _ -> goneOn.add("early"));
         pass(3_000);
-        configuration.await(now(), Runnable::run, current -> goneOn.add("late"));
+        configuration.await(now(), Runnable::run, _ -> goneOn.add("late"));
         pass(2_000);
         assertThat(goneOn).containsExactly("early");
         assertThat(isStale(configuration)).isTrue();
@@ -253,7 +253,7 @@ final class PauseDetectorTest {
         pass(500);
         isolated = true;
         pass(6_000);
-        credentials.await(now(), Runnable::run, current -> goneOn.add("credential"));
+        credentials.await(now(), Runnable::run, _ -> goneOn.add("credential"));
         tick();
         assertThat(goneOn).as("at once").containsExactly("credential");
         assertThat(isStale(credentials)).isTrue();
@@ -285,7 +285,7 @@ final class PauseDetectorTest {
     @Test
     void reconnectedNodeServesWithoutAReplyOfTheWriterUntilItFindsThatItIsBehind() {
         watch.reconnected(now());
-        configuration.await(now(), Runnable::run, current -> goneOn.add("open"));
+        configuration.await(now(), Runnable::run, _ -> goneOn.add("open"));
         pass(900);
         assertThat(goneOn).isEmpty();
         pass(200);
@@ -308,9 +308,9 @@ final class PauseDetectorTest {
     @Test
     void nobodyWaitsOnANodeThatEnds() {
         nowMillis += 10_000;
-        configuration.await(now(), Runnable::run, current -> goneOn.add("before"));
+        configuration.await(now(), Runnable::run, _ -> goneOn.add("before"));
         configuration.end();
-        configuration.await(now(), Runnable::run, current -> goneOn.add("after"));
+        configuration.await(now(), Runnable::run, _ -> goneOn.add("after"));
         assertThat(goneOn).containsExactly("before", "after");
         assertThat(isStale(configuration)).isTrue();
     }

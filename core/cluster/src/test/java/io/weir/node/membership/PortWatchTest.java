@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("wire")
 class PortWatchTest {
     private final InetSocketAddress address = new InetSocketAddress(
-            InetAddress.getLoopbackAddress(), Ports.lasting(1).get(0));
+            InetAddress.getLoopbackAddress(), Ports.lasting(1).getFirst());
     private final AtomicInteger attempts = new AtomicInteger();
     private final AtomicBoolean ended = new AtomicBoolean();
     private final PortWatch watch = PortWatch.start(

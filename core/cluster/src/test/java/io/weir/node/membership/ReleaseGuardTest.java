@@ -60,7 +60,7 @@ class ReleaseGuardTest {
             Await.until(
                     () -> "the log records the update",
                     () -> ReleaseGuard.wasUpdated(first)
-                            .exceptionally(failure -> false)
+                            .exceptionally(_ -> false)
                             .join());
             cluster.stop(1);
             cluster.grow(OLD);

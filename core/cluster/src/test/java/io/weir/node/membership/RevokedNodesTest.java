@@ -21,7 +21,7 @@ class RevokedNodesTest {
             RevokedNodes.NONE.with(Map.of(RevokedNodes.ofNode("a"), "2", RevokedNodes.ofInvitation("gone"), "1"));
 
     private static X509Certificate certificate(String subject) {
-        return CA.leaf("weir-node").subject(subject).issue().chain().get(0);
+        return CA.leaf("weir-node").subject(subject).issue().chain().getFirst();
     }
 
     @ParameterizedTest

@@ -61,7 +61,7 @@ class TicklessSchedulerTest {
                 Duration.ZERO, NEVER, () -> runs.add("last"), ExecutionContexts.fromExecutor(due::add));
         scheduler.close();
 
-        assertThatNoException().isThrownBy(due.get(0)::run);
+        assertThatNoException().isThrownBy(due.getFirst()::run);
         assertThat(runs).containsExactly("last");
     }
 

@@ -45,7 +45,7 @@ class CreditFileTest {
 
     @Test
     void theFirstWriteReturnsWhatIsInherited() {
-        SumLedger ledger = new SumLedger(late -> false, key -> SumCounter.Pair.inHeap());
+        SumLedger ledger = new SumLedger(_ -> false, _ -> SumCounter.Pair.inHeap());
 
         ledger.inherit(KEY, 256, 50);
 

@@ -86,7 +86,7 @@ public final class InProcessCluster implements AutoCloseable {
 
     /** Returns when all {@code size} members are up on each of them. */
     public static InProcessCluster of(int size, Path directory) {
-        return of(size, directory, system -> {});
+        return of(size, directory, _ -> {});
     }
 
     /** @param beforeJoining what is started on each before it joins, as nodes do */
@@ -162,7 +162,7 @@ public final class InProcessCluster implements AutoCloseable {
 
     /** Returns when the others are without the member that was silenced. */
     public void remove(Address silent) {
-        Cluster.get(systems.get(0)).manager().tell(new Down(silent));
+        Cluster.get(systems.getFirst()).manager().tell(new Down(silent));
         awaitMembers(systems.size());
     }
 
@@ -176,7 +176,7 @@ public final class InProcessCluster implements AutoCloseable {
         join(settings);
         awaitMembers(systems.size());
         awaitVoters();
-        return systems.get(systems.size() - 1);
+        return systems.getLast();
     }
 
     /** Like {@link #grow}, but does not wait. */
@@ -230,11 +230,11 @@ public final class InProcessCluster implements AutoCloseable {
         beforeJoining.accept(system);
         Cluster.get(system)
                 .manager()
-                .tell(Join.create(Cluster.get(systems.get(0)).selfMember().address()));
+                .tell(Join.create(Cluster.get(systems.getFirst()).selfMember().address()));
     }
 
     private ActorSystem<Void> create(Config config) {
-        NodeScope scope = new NodeScope(new NodeEnvironment(clock, Map.of(), status -> {}));
+        NodeScope scope = new NodeScope(new NodeEnvironment(clock, Map.of(), _ -> {}));
         scopes.add(scope);
         return ActorSystem.create(
                 Behaviors.empty(),
@@ -281,9 +281,9 @@ public final class InProcessCluster implements AutoCloseable {
         kill(index);
         Await.until(
                 () -> name + " is no voter",
-                () -> ClusterLog.get(systems.get(0))
+                () -> ClusterLog.get(systems.getFirst())
                         .removeVoter(name)
-                        .handle((removal, failure) -> removal == Removal.REMOVED || removal == Removal.UNKNOWN)
+                        .handle((removal, _) -> removal == Removal.REMOVED || removal == Removal.UNKNOWN)
                         .toCompletableFuture()
                         .join());
     }

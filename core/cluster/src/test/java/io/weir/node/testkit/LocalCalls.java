@@ -1,7 +1,7 @@
 package io.weir.node.testkit;
 
-import io.weir.node.support.CborFormat;
 import io.weir.node.state.NodeCalls;
+import io.weir.node.support.CborFormat;
 import io.weir.node.support.NodeClock;
 import io.weir.node.support.PeriodicWork;
 import java.io.IOException;
@@ -20,7 +20,6 @@ import java.util.function.Function;
 
 /** Calls between nodes without a network. Values are encoded as on the wire. */
 public final class LocalCalls implements NodeCalls {
-    
 
     private final String name;
     private final PeriodicWork timers = new PeriodicWork();
@@ -166,10 +165,10 @@ public final class LocalCalls implements NodeCalls {
     }
 
     private static byte[] encode(Object value) {
-            return CborFormat.CBOR.bytes(value);
+        return CborFormat.CBOR.bytes(value);
     }
 
     private static <T> T copy(Object value, Class<T> type) {
-            return CborFormat.CBOR.decode(encode(value), type);
+        return CborFormat.CBOR.decode(encode(value), type);
     }
 }

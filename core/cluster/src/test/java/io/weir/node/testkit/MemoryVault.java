@@ -86,7 +86,7 @@ public final class MemoryVault implements Vault {
     @Override
     public synchronized CompletionStage<Boolean> replace(RecordId id, Optional<byte[]> before, byte[] content) {
         return Arrays.equals(records.get(id), before.orElse(null))
-                ? put(id, content).thenApply(stored -> true)
+                ? put(id, content).thenApply(_ -> true)
                 : CompletableFuture.completedFuture(false);
     }
 

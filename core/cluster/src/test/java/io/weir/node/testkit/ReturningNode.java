@@ -20,14 +20,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public final class ReturningNode implements AutoCloseable {
     public final TestClock clock = new TestClock();
 
-    private final NodeScope scope = new NodeScope(new NodeEnvironment(clock, Map.of(), status -> {}));
+    private final NodeScope scope = new NodeScope(new NodeEnvironment(clock, Map.of(), _ -> {}));
     private final Membership membership;
 
     public ReturningNode(Path directory) throws SettingsException {
         TestKind.CLUSTER.requireTag();
         List<String> settings = List.of(
                 "weir.node.data-dir=" + directory,
-                "weir.cluster.port=" + Ports.lasting(1).get(0),
+                "weir.cluster.port=" + Ports.lasting(1).getFirst(),
                 "pekko.coordinated-shutdown.run-by-actor-system-terminate=off");
 
         membership = Membership.start(

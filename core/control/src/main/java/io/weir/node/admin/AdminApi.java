@@ -1,6 +1,5 @@
 package io.weir.node.admin;
 
-import java.util.concurrent.CompletionStage;
 import static io.weir.node.admin.AdminRole.VIEWER;
 import static io.weir.node.support.Waits.await;
 
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -35,11 +35,11 @@ final class AdminApi {
         NodeResource node = new NodeResource(ports, health, adminAddress, blocking);
 
         resources
-                .addPublic(NodeHealth.LIVE, "liveness check", call -> await(health.live()))
+                .addPublic(NodeHealth.LIVE, "liveness check", _ -> await(health.live()))
                 .addPublic(
                         NodeHealth.READY,
                         "readiness check, with the conditions not yet met",
-                        call -> await(health.ready()))
+                        _ -> await(health.ready()))
                 .addPublic("/v1/openapi.json", "this OpenAPI description", new OpenApiResource()::get)
                 .add("GET", "/metrics", VIEWER, "this node's metrics in Prometheus' text format", node::metrics)
                 .add("GET", "/v1/nodes/self", VIEWER, "this node", node::self);

@@ -99,9 +99,14 @@ final class AdminAuthenticator {
             throw Errors.certificateNeeded();
         }
         String key = admit(call.request());
-        try { return step.handle(call); } catch (AdminException rejection) {
-if (rejection.report().status() == 401) { countFailure(key, call.attempt()); }
-throw rejection; }
+        try {
+            return step.handle(call);
+        } catch (AdminException rejection) {
+            if (rejection.report().status() == 401) {
+                countFailure(key, call.attempt());
+            }
+            throw rejection;
+        }
     }
 
     /** Returns the key by which the client's failures are counted, unless it has too many. */
@@ -262,7 +267,7 @@ throw rejection; }
                 return chain.length > 0 && chain[0] instanceof X509Certificate leaf
                         ? Optional.of(leaf)
                         : Optional.empty();
-            } catch (SSLPeerUnverifiedException e) {
+            } catch (SSLPeerUnverifiedException _) {
                 return Optional.empty();
             }
         }
@@ -290,7 +295,7 @@ throw rejection; }
                         names.add(name.toLowerCase(Locale.ROOT));
                     }
                 }
-            } catch (CertificateParsingException e) {
+            } catch (CertificateParsingException _) {
                 // Treat as having no alternative names.
             }
             names.add(certificate.getSubjectX500Principal().getName().toLowerCase(Locale.ROOT));

@@ -88,7 +88,7 @@ final class AdminHostGuard {
                     && !ServerUrls.host(uri).isEmpty()
                     && normalize(ServerUrls.host(uri)).equals(host)
                     && effective(ServerUrls.port(uri)) == effective(port);
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             return false;
         }
     }

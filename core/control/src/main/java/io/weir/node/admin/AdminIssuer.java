@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 /** Resolves an externally issued token to its holder and admin role. Thread-safe, never blocks. */
 public interface AdminIssuer {
     /** Accepts no tokens. */
-    AdminIssuer NONE = token -> CompletableFuture.completedFuture(Result.INVALID);
+    AdminIssuer NONE = _ -> CompletableFuture.completedFuture(Result.INVALID);
 
     /** The result of checking a token. */
     sealed interface Result {

@@ -87,7 +87,7 @@ public record AdminRequest(
             if (number >= from && number <= to) {
                 return number;
             }
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             // Reported below.
         }
         throw AdminException.invalidValue(name, value.get(), expected);
@@ -100,7 +100,7 @@ public record AdminRequest(
     private List<Pair<String, String>> parameters() {
         try {
             return request.getUri().query().toList();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             throw AdminException.badRequest("query", "The query cannot be decoded.", "NAME=VALUE&…, percent-encoded");
         }
     }

@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
 import static io.weir.node.support.Waits.await;
-import java.util.concurrent.ThreadFactory;
+
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.node.admin.AdminRoutes.Resource;
 import io.weir.node.cluster.ReplicatedValue.NotReplicatedException;
@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import org.apache.pekko.Done;
@@ -29,9 +30,10 @@ final class AdminRequestHandler {
 
     private static final Pattern KEY = Pattern.compile("([?&]key=|/keys/weir_)[^&]*");
 
-    private static final ThreadFactory THREADS = Thread.ofVirtual().name("weir-admin").factory();
+    private static final ThreadFactory THREADS =
+            Thread.ofVirtual().name("weir-admin").factory();
 
-private final ActorSystem<?> system;
+    private final ActorSystem<?> system;
     private final AdminServices ports;
     private final AdminAuthenticator callers;
     private final AdminRoutes resources;
@@ -53,7 +55,8 @@ private final ActorSystem<?> system;
 
     /** Serves the request on a virtual thread. Never completes exceptionally. */
     CompletionStage<HttpResponse> handle(HttpRequest request) {
-        return CompletableFuture.supplyAsync(() -> serve(request), task -> THREADS.newThread(task).start());
+        return CompletableFuture.supplyAsync(
+                () -> serve(request), task -> THREADS.newThread(task).start());
     }
 
     private HttpResponse serve(HttpRequest request) {
@@ -77,9 +80,9 @@ private final ActorSystem<?> system;
         AdminRoutes.Found found = resources.find(request.method().value(), segments);
         Resource resource = found.resource();
         if (resource == null || !resource.reads()) {
-await(TextBody.discard(request, system));
-}
-if (resource != null && resource.role().isEmpty()) {
+            await(TextBody.discard(request, system));
+        }
+        if (resource != null && resource.role().isEmpty()) {
             AdminRequest call = new AdminRequest(request, found.path(), AdminCaller.ANONYMOUS, attempt);
             if (!resource.changes()) {
                 return resource.handler().handle(call);
@@ -93,7 +96,7 @@ if (resource != null && resource.role().isEmpty()) {
             return file.get();
         }
         await(currentTokens());
-return dispatch(request, found, callers.authenticate(request, attempt), attempt);
+        return dispatch(request, found, callers.authenticate(request, attempt), attempt);
     }
 
     /** The cluster revokes neither client certificates nor the token of a node's file. */
@@ -146,11 +149,12 @@ return dispatch(request, found, callers.authenticate(request, attempt), attempt)
         if (resource.changes()) {
             attempt.markAudited();
         }
-        return AdminStreams.whileAllowed(resource.handler().handle(call),
-                        () -> currentTokens()
-                                .thenCompose(current -> mayBeRevoked(request, caller)
-                                        ? CompletableFuture.completedFuture(false)
-                                        : callers.isStillValid(request)));
+        return AdminStreams.whileAllowed(
+                resource.handler().handle(call),
+                () -> currentTokens()
+                        .thenCompose(_ -> mayBeRevoked(request, caller)
+                                ? CompletableFuture.completedFuture(false)
+                                : callers.isStillValid(request)));
     }
 
     private HttpResponse audit(AuditEventBuilder attempt, HttpResponse response) {
@@ -169,13 +173,10 @@ return dispatch(request, found, callers.authenticate(request, attempt), attempt)
                     (event.outcome() + " " + event.problem()).strip());
         }
         AuditLog.Receipt noted = await(ports.audit().append(event));
-            HttpResponse named = noted.id().isEmpty()
-                    ? response
-                    : response.addHeader(AdminResponses.header("Weir-Audit", noted.id()));
-            // The action has taken effect, so only report that its audit entry is not replicated yet.
-            return noted.replicated()
-                    ? named
-                    : named.addHeader(AdminResponses.header("Weir-Audit-Replicated", "false"));
+        HttpResponse named =
+                noted.id().isEmpty() ? response : response.addHeader(AdminResponses.header("Weir-Audit", noted.id()));
+        // The action has taken effect, so only report that its audit entry is not replicated yet.
+        return noted.replicated() ? named : named.addHeader(AdminResponses.header("Weir-Audit-Replicated", "false"));
     }
 
     private long liveRevision() {

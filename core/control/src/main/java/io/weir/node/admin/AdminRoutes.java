@@ -85,25 +85,25 @@ public final class AdminRoutes {
 
     /** Opens the endpoint that was added last to tokens of one part. Its handler must check them with {@code PartAccess}. */
     public AdminRoutes alsoForParts() {
-        forParts.add(resources.get(resources.size() - 1));
+        forParts.add(resources.getLast());
         return this;
     }
 
     /** Opens the endpoint that was added last to {@link AdminRole#CONSUMERS}, which includes no other role. */
     public AdminRoutes alsoForConsumerRole() {
-        forConsumerRole.add(resources.get(resources.size() - 1));
+        forConsumerRole.add(resources.getLast());
         return this;
     }
 
     /** Opens the endpoint that was added last to {@link AdminRole#PREVIEW}. It must change nothing that others can notice. */
     public AdminRoutes alsoForPreviews() {
-        forPreviews.add(resources.get(resources.size() - 1));
+        forPreviews.add(resources.getLast());
         return this;
     }
 
     /** As {@link #alsoForPreviews}, but only with {@code dry-run=true}. */
     public AdminRoutes alsoForDryRuns() {
-        forDryRuns.add(resources.get(resources.size() - 1));
+        forDryRuns.add(resources.getLast());
         return this;
     }
 

@@ -111,8 +111,8 @@ public final class AdminServer {
         // Malformed requests get an error response but are not logged.
         ParserSettings parser = settings.getParserSettings().withIllegalHeaderWarnings(false);
         return settings.withParserSettings(parser)
-// The checks of Host and of malformed requests are those of HTTP/1.
-.withEnableHttp2(false)
+                // The checks of Host and of malformed requests are those of HTTP/1.
+                .withEnableHttp2(false)
                 // Health checks in HTTP/1.0 have no Host. Everything else still requires one of the API's own.
                 .withDefaultHostHeader(Host.create("localhost"))
                 .withParsingErrorHandler(MalformedRequests.class.getName())
@@ -166,7 +166,7 @@ public final class AdminServer {
 
     /** Stops listening and gives in-flight requests 2 s to finish. */
     public CompletionStage<Done> stop() {
-        return binding.thenCompose(bound -> bound.terminate(SHUTDOWN_GRACE)).thenApply(ended -> Done.getInstance());
+        return binding.thenCompose(bound -> bound.terminate(SHUTDOWN_GRACE)).thenApply(_ -> Done.getInstance());
     }
 
     /** Where the admin API is served; known once it is bound. Thread-safe. */

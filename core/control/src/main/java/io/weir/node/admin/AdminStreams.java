@@ -35,9 +35,9 @@ public final class AdminStreams {
             return response;
         }
         Source<ByteString, ?> access = Source.tick(RECHECK, RECHECK, allowed)
-                .mapAsync(1, check -> check.get().exceptionally(failure -> false))
+                .mapAsync(1, check -> check.get().exceptionally(_ -> false))
                 .takeWhile(Boolean::booleanValue)
-                .mapConcat(still -> List.<ByteString>of());
+                .mapConcat(_ -> List.<ByteString>of());
         // Not transformEntityDataBytes, which would wait for the trailer of the endless body.
         return response.withEntity(HttpEntities.createChunked(
                 response.entity().getContentType(),

@@ -42,7 +42,7 @@ public final class AdminToken {
             // Set permissions at creation, so that other users can never open the file.
             Files.createFile(file, PrivateFiles.attributes(file));
             Files.writeString(file, random() + "\n");
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             // The usual case after the first start.
         } catch (IOException e) {
             throw new IOException(SETTING + ": " + NamedFiles.unwritable(file, e), e);

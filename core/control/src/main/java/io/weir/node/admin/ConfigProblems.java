@@ -29,32 +29,34 @@ public final class ConfigProblems {
     /** For an outcome other than {@link Outcome.Accepted}. */
     public static AdminException of(Outcome outcome, OptionalLong ifMatch) {
         return switch (outcome) {
-case Outcome.Stale stale -> stale(stale.liveRevision(), ifMatch);
-case Outcome.Refused refused -> {
-ProblemReport report = unusable(refused.reason()).by(refused.node());
-            String expected = refused.reason().matches("(?s).*bundle:\\S+ does not exist.*")
-                    ? "the file in the applied folder"
-                    : MISSING_FILE;
-            yield new AdminException(refused.reason().contains(" does not exist") ? report.at("", expected) : report);
-}
-case Outcome.Unknown unknown -> {
-String before = "revision " + unknown.before();
-            Problem problem = new Problem(
-                    504,
-                    "outcome-unknown",
-                    "The outcome of the change is unknown",
-                    sentence(unknown.reason()) + " Before it, " + before
-                            + " was live: if GET /v1/config still has that, nothing was changed.");
-            yield new AdminException(ProblemReport.of(problem).at("ETag", ChangeOptions.entityTag(unknown.before())));
-}
-case Outcome.Cancelled _ -> new AdminException(CANCELLED);
-case Outcome.Accepted _, Outcome.Unavailable _ -> {
-String detail = sentence(((Outcome.Unavailable) outcome).reason()) + " Nothing was changed.";
-        Problem problem = new Problem(503, "not-replicated", "The cluster cannot accept changes now", detail);
-        yield new AdminException(ProblemReport.of(problem), AdminResponses.header("Retry-After", "5"));
-}
-};
-}
+            case Outcome.Stale stale -> stale(stale.liveRevision(), ifMatch);
+            case Outcome.Refused refused -> {
+                ProblemReport report = unusable(refused.reason()).by(refused.node());
+                String expected = refused.reason().matches("(?s).*bundle:\\S+ does not exist.*")
+                        ? "the file in the applied folder"
+                        : MISSING_FILE;
+                yield new AdminException(
+                        refused.reason().contains(" does not exist") ? report.at("", expected) : report);
+            }
+            case Outcome.Unknown unknown -> {
+                String before = "revision " + unknown.before();
+                Problem problem = new Problem(
+                        504,
+                        "outcome-unknown",
+                        "The outcome of the change is unknown",
+                        sentence(unknown.reason()) + " Before it, " + before
+                                + " was live: if GET /v1/config still has that, nothing was changed.");
+                yield new AdminException(
+                        ProblemReport.of(problem).at("ETag", ChangeOptions.entityTag(unknown.before())));
+            }
+            case Outcome.Cancelled _ -> new AdminException(CANCELLED);
+            case Outcome.Accepted _, Outcome.Unavailable _ -> {
+                String detail = sentence(((Outcome.Unavailable) outcome).reason()) + " Nothing was changed.";
+                Problem problem = new Problem(503, "not-replicated", "The cluster cannot accept changes now", detail);
+                yield new AdminException(ProblemReport.of(problem), AdminResponses.header("Retry-After", "5"));
+            }
+        };
+    }
 
     /** Whether the content was rejected. Nothing was changed then, and one change of several may be the cause. */
     public static boolean blamesContent(Throwable failure) {

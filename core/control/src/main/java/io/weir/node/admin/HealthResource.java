@@ -44,7 +44,7 @@ final class HealthResource implements NodeHealth {
 
     /** Serves the two paths while there is no admin API yet. */
     CompletionStage<HttpResponse> serveEarly(HttpRequest request) {
-        return TextBody.discard(request, system).thenCompose(done -> respond(request));
+        return TextBody.discard(request, system).thenCompose(_ -> respond(request));
     }
 
     private CompletionStage<HttpResponse> respond(HttpRequest request) {

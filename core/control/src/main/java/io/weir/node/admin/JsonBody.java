@@ -1,8 +1,7 @@
 package io.weir.node.admin;
 
-import java.io.IOException;
 import io.weir.protocol.json.DataFormat;
-import tools.jackson.databind.JsonNode;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
+import tools.jackson.databind.JsonNode;
 
 /** A small JSON request body. Unknown fields are errors, as in the configuration. */
 public final class JsonBody {
@@ -49,7 +49,7 @@ public final class JsonBody {
         JsonNode node;
         try {
             node = DataFormat.STRICT_JSON.readTree(text);
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw AdminException.badRequest("body", "The body is not valid JSON.", expected);
         }
         if (!node.isObject()) {
@@ -105,7 +105,7 @@ public final class JsonBody {
                 if (time.isAfter(now) && time.isBefore(now.plus(MAX_DURATION))) {
                     return time;
                 }
-            } catch (DateTimeParseException e) {
+            } catch (DateTimeParseException _) {
                 // Reported below.
             }
             throw AdminException.badRequest(field, "The time is invalid or out of range.", expected);

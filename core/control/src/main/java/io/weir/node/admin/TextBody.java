@@ -1,6 +1,7 @@
 package io.weir.node.admin;
 
 import static io.weir.node.support.Waits.await;
+
 import io.weir.config.parse.NamedFiles;
 import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
@@ -54,20 +55,24 @@ public final class TextBody {
     public static ByteString bytes(HttpRequest request, ActorSystem<?> system, long max) {
         if (request.entity().getContentLengthOption().orElse(0) > max) {
             boolean waitsForPermission = request.getHeader("Expect").isPresent();
-            if (!waitsForPermission) { await(discard(request, system)); }
-throw tooLarge(max);
-}
+            if (!waitsForPermission) {
+                await(discard(request, system));
+            }
+            throw tooLarge(max);
+        }
         // Reading it as a stream would cost more than the rest of a small request.
         if (request.entity() instanceof HttpEntity.Strict whole) {
             return whole.getData();
         }
-        ByteString body = await(chunks(request).runFold(
+        ByteString body = await(chunks(request)
+                .runFold(
                         ByteString.emptyByteString(),
                         (kept, more) -> kept.size() > max ? kept : kept.concat(more),
-                        system)
-                );
-if (body.size() > max) { throw tooLarge(max); }
-return body;
+                        system));
+        if (body.size() > max) {
+            throw tooLarge(max);
+        }
+        return body;
     }
 
     /**
@@ -78,7 +83,7 @@ return body;
         if (request.entity().isKnownEmpty() || request.entity().isStrict()) {
             return CompletableFuture.completedFuture(null);
         }
-        return chunks(request).runWith(Sink.ignore(), system).handle((done, failure) -> null);
+        return chunks(request).runWith(Sink.ignore(), system).handle((_, _) -> null);
     }
 
     private static Source<ByteString, ?> chunks(HttpRequest request) {
@@ -88,7 +93,7 @@ return body;
     private static String text(ByteString body) {
         try {
             return NamedFiles.decode(body.toArrayUnsafe());
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             throw AdminException.badRequest("body", "The body is not UTF-8 text.", "text in UTF-8");
         }
     }

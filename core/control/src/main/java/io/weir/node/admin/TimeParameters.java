@@ -32,7 +32,7 @@ public final class TimeParameters {
             if (!time.isBefore(Instant.EPOCH) && time.isBefore(LATEST)) {
                 return time;
             }
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             // Reported below.
         }
         throw AdminException.badRequest(
@@ -48,7 +48,7 @@ public final class TimeParameters {
             return zone.map(ZoneId::of)
                     .or(() -> call.query("from").or(() -> call.query("to")).flatMap(TimeParameters::offset))
                     .orElse(ZoneOffset.UTC);
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             throw AdminException.invalidValue("zone", zone.orElse(""), "a time zone such as Europe/Berlin or +06:00");
         }
     }
@@ -56,7 +56,7 @@ public final class TimeParameters {
     private static Optional<ZoneId> offset(String time) {
         try {
             return Optional.of(OffsetDateTime.parse(time.replace(' ', '+')).getOffset());
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             return Optional.empty();
         }
     }

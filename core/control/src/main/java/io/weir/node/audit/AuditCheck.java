@@ -41,11 +41,11 @@ public final class AuditCheck {
             out.println(places.get(broken) + ": was modified, or earlier entries are missing");
             return false;
         }
-        Optional<Entry> first = lines.isEmpty() ? Optional.empty() : AuditLine.read(lines.get(0));
+        Optional<Entry> first = lines.isEmpty() ? Optional.empty() : AuditLine.read(lines.getFirst());
         out.println(lines.size() + " entries"
                 + first.map(entry -> " of " + entry.node()).orElse("") + ", whole"
                 + first.filter(entry -> !entry.previous().equals(AuditLine.INITIAL_HASH))
-                        .map(entry -> "; older ones are in another file")
+                        .map(_ -> "; older ones are in another file")
                         .orElse(""));
         return true;
     }

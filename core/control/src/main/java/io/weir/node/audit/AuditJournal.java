@@ -112,7 +112,7 @@ final class AuditJournal {
 
     /** Has the hash of an entry that was on disk. What is unreadable after that entry is an interrupted write, and before it a loss. */
     private static SealedFile mark(Path file) {
-        return new SealedFile(file.resolveSibling("synced"), bytes -> false);
+        return new SealedFile(file.resolveSibling("synced"), _ -> false);
     }
 
     private static Optional<String> synced(Path file) throws IOException {
@@ -214,7 +214,7 @@ final class AuditJournal {
         try {
             Path older = older(file, number);
             return Files.exists(older) ? AuditLine.completeLines(SealedFile.bytesOf(older)) : List.of();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return List.of();
         }
     }

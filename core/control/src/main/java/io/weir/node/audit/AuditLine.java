@@ -1,9 +1,9 @@
 package io.weir.node.audit;
 
-import java.io.IOException;
-import io.weir.protocol.json.DataFormat;
 import io.weir.protocol.admin.AuditReport.Entry;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.json.DataFormat;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +42,7 @@ final class AuditLine {
             return whole && Sha256.hex(line.substring(0, end)).equals(entry.hash())
                     ? Optional.of(entry)
                     : Optional.empty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

@@ -51,8 +51,7 @@ public final class AuditResource implements AdminExtension {
                 ? log.newestFirst(since, after)
                 : log.oldestFirst(after.compareTo(since) > 0 ? after : since);
         List<AuditReport.Entry> entries = ordered.filter(wanted).limit(max).toList();
-        String next =
-                entries.size() < max ? "" : entries.get(entries.size() - 1).id();
+        String next = entries.size() < max ? "" : entries.getLast().id();
         return AdminResponses.ok(new AuditReport(entries, next));
     }
 
@@ -61,7 +60,7 @@ public final class AuditResource implements AdminExtension {
             return OffsetDateTime.parse(text)
                     .withOffsetSameInstant(ZoneOffset.UTC)
                     .format(TIME);
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             throw AdminException.badRequest(
                     "since", "The value is not a valid time.", "a time such as 2027-01-31T00:00:00Z");
         }

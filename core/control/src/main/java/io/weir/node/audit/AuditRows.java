@@ -84,7 +84,7 @@ public final class AuditRows {
         for (String id : index(table).keySet()) {
             String line = line(table, id);
             if (!line.isEmpty()) {
-                sets.computeIfAbsent(SET, name -> new TreeMap<>()).put(id, line);
+                sets.computeIfAbsent(SET, _ -> new TreeMap<>()).put(id, line);
             }
         }
         return sets;

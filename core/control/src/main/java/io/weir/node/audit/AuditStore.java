@@ -130,7 +130,7 @@ final class AuditStore {
             // The timeouts of the log end when the node stops.
             boolean applied = log.clock()
                     .orTimeout(moved, ClusterLog.TIMEOUT.multipliedBy(2))
-                    .handle((done, failure) -> failure == null)
+                    .handle((_, failure) -> failure == null)
                     .join();
             if (!applied || command.changes().size() < MAX_BATCH) {
                 return true;

@@ -43,7 +43,7 @@ public final class ContentIndex {
     private final NavigableMap<String, String> entries = new TreeMap<>();
 
     synchronized void update(Map<String, String> texts) {
-        texts.forEach((id, text) -> entries.compute(id, (same, before) -> text.isEmpty() ? null : text));
+        texts.forEach((id, text) -> entries.compute(id, (_, _) -> text.isEmpty() ? null : text));
     }
 
     synchronized boolean isEmpty() {

@@ -83,7 +83,7 @@ public final class AccessResource implements AdminExtension {
         List<RouteDescription> routes =
                 call.query("route").map(name -> find(access, name)).orElse(access.routes());
         Optional<Candidates> candidates =
-                call.query("route").filter(any -> caller.isEmpty()).map(any -> candidates(live.document()));
+                call.query("route").filter(_ -> caller.isEmpty()).map(_ -> candidates(live.document()));
         IdentityHashMap<List<Grant>, List<Grant>> left = new IdentityHashMap<>();
         List<AccessReport.Entry> entries = new ArrayList<>();
         List<String> closed = new ArrayList<>();
@@ -97,7 +97,7 @@ public final class AccessResource implements AdminExtension {
                 closed.add(route.name());
             } else {
                 grants.forEach(
-                        grant -> entries.add(entry(route, grant, candidates.filter(any -> grant.needsCredential()))));
+                        grant -> entries.add(entry(route, grant, candidates.filter(_ -> grant.needsCredential()))));
             }
         }
         if (call.query("route").isPresent()) {
@@ -156,7 +156,7 @@ public final class AccessResource implements AdminExtension {
     private record Candidates(List<Map.Entry<String, Caller>> callers, boolean complete) {}
 
     private Candidates candidates(GatewayConfig document) {
-        List<Consumer> some = stored.inUse() ? stored.search("", "", MAX_CHECKED, "", any -> true) : List.of();
+        List<Consumer> some = stored.inUse() ? stored.search("", "", MAX_CHECKED, "", _ -> true) : List.of();
         return new Candidates(
                 Stream.concat(document.consumers().stream().filter(one -> !stored.has(one.name())), some.stream())
                         .map(consumer -> Map.entry(consumer.name(), callerOf(consumer)))
@@ -208,7 +208,7 @@ public final class AccessResource implements AdminExtension {
         return call.query("group")
                 .map(Caller::group)
                 .or(() -> call.query("plan").map(Caller::plan))
-                .or(() -> Optional.of(Caller.ANONYMOUS).filter(any -> call.flag("anonymous")));
+                .or(() -> Optional.of(Caller.ANONYMOUS).filter(_ -> call.flag("anonymous")));
     }
 
     private Caller callerOf(Consumer consumer) {

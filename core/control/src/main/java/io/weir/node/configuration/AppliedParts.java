@@ -40,7 +40,7 @@ final class AppliedParts {
 
     AppliedParts(Path dataDir) {
         main = SealedFile.ofText(dataDir.resolve("applied-document"), text -> text.matches("\\p{XDigit}{64}"));
-        others = SealedFile.ofText(dataDir.resolve("applied-parts"), text -> false);
+        others = SealedFile.ofText(dataDir.resolve("applied-parts"), _ -> false);
     }
 
     /** @param present the hashes of the files. After damage they count as applied, because applying them again could undo later changes */

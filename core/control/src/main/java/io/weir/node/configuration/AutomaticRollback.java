@@ -65,7 +65,7 @@ final class AutomaticRollback {
         static CompletableFuture<Sample> of(CompletionStage<UsageReport> byRoute, List<String> routes) {
             return byRoute.thenApply(report ->
                             new Sample(ErrorRate.of(report, routes), ErrorRate.ofBackendRejections(report, routes)))
-                    .exceptionally(failure -> NONE)
+                    .exceptionally(_ -> NONE)
                     .toCompletableFuture();
         }
 

@@ -82,9 +82,12 @@ final class BundleResource {
 
     private HttpResponse list(AdminRequest call) {
         call.allowQuery("revision");
-        String text = call.query("revision").map(id -> await(config.revision(id)).orElseThrow(() -> HistoryResource.unknown(id)))
-.orElseGet(() -> runOn(blocking, () -> ConfigProblems.requireBase(config).configuration().text()));
-return runOn(blocking, () -> AdminResponses.json(200, report(new TreeMap<>(Parts.filesOf(text)))));
+        String text = call.query("revision")
+                .map(id -> await(config.revision(id)).orElseThrow(() -> HistoryResource.unknown(id)))
+                .orElseGet(() -> runOn(
+                        blocking,
+                        () -> ConfigProblems.requireBase(config).configuration().text()));
+        return runOn(blocking, () -> AdminResponses.json(200, report(new TreeMap<>(Parts.filesOf(text)))));
     }
 
     private FilesReport report(Map<String, Manifest> manifests) {
@@ -92,7 +95,7 @@ return runOn(blocking, () -> AdminResponses.json(200, report(new TreeMap<>(Parts
         manifests.forEach((part, manifest) -> manifest.files()
                 .forEach((path, content) -> files.computeIfAbsent(
                                 path,
-                                any -> new FilesReport.File(
+                                _ -> new FilesReport.File(
                                         path,
                                         content.sha256(),
                                         content.size(),
@@ -152,7 +155,11 @@ return runOn(blocking, () -> AdminResponses.json(200, report(new TreeMap<>(Parts
                             .report(),
                     AdminResponses.header("Retry-After", "2"));
         }
-        try { return store(call, sha256); } finally { uploads.release(); }
+        try {
+            return store(call, sha256);
+        } finally {
+            uploads.release();
+        }
     }
 
     private HttpResponse store(AdminRequest call, String sha256) {
@@ -183,7 +190,7 @@ return runOn(blocking, () -> AdminResponses.json(200, report(new TreeMap<>(Parts
         String sha256 = digest("sha256", call.segment("sha256"));
         return runOn(blocking, () -> {
             byte[] content = Optional.of(sha256)
-                    .filter(any -> mayRead(call.caller(), sha256))
+                    .filter(_ -> mayRead(call.caller(), sha256))
                     .flatMap(config.bundles()::read)
                     .orElseThrow(() -> AdminException.notFound(
                             "sha256",

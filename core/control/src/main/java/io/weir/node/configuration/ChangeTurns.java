@@ -49,13 +49,13 @@ final class ChangeTurns {
     /** Until the rollback is done, {@link #keep} reports it to the node that has the turn. */
     void noteRollback(CompletionStage<?> done) {
         rollbacks.incrementAndGet();
-        done.whenComplete((result, failure) -> rollbacks.decrementAndGet());
+        done.whenComplete((_, _) -> rollbacks.decrementAndGet());
     }
 
     /** Prolongs this node's turn. Completes with whether a rollback is waiting on any node. */
     CompletionStage<Boolean> keep(Duration time) {
         return calls.call(keeper(), KEEP, new Claim(calls.self(), time.toMillis(), false), CALL_TIMEOUT)
-                .exceptionally(failure -> false)
+                .exceptionally(_ -> false)
                 .thenApply(elsewhere -> elsewhere || rollbacks.get() > 0);
     }
 
@@ -81,7 +81,7 @@ final class ChangeTurns {
 
     private CompletionStage<Boolean> claim(long millis) {
         return calls.call(keeper(), CLAIM, new Claim(calls.self(), millis, rollbacks.get() > 0), CALL_TIMEOUT)
-                .exceptionally(failure -> true);
+                .exceptionally(_ -> true);
     }
 
     private String keeper() {
@@ -96,8 +96,7 @@ final class ChangeTurns {
         long now = calls.clock().nanos();
         line.computeIfPresent(
                 claim.node(),
-                (node, place) ->
-                        new Place(now + TimeUnit.MILLISECONDS.toNanos(claim.millis()), false, place.granted()));
+                (_, place) -> new Place(now + TimeUnit.MILLISECONDS.toNanos(claim.millis()), false, place.granted()));
         return line.values().stream()
                 .anyMatch(place -> place.hasRollback() && !calls.clock().isMissed(now - place.endNanos()));
     }

@@ -143,7 +143,10 @@ public final class ConfigChanges {
     }
 
     private List<String> missing(Outcome.Accepted accepted) {
-return Stream.concat(await(ports.cluster().cutOff()).stream(), accepted.missing().stream()).distinct().sorted().toList();
+        return Stream.concat(await(ports.cluster().cutOff()).stream(), accepted.missing().stream())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private Optional<UsageReport> baseline(ChangeOptions options) {
@@ -151,13 +154,13 @@ return Stream.concat(await(ports.cluster().cutOff()).stream(), accepted.missing(
             return Optional.empty();
         }
         Instant now = clock.instant();
-        return Optional.of(await(ports.usage().report(new ClusterUsage.Query(
+        return Optional.of(await(ports.usage()
+                .report(new ClusterUsage.Query(
                         now.minus(BASELINE),
                         now,
                         ClusterUsage.Selection.of(Map.of(), ClusterUsage.Dimension.ROUTE),
                         Optional.empty(),
-                        false))
-                ));
+                        false))));
     }
 
     private CompletionStage<Applied> enqueue(Waiting waiting) {
@@ -197,13 +200,13 @@ return Stream.concat(await(ports.cluster().cutOff()).stream(), accepted.missing(
         if (ports.cluster().isolated()) {
             throw unavailable("this node cannot reach a majority of the cluster");
         }
-        ChangeOptions options = batch.get(0).change.options();
-        boolean isPatient = batch.get(0).isPatient();
-        Duration age = Duration.ofNanos(clock.nanos() - batch.get(0).sinceNanos);
+        ChangeOptions options = batch.getFirst().change.options();
+        boolean isPatient = batch.getFirst().isPatient();
+        Duration age = Duration.ofNanos(clock.nanos() - batch.getFirst().sinceNanos);
         Duration waited = isPatient ? Duration.ZERO : age;
         Duration patience = isPatient && age.compareTo(MAX_WAIT) < 0 ? MAX_WAIT.minus(age) : Duration.ZERO;
         Live base = config.newest();
-        OptionalLong required = requiredRevision(batch.get(0).change, base);
+        OptionalLong required = requiredRevision(batch.getFirst().change, base);
         List<Edited> edited = new ArrayList<>();
         Optional<Configuration> next = Optional.empty();
         try {
@@ -226,7 +229,7 @@ return Stream.concat(await(ports.cluster().cutOff()).stream(), accepted.missing(
             return;
         }
         boolean retries = required.isEmpty() && attempt < MAX_ATTEMPTS;
-        boolean restores = batch.get(0).change.undoesAfter().isPresent();
+        boolean restores = batch.getFirst().change.undoesAfter().isPresent();
         Outcome outcome = config.put(
                         next.get(),
                         OptionalLong.of(required.orElse(base.revision())),
@@ -311,7 +314,7 @@ return Stream.concat(await(ports.cluster().cutOff()).stream(), accepted.missing(
 
     /** Fails the changes whose edit fails, and adds the others to {@code edited}. Empty if there are none. */
     private Optional<Configuration> build(Live base, long expected, List<Waiting> batch, List<Edited> edited) {
-        Waiting first = batch.get(0);
+        Waiting first = batch.getFirst();
         ChangeOptions options = first.change.options();
         if (expected > base.revision()
                 || expected < base.revision() && first.change.target().isPresent()) {
@@ -390,7 +393,7 @@ return Stream.concat(await(ports.cluster().cutOff()).stream(), accepted.missing(
                     409,
                     "new-access",
                     "The change gives new access",
-                    "Nothing was changed. New access to " + gains.get(0).text()
+                    "Nothing was changed. New access to " + gains.getFirst().text()
                             + (gains.size() > 1 ? "; a dry run lists " + (gains.size() - 1) + " more." : "."));
         }
     }
@@ -446,7 +449,7 @@ return Stream.concat(await(ports.cluster().cutOff()).stream(), accepted.missing(
         StoredConsumers stored = ports.consumers().consumers();
         List<String> warnings = new ArrayList<>(config.warnings(next.document(), stored::has));
         warnings.addAll(notes);
-        if (!edited.get(0).waiting.change.mirrors()) {
+        if (!edited.getFirst().waiting.change.mirrors()) {
             warnings.addAll(ofSources(base.configuration(), next));
         }
         warnings.addAll(ConsumerMove.warnings(stored, next.document()));
@@ -468,7 +471,7 @@ return Stream.concat(await(ports.cluster().cutOff()).stream(), accepted.missing(
                     changes.stream().filter(change::covers).toList(),
                     one.diff,
                     warnings,
-                    change.options().confirm().flatMap(time -> pending),
+                    change.options().confirm().flatMap(_ -> pending),
                     base.configuration(),
                     next));
         }

@@ -140,25 +140,32 @@ public final class ConfigControl implements ConfigService {
                     .thenCompose(problem -> problem.map(reason -> CompletableFuture.<Outcome>completedStage(
                                     new Outcome.Refused(calls.self(), reason)))
                             .orElseGet(() -> put(document, OptionalLong.of(0), false, "weir.node.document")))
-                    .whenComplete((outcome, failure) -> {
+                    .whenComplete((outcome, _) -> {
                         switch (outcome) {
-case Outcome.Accepted _ -> blocking.execute(() -> appliedParts.rememberFirst(initialHashes));
-case Outcome.Refused refused -> {
-                            String reason =
-                                    "weir.node.document cannot be used on " + refused.node() + ": " + refused.reason();
-                            LOG.error(reason);
-                            liveState.initialRefused(reason);
-                            // Only a running node can be given a secret.
-                            if (!refused.reason().contains(NamedSecrets.NOT_SET)) {
-                                initialRefusal.complete(refused.reason());
+                            case Outcome.Accepted _ ->
+                                blocking.execute(() -> appliedParts.rememberFirst(initialHashes));
+                            case Outcome.Refused refused -> {
+                                String reason = "weir.node.document cannot be used on " + refused.node() + ": "
+                                        + refused.reason();
+                                LOG.error(reason);
+                                liveState.initialRefused(reason);
+                                // Only a running node can be given a secret.
+                                if (!refused.reason().contains(NamedSecrets.NOT_SET)) {
+                                    initialRefusal.complete(refused.reason());
+                                }
                             }
+                            case Outcome.Unavailable unavailable
+                            when !unavailable.reason().equals(initialObstacle) -> {
+                                initialObstacle = unavailable.reason();
+                                LOG.info(
+                                        "weir.node.document is not live yet, and is proposed again: {}",
+                                        initialObstacle);
+                            }
+                            case ConfigService.Outcome.Stale _,
+                                    ConfigService.Outcome.Unavailable _,
+                                    ConfigService.Outcome.Cancelled _,
+                                    ConfigService.Outcome.Unknown _ -> {}
                         }
-case Outcome.Unavailable unavailable when !unavailable.reason().equals(initialObstacle) -> {
-                            initialObstacle = unavailable.reason();
-                            LOG.info("weir.node.document is not live yet, and is proposed again: {}", initialObstacle);
-                        }
-case ConfigService.Outcome.Stale _, ConfigService.Outcome.Unavailable _, ConfigService.Outcome.Cancelled _, ConfigService.Outcome.Unknown _ -> {}
-}
                         proposingInitial.set(false);
                     });
         }
@@ -173,7 +180,7 @@ case ConfigService.Outcome.Stale _, ConfigService.Outcome.Unavailable _, ConfigS
         OnDemandTask copying = Periodic.onDemandBlocking(system, "history-copy", HistoryCopier.INTERVAL, copier::poll);
         liveState.onActivate(() -> copying.wakeAfter(Duration.ZERO));
         staging.store()
-                .onDamage(() -> follower.storeAgain().whenComplete((done, failure) -> {
+                .onDamage(() -> follower.storeAgain().whenComplete((_, _) -> {
                     copier.rewind();
                     copying.wakeAfter(Duration.ZERO);
                 }));

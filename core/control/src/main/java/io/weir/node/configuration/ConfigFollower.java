@@ -142,7 +142,7 @@ final class ConfigFollower {
             follow();
         });
         calls.serve(
-                LIVE, any -> CompletableFuture.completedFuture(liveState.live().revision()));
+                LIVE, _ -> CompletableFuture.completedFuture(liveState.live().revision()));
         calls.serve(DISCARD, this::withdraw);
         calls.serve(PROLONG, request -> CompletableFuture.completedFuture(prolong(request)));
         calls.serve(CONFIRM, this::confirm);
@@ -152,7 +152,7 @@ final class ConfigFollower {
 
     /** A proposer may have found that this node did not serve its calls yet. Until now the log may also replay old revisions. */
     private void catchUp() {
-        log.catchUp(ClusterLog.TIMEOUT).whenComplete((done, failure) -> {
+        log.catchUp(ClusterLog.TIMEOUT).whenComplete((_, failure) -> {
             if (failure == null || Members.of(system).isCutOffRegion()) {
                 following = true;
                 follow();
@@ -183,8 +183,7 @@ final class ConfigFollower {
     }
 
     private synchronized <T> CompletableFuture<T> step(Supplier<? extends CompletionStage<T>> work) {
-        CompletableFuture<T> done =
-                lastStep.handle((result, failure) -> null).thenComposeAsync(ready -> work.get(), blocking);
+        CompletableFuture<T> done = lastStep.handle((_, _) -> null).thenComposeAsync(_ -> work.get(), blocking);
         lastStep = done;
         return done;
     }
@@ -235,7 +234,7 @@ final class ConfigFollower {
                             onActivated(next.mark());
                         },
                         blocking)
-                .whenComplete((done, failure) -> {
+                .whenComplete((_, failure) -> {
                     if (failure != null && compilation.isCancelled()) {
                         retries.wakeAfter(Backoff.FIRST); // the rollback may still fail
                     } else if (failure != null) {
@@ -321,9 +320,9 @@ final class ConfigFollower {
                         && earlier.mark().number() < request.mark().number())
                 .ifPresent(earlier -> earlier.compilation().cancel());
         return log.await(request.base(), left)
-                .thenComposeAsync(reached -> text(request), blocking)
+                .thenComposeAsync(_ -> text(request), blocking)
                 .thenCompose(text -> step(() -> hold(offer, text)))
-                .handle((held, failure) -> failure == null
+                .handle((_, failure) -> failure == null
                         ? Verdict.STAGED
                         : new Verdict(Failures.unwrap(failure) instanceof StagingException, reason(failure)));
     }
@@ -407,9 +406,9 @@ final class ConfigFollower {
     /** Whether the revision, or a later one, is live and on disk. A node that is starting gets it before it serves. */
     private CompletionStage<Boolean> confirm(Confirm request) {
         return log.await(request.position(), Duration.ofMillis(request.millis()))
-                .thenCompose(reached -> step(() -> CompletableFuture.completedFuture(!following
+                .thenCompose(_ -> step(() -> CompletableFuture.completedFuture(!following
                         || liveState.live().revision() >= request.revision() && stored.number() >= request.revision())))
-                .exceptionally(failure -> false);
+                .exceptionally(_ -> false);
     }
 
     private static String reason(Throwable failure) {

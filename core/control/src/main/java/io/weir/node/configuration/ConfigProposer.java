@@ -126,18 +126,18 @@ final class ConfigProposer {
         queued++;
         // The change before it may be compiled for minutes.
         CompletableFuture<Boolean> begun =
-                log.clock().completeOnTimeout(last.handle((done, failure) -> true), false, round.left());
+                log.clock().completeOnTimeout(last.handle((_, _) -> true), false, round.left());
         CompletableFuture<Outcome> outcome =
                 begun.thenComposeAsync(inTime -> inTime ? round.run() : timedOut(), blocking);
-        CompletableFuture<?> ended = outcome.handle((done, failure) -> done).thenCompose(done -> {
+        CompletableFuture<?> ended = outcome.handle((done, _) -> done).thenCompose(done -> {
             dequeue();
             boolean again =
                     done instanceof Outcome.Stale && round.proposal.origin().retries();
             return begun.join()
-                    ? turns.end(again ? REDO : Duration.ZERO).thenApply(any -> true)
+                    ? turns.end(again ? REDO : Duration.ZERO).thenApply(_ -> true)
                     : CompletableFuture.completedFuture(true);
         });
-        last = CompletableFuture.allOf(last.handle((done, failure) -> true), ended);
+        last = CompletableFuture.allOf(last.handle((_, _) -> true), ended);
         return outcome;
     }
 
@@ -227,7 +227,7 @@ final class ConfigProposer {
             liveState.propose(hash, proposal.configuration());
             return turns.take(untilNanos, timeout)
                     .thenCompose(taken -> taken ? begin() : timedOut())
-                    .whenComplete((outcome, failure) -> liveState.withdraw(hash));
+                    .whenComplete((_, _) -> liveState.withdraw(hash));
         }
 
         /** Patience that is left over does not prolong the turn. */
@@ -239,7 +239,7 @@ final class ConfigProposer {
 
         private CompletionStage<Outcome> attempt() {
             return log.catchUp(left())
-                    .handle((done, failure) -> failure == null)
+                    .handle((_, failure) -> failure == null)
                     .thenComposeAsync(
                             current -> current ? decide() : unavailable("no majority of the voters has replied"),
                             blocking);
@@ -262,7 +262,7 @@ final class ConfigProposer {
                     mark,
                     position,
                     calls.self(),
-                    isSmall && changes.size() == 1 ? changes.get(0) : null,
+                    isSmall && changes.size() == 1 ? changes.getFirst() : null,
                     isSmall && changes.size() != 1 ? changes : null,
                     text.length(),
                     left().toMillis(),
@@ -342,7 +342,7 @@ final class ConfigProposer {
             boolean again = outcome instanceof Outcome.Stale
                     && proposal.ifMatch().isEmpty()
                     && !log.clock().isMissed(log.clock().nanos() - untilNanos);
-            return discarded.thenCompose(done -> again ? attempt() : CompletableFuture.completedFuture(outcome));
+            return discarded.thenCompose(_ -> again ? attempt() : CompletableFuture.completedFuture(outcome));
         }
 
         private CompletionStage<Outcome> commit(Command command, ConfigMark mark, Map<String, Verdict> verdicts) {
@@ -350,12 +350,12 @@ final class ConfigProposer {
                     .thenCompose(written -> written.isPresent()
                             ? confirm(mark, written.get(), away(verdicts))
                             : log.catchUp(left().plus(REPLY_GRACE))
-                                    .thenCompose(done -> discard(
+                                    .thenCompose(_ -> discard(
                                             mark,
                                             verdicts,
                                             new Outcome.Stale(
                                                     follower.logged().mark().number()))))
-                    .exceptionally(failure ->
+                    .exceptionally(_ ->
                             new Outcome.Unknown(mark.base(), "no majority of the voters has confirmed it in time"));
         }
 

@@ -195,13 +195,15 @@ public final class ConfigResource implements AdminExtension {
     }
 
     private String body(AdminRequest call, String part) {
-PartAccess.require(call.caller(), part);
-ConfigFormat form = ConfigFormat.ofRequest(call.request());
-String text = TextBody.read(call.request(), system);
-if (form == ConfigFormat.JSON && !ConfigText.isJson(text)) {
-runOn(blocking, () -> SyntaxNodes.fromJson(text)); // reports the error; from here on, the format is detected
-}
-return text;
+        PartAccess.require(call.caller(), part);
+        ConfigFormat form = ConfigFormat.ofRequest(call.request());
+        String text = TextBody.read(call.request(), system);
+        if (form == ConfigFormat.JSON && !ConfigText.isJson(text)) {
+            runOn(
+                    blocking,
+                    () -> SyntaxNodes.fromJson(text)); // reports the error; from here on, the format is detected
+        }
+        return text;
     }
 
     /** Makes a revision for another resource. The edit may throw {@link AdminException}, and runs again if another node is first. */
@@ -219,27 +221,29 @@ return text;
         }
         Live live = ConfigProblems.requireLive(config);
         String part = PartAccess.named(call).orElse(Parts.MAIN);
-        UnaryOperator<Parts> change = source.isPresent() ? mirrored(call, source.get()) : replacing(part, body(call, part));
-return runOn(blocking, () -> {
-Configuration next = changes.validate(
-                            call.caller(),
-                            live,
-                            change.apply(live.configuration().parts()));
-                    if (call.caller().role() == AdminRole.PREVIEW) {
-                        PartAccess.newResource(live.configuration(), next, index)
-                                .ifPresent(resource -> {
-                                    throw AdminException.of(
-                                            403,
-                                            "role-needed",
-                                            "Access denied",
-                                            "The change begins to use " + resource
-                                                    + ", which a preview cannot read. Only an admin can replay requests with it.");
-                                });
-                    }
-                    config.bundles().prepare(next.text());
-                    return next.document(); }); }
+        UnaryOperator<Parts> change =
+                source.isPresent() ? mirrored(call, source.get()) : replacing(part, body(call, part));
+        return runOn(blocking, () -> {
+            Configuration next = changes.validate(
+                    call.caller(), live, change.apply(live.configuration().parts()));
+            if (call.caller().role() == AdminRole.PREVIEW) {
+                PartAccess.newResource(live.configuration(), next, index).ifPresent(resource -> {
+                    throw AdminException.of(
+                            403,
+                            "role-needed",
+                            "Access denied",
+                            "The change begins to use " + resource
+                                    + ", which a preview cannot read. Only an admin can replay requests with it.");
+                });
+            }
+            config.bundles().prepare(next.text());
+            return next.document();
+        });
+    }
 
-private static UnaryOperator<Parts> replacing(String part, String text) { return parts -> parts.with(part, text); }
+    private static UnaryOperator<Parts> replacing(String part, String text) {
+        return parts -> parts.with(part, text);
+    }
 
     private HttpResponse mirror(AdminRequest call) {
         call.allowQuery("dry-run", "no-new-access", "accept", "confirm", "take-over");
@@ -273,12 +277,9 @@ private static UnaryOperator<Parts> replacing(String part, String text) { return
         }
         BundleService.Uploader uploader = BundleService.Uploader.of(call.caller());
         Mirror mirror = Mirror.of(ObjectResource.body(call, system, TextBody.MAX_BYTES, blocking), call.caller());
-await(config.bundles().catchUp());
-return parts -> mirror.applyTo(
-                                parts,
-                                source,
-                                takesOver,
-                                sha256 -> config.bundles().size(sha256, uploader));
+        await(config.bundles().catchUp());
+        return parts -> mirror.applyTo(
+                parts, source, takesOver, sha256 -> config.bundles().size(sha256, uploader));
     }
 
     private HttpResponse delete(AdminRequest call) {

@@ -55,7 +55,7 @@ public final class DataSourcesModule implements NodeModule {
                 }
             }
         });
-        node.snapshots().onRemoval(inUse -> sources.deleteUnusedCopies());
+        node.snapshots().onRemoval(_ -> sources.deleteUnusedCopies());
     }
 
     private static void report(NodeContext node, DataSources sources) {

@@ -184,8 +184,8 @@ final class FileFollower {
             if (needed.isEmpty()) {
                 apply(reading, live, wanted);
             } else {
-                holdBack(needed.get(0).effect() + ". If that is meant: weir reload --accept "
-                        + needed.get(0).name());
+                holdBack(needed.getFirst().effect() + ". If that is meant: weir reload --accept "
+                        + needed.getFirst().name());
             }
         } else if (wanted.document().equals(live.document())) {
             warning = "";
@@ -202,7 +202,7 @@ final class FileFollower {
 
     private boolean waitsForWriter(Reading reading, ConfigService.Live live, Configuration wanted) {
         Optional<Path> unfinished = live.revision() == 0 ? Optional.empty() : file.unfinished(awaited.keySet());
-        Optional<String> risk = unfinished.flatMap(any -> file.risk(reading, live, wanted));
+        Optional<String> risk = unfinished.flatMap(_ -> file.risk(reading, live, wanted));
         if (risk.isPresent()) {
             warning = "";
             nextAttemptPoll = polls + file.pollsUntilFinished(unfinished.get());
@@ -231,31 +231,37 @@ final class FileFollower {
                 .toCompletableFuture()
                 .join();
         switch (outcome) {
-case Outcome.Accepted _ -> {
-            file.applied.remember(reading.comparison().hashes());
-            awaited = Map.of();
-            warning = "";
-            List<String> deleted = ChangeRisk.deleted(live.document(), wanted.document());
-            if (!deleted.isEmpty()) {
-                LOG.warn(
-                        "{} is applied, which has deleted {}{}",
-                        path,
-                        String.join(", ", deleted.subList(0, Math.min(deleted.size(), MAX_NAMED))),
-                        deleted.size() > MAX_NAMED ? " and " + (deleted.size() - MAX_NAMED) + " more" : "");
+            case Outcome.Accepted _ -> {
+                file.applied.remember(reading.comparison().hashes());
+                awaited = Map.of();
+                warning = "";
+                List<String> deleted = ChangeRisk.deleted(live.document(), wanted.document());
+                if (!deleted.isEmpty()) {
+                    LOG.warn(
+                            "{} is applied, which has deleted {}{}",
+                            path,
+                            String.join(", ", deleted.subList(0, Math.min(deleted.size(), MAX_NAMED))),
+                            deleted.size() > MAX_NAMED ? " and " + (deleted.size() - MAX_NAMED) + " more" : "");
+                }
+            }
+            case Outcome.Refused refused -> {
+                notApplied("on " + refused.node() + ": " + refused.reason(), live.revision());
+                retryLater();
+            }
+            case Outcome.Cancelled _ -> {
+                file.applied.remember(reading.comparison().hashes());
+                notApplied(Outcome.Cancelled.REASON + ". Change the file to apply it again", live.revision());
+            }
+            case Outcome.Stale _ -> {
+                nextAttemptPoll = polls;
+                wasStale = true;
+            }
+            case Outcome.Unavailable _, Outcome.Unknown _ -> {
+                nextAttemptPoll = polls;
+                wasStale = false;
+                log(Level.WARN, path + ": the cluster has not confirmed the change; it is tried again");
             }
         }
-case Outcome.Refused refused -> {
-            notApplied("on " + refused.node() + ": " + refused.reason(), live.revision());
-            retryLater();
-        }
-case Outcome.Cancelled _ -> {
-            file.applied.remember(reading.comparison().hashes());
-            notApplied(Outcome.Cancelled.REASON + ". Change the file to apply it again", live.revision());
-        }
-case Outcome.Stale _ -> { nextAttemptPoll = polls; wasStale = true; }
- case Outcome.Unavailable _, Outcome.Unknown _ -> { nextAttemptPoll = polls; wasStale = false;
- log(Level.WARN, path + ": the cluster has not confirmed the change; it is tried again"); }
-}
     }
 
     /** For {@code weir status}, which viewers can read. So it quotes nothing of the file. Any thread. */

@@ -105,7 +105,7 @@ final class HistoryCopier {
                     store.addEarlier(copy, later.number());
                     return copy.mark();
                 }
-            } catch (CompletionException e) {
+            } catch (CompletionException _) {
                 completed = ConfigMark.NONE; // ask again at the next poll
             }
         }

@@ -89,10 +89,7 @@ final class HistoryResource {
     private boolean hasLostFiles(ConfigService.Revision one) {
         BundleService bundles = config.bundles();
         return one.number() <= bundles.evictedUpTo()
-                && Parts.filesOf(await(config.revision(one.id()))
-                                .orElse(""))
-                        .values()
-                        .stream()
+                && Parts.filesOf(await(config.revision(one.id())).orElse("")).values().stream()
                         .flatMap(manifest -> manifest.files().values().stream())
                         .anyMatch(content -> bundles.size(content.sha256(), BundleService.Uploader.ADMIN)
                                 .isEmpty());
@@ -113,7 +110,8 @@ final class HistoryResource {
                 one.byController() ? one.previousManual() : 0);
     }
 
-    private Parts parts(String id) { return Parts.of(await(config.revision(id)).orElseThrow(() -> unknown(id)));
+    private Parts parts(String id) {
+        return Parts.of(await(config.revision(id)).orElseThrow(() -> unknown(id)));
     }
 
     static AdminException unknown(String id) {
@@ -147,11 +145,13 @@ final class HistoryResource {
         return compare(call, base, id);
     }
 
-    private String base(String id) { return Long.toString(await(config.history()).stream()
-                        .filter(one -> one.id().equals(id))
-                        .findFirst()
-                        .orElseThrow(() -> unknown(id))
-                        .base()); }
+    private String base(String id) {
+        return Long.toString(await(config.history()).stream()
+                .filter(one -> one.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> unknown(id))
+                .base());
+    }
 
     private HttpResponse revert(AdminRequest call) {
         call.allowQuery("dry-run", "no-new-access", "accept", "confirm");
@@ -166,7 +166,7 @@ final class HistoryResource {
                     "The revision cannot be undone by itself",
                     "Revision " + id + " is the first configuration.");
         }
-        
+
         Parts before = parts(base);
         Parts after = parts(id);
         Revert revert = new Revert(id, before, after);
@@ -181,8 +181,8 @@ final class HistoryResource {
 
     private HttpResponse compare(AdminRequest call, String from, String to) {
         Parts before = from.equals("0") ? Configuration.EMPTY.parts() : parts(from);
-Parts after = parts(to);
-return runOn(blocking, () -> {
+        Parts after = parts(to);
+        return runOn(blocking, () -> {
             List<ResourceChange> changed = ConfigDiff.between(model(from, before), model(to, after));
             return AdminResponses.json(
                     200,

@@ -53,7 +53,7 @@ record InheritedState(ChangeChecks checks, ClusterUsage usage, StoredConsumers s
     private List<String> await(CompletableFuture<List<String>> reply) {
         try {
             return (reply.isDone() ? reply : clock.orTimeout(reply, TIMEOUT)).join();
-        } catch (CompletionException e) {
+        } catch (CompletionException _) {
             throw ConfigProblems.of(
                     new ConfigService.Outcome.Unavailable("the balances of the new consumers cannot be read"),
                     OptionalLong.empty());
@@ -81,7 +81,7 @@ record InheritedState(ChangeChecks checks, ClusterUsage usage, StoredConsumers s
                                         Stream.concat(found.stream(), unchecked).toList()),
                         TIMEOUT)
                 .exceptionally(
-                        failure -> List.of(
+                        _ -> List.of(
                                 "the cluster did not report in time whether the new consumers would inherit counts under their names"));
     }
 

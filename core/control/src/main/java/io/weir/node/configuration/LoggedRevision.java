@@ -1,11 +1,11 @@
 package io.weir.node.configuration;
 
-import io.weir.protocol.json.DataFormat;
 import io.weir.node.bundle.ClusterBundles;
 import io.weir.node.cluster.RevisionGate;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.protocol.cluster.ConfigMark;
+import io.weir.protocol.json.DataFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -125,7 +125,7 @@ final class ObjectResource {
     private static SyntaxNode typedEndpoint(SyntaxNode endpoint) {
         SyntaxNode upstream = SyntaxNodes.mapping(Map.of("endpoints", SyntaxNodes.list(List.of(endpoint))));
         return SyntaxNodes.items(SyntaxNodes.field(TextFields.typed("upstreams", upstream), "endpoints"))
-                .get(0);
+                .getFirst();
     }
 
     private HttpResponse get(AdminRequest call) {
@@ -178,12 +178,14 @@ final class ObjectResource {
 
     /** Reads a mapping in JSON or YAML. */
     static SyntaxNode body(AdminRequest call, ActorSystem<?> system, long maxBytes, Executor blocking) {
-ConfigFormat form = ConfigFormat.ofRequest(call.request());
-String text = TextBody.read(call.request(), system, maxBytes);
-SyntaxNode value = runOn(blocking, () -> form == ConfigFormat.JSON ? SyntaxNodes.fromJson(text) : SyntaxNodes.fromYaml(text));
-if (!(value instanceof SyntaxNode.Mapping)) {
-throw AdminException.badRequest("body", "The body is not an object.", "a JSON object or a YAML mapping"); }
-return value;
+        ConfigFormat form = ConfigFormat.ofRequest(call.request());
+        String text = TextBody.read(call.request(), system, maxBytes);
+        SyntaxNode value = runOn(
+                blocking, () -> form == ConfigFormat.JSON ? SyntaxNodes.fromJson(text) : SyntaxNodes.fromYaml(text));
+        if (!(value instanceof SyntaxNode.Mapping)) {
+            throw AdminException.badRequest("body", "The body is not an object.", "a JSON object or a YAML mapping");
+        }
+        return value;
     }
 
     private ChangeOptions options(AdminRequest call) {

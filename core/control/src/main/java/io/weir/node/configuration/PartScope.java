@@ -87,8 +87,8 @@ final class PartScope {
         PartText after = index.of(next.parts(), caller.part());
         GatewayConfig document = next.document();
         Scope scope = document.defaults().parts().get(caller.part());
-        References added = References.of(after, document, any -> true)
-                .without(References.of(before, live.document(), any -> true));
+        References added =
+                References.of(after, document, _ -> true).without(References.of(before, live.document(), _ -> true));
         checkGuards(caller, live.document(), document, routesOf(before), routesOf(after));
         checkCredentials(caller, scope == null ? List.of() : scope.policies(), added.policies, document);
         if (scope == null) {
@@ -270,9 +270,8 @@ final class PartScope {
                 continue;
             }
             Optional<RouteDescription> former = Optional.ofNullable(earlier.get(route.name()));
-            boolean repriced = !former.map(old -> prices(old, any -> true))
-                    .orElse(List.of())
-                    .equals(prices(route, any -> true));
+            boolean repriced =
+                    !former.map(old -> prices(old, _ -> true)).orElse(List.of()).equals(prices(route, _ -> true));
             String action = "set the prices of " + route.label() + " for the budget ";
             route.plans().stream()
                     .filter(plan -> repriced

@@ -103,7 +103,7 @@ final class PartWatch {
         List<Path> files;
         try {
             files = Files.isDirectory(path) ? PartFiles.inFolder(path) : List.of(path);
-        } catch (IOException e) {
+        } catch (IOException _) {
             files = List.of(path); // reading the files reports the cause
         }
         Map<Path, FileStamp> stamps = new HashMap<>();

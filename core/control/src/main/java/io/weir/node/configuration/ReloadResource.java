@@ -70,13 +70,19 @@ final class ReloadResource {
         ChangeOptions options =
                 ChangeOptions.of(call, StartFile.RELOAD + file.name()).ofRevision();
         // Nobody watches a reload of changed files, so it waits for a writer as --watch does.
-for (int waits = 0; ; waits++) { Live live = runOn(waits == 0 ? blocking : afterASecond, () -> ConfigProblems.requireBase(config)); StartFile.Reading reading = runOn(blocking, () -> read(file, live));
-if (!call.flag("if-changed") || !reading.comparison().foreign().isEmpty() && !call.flag("take-over") || !runOn(blocking, () -> file.mayBeUnfinished(reading, live))) {
-return apply(call, options, file, reading, live); }
-noteWait(file, waits);
-} }
+        for (int waits = 0; ; waits++) {
+            Live live = runOn(waits == 0 ? blocking : afterASecond, () -> ConfigProblems.requireBase(config));
+            StartFile.Reading reading = runOn(blocking, () -> read(file, live));
+            if (!call.flag("if-changed")
+                    || !reading.comparison().foreign().isEmpty() && !call.flag("take-over")
+                    || !runOn(blocking, () -> file.mayBeUnfinished(reading, live))) {
+                return apply(call, options, file, reading, live);
+            }
+            noteWait(file, waits);
+        }
+    }
 
-private static void noteWait(StartFile file, int waits) {
+    private static void noteWait(StartFile file, int waits) {
         if (waits == MAX_WAITS) {
             throw AdminException.of(
                     409,
@@ -117,7 +123,7 @@ private static void noteWait(StartFile file, int waits) {
         }
         Map<String, String> texts = call.flag("if-changed") ? comparison.edited() : reading.texts();
         boolean takesOver = call.flag("take-over");
-        reading.overtaken(texts.keySet()).filter(any -> !takesOver).ifPresent(reason -> {
+        reading.overtaken(texts.keySet()).filter(_ -> !takesOver).ifPresent(reason -> {
             throw AdminException.of(
                     409,
                     "other-source",
@@ -133,19 +139,23 @@ private static void noteWait(StartFile file, int waits) {
             throw AdminException.of(409, NO_FILE, "The node cannot store its bundled files", reason);
         });
         HttpResponse response;
-try { response = changes.submit(call, new ConfigChange(options, Optional.empty(), parts -> {
-                    texts.keySet().forEach(part -> ConfigChanges.requireSettled(call, parts, part));
-                    if (!takesOver
-                            && parts.changedSince(live.configuration().parts()).stream()
-                                    .anyMatch(texts::containsKey)) {
-                        throw ConfigProblems.stale(config.newest().revision(), options.revision());
-                    }
-                    return (takesOver ? withoutSources(parts, texts.keySet()) : parts).with(texts);
-                }))
-                ;
-} catch (RuntimeException e) { throw withFileNames(e, reading); }
-if (!options.dryRun()) { file.wasReloaded(reading); }
-return response;
+        try {
+            response = changes.submit(call, new ConfigChange(options, Optional.empty(), parts -> {
+                texts.keySet().forEach(part -> ConfigChanges.requireSettled(call, parts, part));
+                if (!takesOver
+                        && parts.changedSince(live.configuration().parts()).stream()
+                                .anyMatch(texts::containsKey)) {
+                    throw ConfigProblems.stale(config.newest().revision(), options.revision());
+                }
+                return (takesOver ? withoutSources(parts, texts.keySet()) : parts).with(texts);
+            }));
+        } catch (RuntimeException e) {
+            throw withFileNames(e, reading);
+        }
+        if (!options.dryRun()) {
+            file.wasReloaded(reading);
+        }
+        return response;
     }
 
     private static Parts withoutSources(Parts parts, Set<String> names) {

@@ -1,11 +1,5 @@
 package io.weir.node.configuration;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.MissingNode;
-import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.util.RawValue;
 import io.weir.config.parse.BundleReferences;
 import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.Manifest;
@@ -28,6 +22,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /**
  * Undoes what one revision changed, field by field, and keeps later changes.
@@ -69,7 +69,7 @@ record Revert(String id, Parts before, Parts after) {
             }
             // A later revision may have begun to name a file that this one has added.
             if (old.containsKey(path) || !named.contains(path)) {
-                files.compute(path, (same, now) -> old.get(path));
+                files.compute(path, (_, _) -> old.get(path));
             }
         }
         return Manifest.of(named, files);
@@ -133,19 +133,19 @@ record Revert(String id, Parts before, Parts after) {
     /** Scalars keep their spelling, because {@code 1.10} in a field for text is not {@code 1.1}. */
     private static JsonNode tree(SyntaxNode value) {
         return switch (value) {
-case SyntaxNode.Mapping _ -> {
-ObjectNode object = JsonNodeFactory.instance.objectNode();
-            SyntaxNodes.fields(value).forEach((name, field) -> object.set(name, tree(field)));
-            yield object;
-}
-case SyntaxNode.Sequence list -> {
-ArrayNode array = JsonNodeFactory.instance.arrayNode();
-            list.items().forEach(item -> array.add(tree(item)));
-            yield array;
-}
-case SyntaxNode.Scalar _ -> JsonNodeFactory.instance.rawValueNode(new RawValue(ConfigText.json(value)));
-};
-}
+            case SyntaxNode.Mapping _ -> {
+                ObjectNode object = JsonNodeFactory.instance.objectNode();
+                SyntaxNodes.fields(value).forEach((name, field) -> object.set(name, tree(field)));
+                yield object;
+            }
+            case SyntaxNode.Sequence list -> {
+                ArrayNode array = JsonNodeFactory.instance.arrayNode();
+                list.items().forEach(item -> array.add(tree(item)));
+                yield array;
+            }
+            case SyntaxNode.Scalar _ -> JsonNodeFactory.instance.rawValueNode(new RawValue(ConfigText.json(value)));
+        };
+    }
 
     /** Makes the change from {@code from} to {@code to} in {@code now}. */
     private JsonNode merge(JsonNode from, JsonNode to, JsonNode now, String place) {

@@ -1,21 +1,21 @@
 package io.weir.node.configuration;
 
-import tools.jackson.core.JacksonException;
-import io.weir.protocol.json.DataFormat;
-import tools.jackson.core.JsonParser;
-import tools.jackson.databind.JsonNode;
 import io.weir.config.change.TextEdit;
 import io.weir.node.support.DamagedException;
 import io.weir.node.support.PrivateFiles;
 import io.weir.node.support.SealedFile;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The format of a revision's file: a line with the SHA-256 of the rest, a line with the mark, and the body. A file is synced and then
@@ -60,7 +60,10 @@ record RevisionFile(ConfigMark mark, String body) {
             ConfigMark.Note note = parser.nextToken() == null ? null : parser.readValueAs(ConfigMark.Note.class);
             ConfigMark.Ancestry ancestry =
                     parser.nextToken() == null ? null : parser.readValueAs(ConfigMark.Ancestry.class);
-            return new RevisionFile(mark.with(note, ancestry), content.substring(end + 1)); } catch (JacksonException e) { throw new IOException(file + " has a mark that this release cannot read", e); }
+            return new RevisionFile(mark.with(note, ancestry), content.substring(end + 1));
+        } catch (JacksonException e) {
+            throw new IOException(file + " has a mark that this release cannot read", e);
+        }
     }
 
     /** The note and the ancestry are further JSON values on the line of the mark. Earlier releases would reject them as fields. */

@@ -85,7 +85,7 @@ final class RevisionFolder {
 
     /** One that changes nothing, and throws on damage. */
     static RevisionFolder strict(Path directory) {
-        return new RevisionFolder(directory, (file, damage) -> {
+        return new RevisionFolder(directory, (_, damage) -> {
             throw damage;
         });
     }
@@ -149,7 +149,7 @@ final class RevisionFolder {
     private Optional<RevisionFile> content(Path file) throws IOException {
         try {
             return Optional.of(RevisionFile.read(file));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (DamagedException e) {
             entries.remove(file);
@@ -197,7 +197,7 @@ final class RevisionFolder {
     /** Empty if a file of its chain is missing or damaged. */
     Optional<Stored> read(Entry entry) throws IOException {
         List<Entry> chain = chain(entry);
-        if (chain.get(0).link != null) {
+        if (chain.getFirst().link != null) {
             return Optional.empty();
         }
         String text = "";
@@ -254,10 +254,10 @@ final class RevisionFolder {
         List<Entry> whole = chain(near);
         List<Entry> chain =
                 whole.stream().takeWhile(one -> one.step() <= wanted).toList();
-        if (chain.isEmpty() || chain.get(0).link != null || chain.size() > MAX_CHAIN) {
+        if (chain.isEmpty() || chain.getFirst().link != null || chain.size() > MAX_CHAIN) {
             return false;
         }
-        Entry from = chain.get(chain.size() - 1);
+        Entry from = chain.getLast();
         Optional<String> before = nearText.isPresent() ? nearText : read(near).map(Stored::text);
         if (before.isEmpty()) {
             return false;

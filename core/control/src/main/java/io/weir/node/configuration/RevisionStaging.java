@@ -110,7 +110,7 @@ final class RevisionStaging {
 
     /** Blocks. One at a time. See {@link Stager#stage}. */
     CompletionStage<StagedRevision> stage(ConfigMark mark, String text, Occasion occasion, Compilation compilation) {
-        return stage(mark, text, occasion, compilation, document -> {});
+        return stage(mark, text, occasion, compilation, _ -> {});
     }
 
     /** @param onRead gets the configuration before it is compiled */
@@ -121,7 +121,7 @@ final class RevisionStaging {
         scheduler.schedule(() -> report(compiling), FIRST_REPORT);
         return CompletableFuture.completedFuture(text)
                 .thenCompose(whole -> compile(mark, whole, occasion, compilation, onRead))
-                .whenComplete((staged, failure) -> liveState.endCompiling());
+                .whenComplete((_, _) -> liveState.endCompiling());
     }
 
     private void report(LiveConfigState.Compiling compiling) {

@@ -1,6 +1,5 @@
 package io.weir.node.configuration;
 
-import io.weir.protocol.json.DataFormat;
 import io.weir.node.configuration.RevisionFolder.Entry;
 import io.weir.node.support.DamagedException;
 import io.weir.node.support.FileCheck;
@@ -8,6 +7,7 @@ import io.weir.node.support.Folders;
 import io.weir.node.support.PrivateFiles;
 import io.weir.node.support.Quarantine;
 import io.weir.protocol.cluster.ConfigMark;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -109,9 +109,9 @@ final class RevisionStore {
             if (entry.isEmpty()) {
                 return live == 0 ? Optional.empty() : Optional.of(expectedFile(directory, live));
             }
-            RevisionFile.Link link = folder.chain(entry.get()).get(0).link();
+            RevisionFile.Link link = folder.chain(entry.get()).getFirst().link();
             return link == null ? Optional.empty() : Optional.of(expectedFile(directory, link.number()));
-        } catch (DamagedException e) {
+        } catch (DamagedException _) {
             return Optional.empty();
         }
     }
@@ -147,7 +147,7 @@ final class RevisionStore {
             LOG.warn("{}; the latest intact revision is used", e.getMessage());
         }
         RevisionFolder folder =
-                new RevisionFolder(directory, (file, damage) -> LOG.debug("a revision is skipped", damage));
+                new RevisionFolder(directory, (_, damage) -> LOG.debug("a revision is skipped", damage));
         for (long number : folder.files().stream()
                 .map(RevisionFolder::number)
                 .sorted(Comparator.reverseOrder())

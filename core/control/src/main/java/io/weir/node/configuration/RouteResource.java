@@ -63,7 +63,7 @@ public final class RouteResource implements AdminExtension {
                 match.extras().rank(),
                 match.listeners(),
                 Stream.concat(
-                                Stream.of("internal").filter(any -> match.isInternal()),
+                                Stream.of("internal").filter(_ -> match.isInternal()),
                                 conditions(match.extras(), secrets).stream())
                         .toList(),
                 route.policies(),

@@ -90,7 +90,7 @@ final class SecretResource implements AdminExtension {
         ValueParsers.secretRef(SyntaxNodes.text(value))
                 .filter(ref -> ref.kind() == SecretRef.Kind.NAMED)
                 .ifPresent(ref ->
-                        uses.computeIfAbsent(ref.name(), any -> new TreeSet<>()).add(field));
+                        uses.computeIfAbsent(ref.name(), _ -> new TreeSet<>()).add(field));
         SyntaxNodes.items(value).forEach(item -> collect(item, field, uses));
         SyntaxNodes.fields(value)
                 .forEach((key, child) -> collect(child, field + (field.endsWith(" ") ? "" : ".") + key, uses));
@@ -145,18 +145,22 @@ final class SecretResource implements AdminExtension {
         }
         TextBody.requireWholeValue(call.request());
         ByteString body = TextBody.bytes(call.request(), system, NamedSecrets.MAX_VALUE_BYTES);
-        byte[] value = body.toArray(); List<String> uses = runOn(blocking, () -> { List<String> found = usesOf(name); requireUsable(name, value, found); return found; });
-            call.attempt()
-                    .changed(List.of("secret " + name + ": " + (secrets.names().contains(name) ? "changed" : "added")));
-            return response(
-                    name,
-                    uses,
-                    secrets.set(
-                            name,
-                            value,
-                            new NamedSecrets.Origin(
-                                    NodeScope.clock(system).instant(),
-                                    call.caller().name())));
+        byte[] value = body.toArray();
+        List<String> uses = runOn(blocking, () -> {
+            List<String> found = usesOf(name);
+            requireUsable(name, value, found);
+            return found;
+        });
+        call.attempt()
+                .changed(List.of("secret " + name + ": " + (secrets.names().contains(name) ? "changed" : "added")));
+        return response(
+                name,
+                uses,
+                secrets.set(
+                        name,
+                        value,
+                        new NamedSecrets.Origin(
+                                NodeScope.clock(system).instant(), call.caller().name())));
     }
 
     /** Running nodes would keep the previous value, but a node that starts could not. Blocks. */
@@ -209,24 +213,24 @@ final class SecretResource implements AdminExtension {
         call.allowQuery();
         String name = name(call);
         await(config.bundles().catchUp());
-        
-            if (!secrets.names().contains(name)) {
-                throw AdminException.unknown(
-                        "name", "secret", name, secrets.names().stream(), "a name of GET /v1/secrets");
-            }
-            List<String> uses = runOn(blocking, () -> usesOf(name)); if (!uses.isEmpty()) {
-                throw AdminException.of(
-                        409,
-                        "secret-in-use",
-                        "The secret is in use",
-                        "It is named by " + String.join(", ", uses) + ". Nothing was changed.");
-            }
-            call.attempt().changed(List.of("secret " + name + ": removed"));
-            return response(name, uses, secrets.delete(name));
+
+        if (!secrets.names().contains(name)) {
+            throw AdminException.unknown("name", "secret", name, secrets.names().stream(), "a name of GET /v1/secrets");
+        }
+        List<String> uses = runOn(blocking, () -> usesOf(name));
+        if (!uses.isEmpty()) {
+            throw AdminException.of(
+                    409,
+                    "secret-in-use",
+                    "The secret is in use",
+                    "It is named by " + String.join(", ", uses) + ". Nothing was changed.");
+        }
+        call.attempt().changed(List.of("secret " + name + ": removed"));
+        return response(name, uses, secrets.delete(name));
     }
 
     private static HttpResponse response(String name, List<String> uses, CompletionStage<WriteQuorum> written) {
-        WriteQuorum quorum = await(written.exceptionally(failure -> {
+        WriteQuorum quorum = await(written.exceptionally(_ -> {
             throw AdminException.notStored();
         }));
         return AdminResponses.json(

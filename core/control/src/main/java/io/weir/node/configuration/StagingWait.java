@@ -130,7 +130,7 @@ final class StagingWait {
 
         Reply(String node) {
             this.node = node;
-            verdict.whenComplete((done, failure) -> deadline.cancel());
+            verdict.whenComplete((_, _) -> deadline.cancel());
         }
 
         /** Other nodes leave some of the time for the decision. Without this node there is none. */

@@ -118,7 +118,7 @@ public final class StartFile {
     private static PartFiles files(Path path) {
         try {
             return PartFiles.read(
-                    Files.isDirectory(path) ? PartFiles.inFolder(path) : List.of(path), (text, file) -> text);
+                    Files.isDirectory(path) ? PartFiles.inFolder(path) : List.of(path), (text, _) -> text);
         } catch (IOException e) {
             InvalidConfigException invalid = new InvalidConfigException(List.of(SETTING + ": " + e.getMessage()));
             invalid.initCause(e);
@@ -307,7 +307,7 @@ public final class StartFile {
         }
         try {
             return risk(reading, live, edited(reading, live)).isPresent();
-        } catch (InvalidConfigException e) {
+        } catch (InvalidConfigException _) {
             return false; // the attempt reports the mistakes
         }
     }

@@ -75,7 +75,7 @@ public final class ConsumerEdits {
     private byte[] row(byte[] key) {
         ByteBuffer id = ByteBuffer.wrap(key);
         Row changed = puts.get(id);
-        return (changed != null ? changed : expected.computeIfAbsent(id, any -> new Row(key, table.get(key)))).value();
+        return (changed != null ? changed : expected.computeIfAbsent(id, _ -> new Row(key, table.get(key)))).value();
     }
 
     private void set(byte[] key, byte[] value) {

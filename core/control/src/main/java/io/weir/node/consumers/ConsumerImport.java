@@ -118,12 +118,11 @@ final class ConsumerImport {
                         batch -> CompletableFuture.supplyAsync(
                                 () -> batch.stream().map(this::parse).toList(), blocking))
                 .buffer(1, OverflowStrategy.backpressure())
-                .mapAsync(1, batch -> store(batch).thenApply(done -> batch.size()))
+                .mapAsync(1, batch -> store(batch).thenApply(_ -> batch.size()))
                 .run(system)
                 .thenComposeAsync(
-                        done -> scope == Scope.MORE ? CompletableFuture.completedFuture(null) : moves.settle(),
-                        blocking)
-                .thenApply(done -> report(config));
+                        _ -> scope == Scope.MORE ? CompletableFuture.completedFuture(null) : moves.settle(), blocking)
+                .thenApply(_ -> report(config));
     }
 
     private CompletionStage<Void> store(List<Result> batch) {
@@ -195,7 +194,7 @@ final class ConsumerImport {
             Result deferred = stored == null ? null : deferIfRemoving(line, content, stored);
             boolean isWhole = stored == null || mode == ImportLine.Mode.REPLACE;
             return deferred != null ? deferred : new Result.Parsed(line, content, isWhole ? fresh(content) : null);
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             return reject(line, "The line is not UTF-8 text.");
         } catch (InvalidTextException e) {
             return reject(line, describe(e));
@@ -226,8 +225,8 @@ final class ConsumerImport {
     /** Does most of the work before the batch has its turn. */
     private @Nullable Valid fresh(ImportLine line) {
         try {
-            return valid(line, Row.NONE, value -> Optional.empty());
-        } catch (InvalidTextException | AdminException e) {
+            return valid(line, Row.NONE, _ -> Optional.empty());
+        } catch (InvalidTextException | AdminException _) {
             return null; // an earlier line may add what it lacks
         }
     }
@@ -240,7 +239,7 @@ final class ConsumerImport {
         ImportLine content;
         try {
             content = unwrap.apply(ImportLine.of(line.bytes));
-        } catch (InvalidTextException e) {
+        } catch (InvalidTextException _) {
             content = new ImportLine(SyntaxNodes.mapping(Map.of()));
         }
         return new Result.Rejected(
@@ -312,14 +311,14 @@ final class ConsumerImport {
         missing.addAll(batch.missing());
         for (Result result : batch.result()) {
             switch (result) {
-case Result.Stored stored -> counts.merge(stored.effect, 1L, Long::sum);
-case Result.Deferred deferred -> moves.add(deferred.waiting);
-case Result.Rejected line -> {
-                line.values.forEach(value -> moves.protect(value, line.name));
-                noteError(line);
+                case Result.Stored stored -> counts.merge(stored.effect, 1L, Long::sum);
+                case Result.Deferred deferred -> moves.add(deferred.waiting);
+                case Result.Rejected line -> {
+                    line.values.forEach(value -> moves.protect(value, line.name));
+                    noteError(line);
+                }
+                case Result.Parsed _ -> {}
             }
-case Result.Parsed _ -> {}
-}
         }
     }
 

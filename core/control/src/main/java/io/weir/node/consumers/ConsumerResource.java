@@ -205,11 +205,11 @@ public final class ConsumerResource implements AdminExtension {
     private SyntaxNode body(AdminRequest call, String... types) {
         requireType(call, types);
         String text = TextBody.read(call.request(), system, 2L * ConsumerEdits.MAX_BYTES);
-                    SyntaxNode tree = checked(() -> ConsumerJson.syntax(text.isBlank() ? "{}" : text));
-                    if (!(tree instanceof SyntaxNode.Mapping)) {
-                        throw AdminException.badRequest("body", "The body is not a JSON object.", "one JSON object");
-                    }
-                    return tree;
+        SyntaxNode tree = checked(() -> ConsumerJson.syntax(text.isBlank() ? "{}" : text));
+        if (!(tree instanceof SyntaxNode.Mapping)) {
+            throw AdminException.badRequest("body", "The body is not a JSON object.", "one JSON object");
+        }
+        return tree;
     }
 
     private static void requireType(AdminRequest call, String... types) {
@@ -230,11 +230,11 @@ public final class ConsumerResource implements AdminExtension {
         try {
             return reader.get();
         } catch (InvalidTextException invalid) {
-            String path = invalid.mistakes().get(0).path();
+            String path = invalid.mistakes().getFirst().path();
             throw AdminException.badRequest(
                     path.isEmpty() ? "body" : path,
                     ConsumerImport.describe(invalid) + ".",
-                    invalid.mistakes().get(0).expected());
+                    invalid.mistakes().getFirst().expected());
         }
     }
 
@@ -254,13 +254,15 @@ public final class ConsumerResource implements AdminExtension {
     private record Saved(byte[] before, Valid after) {}
 
     /** @param next gets the JSON that the consumer has */
-    private Changed<Saved> save(
-            AdminRequest call, String name, boolean required, Function<byte[], Valid> next) {
-        Changed<Saved> changed = await(store.change(1, edits -> { byte[] before = current(call, edits, name, required); Valid after = next.apply(before);
-                    edits.put(after.consumer(), after.json(), false);
-                    return new Saved(before, after);
-                }));
-call.attempt().changed(describe(changed.result())); return changed;
+    private Changed<Saved> save(AdminRequest call, String name, boolean required, Function<byte[], Valid> next) {
+        Changed<Saved> changed = await(store.change(1, edits -> {
+            byte[] before = current(call, edits, name, required);
+            Valid after = next.apply(before);
+            edits.put(after.consumer(), after.json(), false);
+            return new Saved(before, after);
+        }));
+        call.attempt().changed(describe(changed.result()));
+        return changed;
     }
 
     /** For the audit log. */
@@ -313,7 +315,7 @@ call.attempt().changed(describe(changed.result())); return changed;
         String name = name(call);
         SyntaxNode tree = body(call, JSON);
         Valid valid = valid(name, tree);
-        Changed<Saved> changed = save(call, name, false, before -> valid);
+        Changed<Saved> changed = save(call, name, false, _ -> valid);
         return saved(call, changed);
     }
 
@@ -321,8 +323,7 @@ call.attempt().changed(describe(changed.result())); return changed;
     private HttpResponse patch(AdminRequest call) {
         String name = name(call);
         SyntaxNode patch = body(call, "application/merge-patch+json", JSON);
-        Changed<Saved> changed =
-                save(call, name, true, before -> valid(name, SyntaxNodes.merge(tree(before), patch)));
+        Changed<Saved> changed = save(call, name, true, before -> valid(name, SyntaxNodes.merge(tree(before), patch)));
         return saved(call, changed);
     }
 
@@ -353,7 +354,7 @@ call.attempt().changed(describe(changed.result())); return changed;
         fields.putIfAbsent("sha256", SyntaxNodes.string(Sha256.hex(secret)));
         SyntaxNode alone =
                 SyntaxNodes.mapping(Map.of("api-keys", SyntaxNodes.list(List.of(SyntaxNodes.mapping(fields)))));
-        Consumer.ApiKey key = valid(name, alone).consumer().apiKeys().get(0);
+        Consumer.ApiKey key = valid(name, alone).consumer().apiKeys().getFirst();
         Changed<Saved> changed = save(
                 call,
                 name,

@@ -1,15 +1,15 @@
 package io.weir.node.consumers;
 
-import io.weir.protocol.json.DataFormat;
-import tools.jackson.databind.JsonNode;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Contact;
+import io.weir.protocol.json.DataFormat;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Finds consumers by parts of their name, {@link Contact} and {@code external-id}, or by a member of their team. Each word must occur,

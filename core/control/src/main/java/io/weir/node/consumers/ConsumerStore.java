@@ -1,7 +1,7 @@
 package io.weir.node.consumers;
 
 import static io.weir.node.support.Waits.await;
-import java.util.stream.Gatherers;
+
 import io.weir.config.model.Consumer;
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.ConsumerJson;
@@ -29,6 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 
 /** Changes stored consumers. The changes that wait share one command. Thread-safe, never blocks. */
 public final class ConsumerStore {
@@ -50,7 +51,7 @@ public final class ConsumerStore {
     private ConsumerEdits.Configured configured = ConsumerEdits.Configured.of(List.of());
     private boolean running;
 
-    private volatile Observer observer = (command, edits) -> command;
+    private volatile Observer observer = (command, _) -> command;
 
     /** Adds to each command what is to be stored together with it. */
     public interface Observer {
@@ -109,7 +110,7 @@ public final class ConsumerStore {
                 T value = edit.apply(edits);
                 return missing -> result.complete(new Changed<>(value, missing));
             } catch (RuntimeException refusal) {
-                return missing -> result.completeExceptionally(refusal);
+                return _ -> result.completeExceptionally(refusal);
             }
         }
     }
@@ -207,10 +208,11 @@ public final class ConsumerStore {
      * configuration. Blocks.
      */
     public Map<String, String> takeOver(List<Consumer> all) {
-Map<String, String> staying = new TreeMap<>();
-all.stream().gather(Gatherers.windowFixed(ConsumerImport.BATCH_LINES))
-.forEach(some -> staying.putAll(await(change(MAX_SHARED, edits -> takeOver(edits, some))).result));
-return staying;
+        Map<String, String> staying = new TreeMap<>();
+        all.stream()
+                .gather(Gatherers.windowFixed(ConsumerImport.BATCH_LINES))
+                .forEach(some -> staying.putAll(await(change(MAX_SHARED, edits -> takeOver(edits, some))).result));
+        return staying;
     }
 
     private Map<String, String> takeOver(ConsumerEdits edits, List<Consumer> some) {
@@ -264,7 +266,7 @@ return staying;
             CompletableFuture.completedFuture(batch)
                     .thenCompose(all -> attempt(all, 1))
                     .whenCompleteAsync(
-                            (done, failure) -> {
+                            (_, failure) -> {
                                 if (failure != null) {
                                     batch.forEach(waiting -> waiting.result.completeExceptionally(failure));
                                 }
@@ -280,7 +282,7 @@ return staying;
         List<java.util.function.Consumer<List<String>>> ends =
                 batch.stream().map(waiting -> waiting.stage(edits)).toList();
         return log.write(observer.with(edits.command(), edits.edits()), TIMEOUT)
-                .exceptionally(failure -> {
+                .exceptionally(_ -> {
                     throw AdminException.notStored();
                 })
                 .thenCompose(position -> {
@@ -296,7 +298,7 @@ return staying;
                                 "The consumer changes too often",
                                 "Nothing was changed; repeat it.");
                     }
-                    return log.catchUp(TIMEOUT).thenComposeAsync(done -> attempt(batch, number + 1), blocking);
+                    return log.catchUp(TIMEOUT).thenComposeAsync(_ -> attempt(batch, number + 1), blocking);
                 });
     }
 

@@ -122,7 +122,7 @@ record ImportLine(SyntaxNode tree) {
         private Optional<SyntaxNode> find(SyntaxNode key, SyntaxNode consumer) {
             List<SyntaxNode> same = new ArrayList<>(items(consumer, field));
             same.removeIf(stored -> !isSame(key, stored));
-            return same.size() == 1 ? Optional.of(same.get(0)) : Optional.empty();
+            return same.size() == 1 ? Optional.of(same.getFirst()) : Optional.empty();
         }
 
         /** During a rotation, two signature keys have the same id. */

@@ -159,11 +159,11 @@ final class ImportMoves {
             if (parts.size() == 1) {
                 small.add(group);
             } else {
-                done = done.thenCompose(before -> storeInParts(parts));
+                done = done.thenCompose(_ -> storeInParts(parts));
             }
         }
         for (List<List<Entry>> batch : batches(small, group -> group)) {
-            done = done.thenCompose(before -> change(edits -> batch.stream()
+            done = done.thenCompose(_ -> change(edits -> batch.stream()
                             .flatMap(group -> store(edits, group).stream())
                             .toList()))
                     .thenAccept(counter);
@@ -199,7 +199,7 @@ final class ImportMoves {
                             .filter(other -> seen.add(other.name))
                             .forEach(group::add);
                 }
-                group.sort(Comparator.comparing(entry -> !entry.lines.get(0).isNew));
+                group.sort(Comparator.comparing(entry -> !entry.lines.getFirst().isNew));
                 groups.add(group);
             }
         }
@@ -227,7 +227,7 @@ final class ImportMoves {
                 count = 0;
                 size = 0;
             }
-            batches.get(batches.size() - 1).add(item);
+            batches.getLast().add(item);
             count += own.size();
             size += ownSize;
         }
@@ -246,10 +246,10 @@ final class ImportMoves {
         Balance balance = new Balance();
         CompletionStage<?> checked = CompletableFuture.completedFuture(null);
         for (List<Entry> part : parts) {
-            checked = checked.thenCompose(before -> change(edits -> evaluate(edits, part)))
+            checked = checked.thenCompose(_ -> change(edits -> evaluate(edits, part)))
                     .thenAccept(changed -> changed.result().forEach(balance::add));
         }
-        CompletionStage<Map<String, String>> faults = checked.thenApply(done -> balance.faults());
+        CompletionStage<Map<String, String>> faults = checked.thenApply(_ -> balance.faults());
         for (List<Entry> part : parts) {
             faults = faults.thenCompose(known -> change(edits ->
                             known.isEmpty() ? storePart(edits, part, balance) : new Part(reject(part, known), known))

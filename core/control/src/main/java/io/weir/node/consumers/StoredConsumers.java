@@ -148,7 +148,7 @@ public final class StoredConsumers {
         // Without a disabled consumer, its name is free for the subject of a token.
         return next.isEmpty()
                 ? former.filter(Consumer::disabled).map(Consumer::name)
-                : next.filter(one -> !credentials(former).containsAll(credentials(next)))
+                : next.filter(_ -> !credentials(former).containsAll(credentials(next)))
                         .map(Consumer::name);
     }
 

@@ -52,7 +52,7 @@ final class UnknownPlans {
             awaited = next;
             blocking.execute(() -> scan(next));
         }
-        return awaited.thenApply(done -> ofLastScan(config));
+        return awaited.thenApply(_ -> ofLastScan(config));
     }
 
     private synchronized List<Finding> ofLastScan(GatewayConfig config) {

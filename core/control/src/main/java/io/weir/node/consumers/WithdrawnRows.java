@@ -1,8 +1,8 @@
 package io.weir.node.consumers;
 
-import io.weir.protocol.json.DataFormat;
 import io.weir.config.model.Consumer;
 import io.weir.config.parse.ConsumerJson;
+import io.weir.protocol.json.DataFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -35,7 +35,7 @@ public final class WithdrawnRows {
         return PortalRows.ownerOfTeam(key)
                 .filter(owner -> !accepted.test(owner) && live.apply(StoredConsumers.key(owner)).length > 0)
                 .filter(owner -> before.length > 0 || hasRemovedMember(owner, saved))
-                .map(owner -> before)
+                .map(_ -> before)
                 .orElse(saved);
     }
 

@@ -15,7 +15,7 @@ public final class ChangeChecks {
     private final List<BiFunction<GatewayConfig, GatewayConfig, List<String>>> warnings = new ArrayList<>();
     private final List<Counts> counts = new ArrayList<>();
     private final List<Counts> balances = new ArrayList<>();
-    private RestoredAccess.Revoked revoked = new RestoredAccess.Revoked(name -> false, hash -> false, id -> false);
+    private RestoredAccess.Revoked revoked = new RestoredAccess.Revoked(_ -> false, _ -> false, _ -> false);
 
     /** Finds what a module keeps under the name of a consumer. */
     public interface Counts {

@@ -156,7 +156,7 @@ public final class NodeContext {
     private static CompletionStage<?> inTurn(List<Supplier<CompletionStage<?>>> tasks) {
         CompletionStage<?> all = CompletableFuture.completedFuture(true);
         for (Supplier<CompletionStage<?>> task : tasks) {
-            all = all.thenCompose(done -> task.get());
+            all = all.thenCompose(_ -> task.get());
         }
         return all;
     }
@@ -195,6 +195,6 @@ public final class NodeContext {
 
     /** Runs the task when the node stops, after its last request and while it is still a member. It has 5 s. */
     public void handOver(String name, Supplier<CompletionStage<?>> task) {
-        membership.afterDraining(name, () -> task.get().thenApply(done -> Done.getInstance()));
+        membership.afterDraining(name, () -> task.get().thenApply(_ -> Done.getInstance()));
     }
 }

@@ -277,7 +277,7 @@ public final class ClusterTokens implements AdminTokens {
                         token,
                         HexFormat.of().parseHex(parts[3]),
                         HexFormat.of().parseHex(parts[4]));
-            } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
                 return null;
             }
         }
@@ -302,8 +302,7 @@ public final class ClusterTokens implements AdminTokens {
         private Optional<Token> current(Announced one) {
             List<Member> present = members.get();
             if (!one.edge.isEmpty()) {
-                return Optional.of(one.token)
-                        .filter(token -> Members.ids(present).contains(one.edge));
+                return Optional.of(one.token).filter(_ -> Members.ids(present).contains(one.edge));
             }
             boolean stays =
                     present.stream().anyMatch(member -> Members.name(member).equals(one.token.by()));
@@ -379,7 +378,7 @@ public final class ClusterTokens implements AdminTokens {
                 byte[] digest = HexFormat.of().parseHex(parts[0]);
                 return new Stored(
                         new Token(id, parts[5], role, created, expires, parts[4], Optional.empty(), part), digest);
-            } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
+            } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException _) {
                 return null;
             }
         }

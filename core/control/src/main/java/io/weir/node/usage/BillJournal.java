@@ -111,7 +111,7 @@ final class BillJournal {
     /** For one event loop. Call it before {@link #open}. */
     synchronized Ring newRing() {
         rings.add(new Ring(rings.size()));
-        return rings.get(rings.size() - 1);
+        return rings.getLast();
     }
 
     /** Creates the file, unless it exists. All its blocks are written now, because a full disk would fail a later store. Blocks. */

@@ -88,12 +88,12 @@ public final class ClusterSpending implements Spending, SpendReports {
         log = ClusterLog.get(system);
         timer = new OnDemandTask(
                 "spending", INTERVAL, scope.mailbox("weir-spending").scheduler(), this::flush);
-        calls.serve(FLUSH, any -> flushed());
+        calls.serve(FLUSH, _ -> flushed());
         scope.onStop(
                 "weir-spending",
                 () -> scope.clock()
                         .completeOnTimeout(
-                                flushed().thenApply(done -> Done.getInstance()),
+                                flushed().thenApply(_ -> Done.getInstance()),
                                 Done.getInstance(),
                                 Duration.ofSeconds(3)));
     }
@@ -136,7 +136,7 @@ public final class ClusterSpending implements Spending, SpendReports {
                 spend.cost(),
                 spend.unknown()
             };
-            add(sums.computeIfAbsent(entry.spender, absent -> new long[WIDTH]), counts);
+            add(sums.computeIfAbsent(entry.spender, _ -> new long[WIDTH]), counts);
         }
         sums.forEach(this::countEverywhere);
         if (!pending.isEmpty() && written.isDone()) {
@@ -160,7 +160,7 @@ public final class ClusterSpending implements Spending, SpendReports {
 
     /** Completes with whether the log has all that was added before this call. */
     private CompletableFuture<Boolean> flushed() {
-        return lastWrite().thenCompose(done -> lastWrite());
+        return lastWrite().thenCompose(_ -> lastWrite());
     }
 
     private synchronized CompletableFuture<Boolean> lastWrite() {
@@ -170,7 +170,7 @@ public final class ClusterSpending implements Spending, SpendReports {
 
     private synchronized void count(Place place, long[] counts) {
         if (pending.size() < MAX_ROWS || pending.containsKey(place)) {
-            add(pending.computeIfAbsent(place, absent -> new long[WIDTH]), counts);
+            add(pending.computeIfAbsent(place, _ -> new long[WIDTH]), counts);
         }
     }
 
@@ -182,7 +182,7 @@ public final class ClusterSpending implements Spending, SpendReports {
         Map<Place, long[]> batch = pending;
         pending = new HashMap<>();
         Map<String, List<Row>> byTable = new HashMap<>();
-        batch.forEach((place, counts) -> byTable.computeIfAbsent(place.table, any -> new ArrayList<>())
+        batch.forEach((place, counts) -> byTable.computeIfAbsent(place.table, _ -> new ArrayList<>())
                 .add(new Row(place.key.getBytes(StandardCharsets.UTF_8), Row.counts(counts))));
         long today = clock.instant().getEpochSecond() / DAY_SECONDS;
         if (sweptDay != today) {
@@ -195,7 +195,7 @@ public final class ClusterSpending implements Spending, SpendReports {
                 .toArray(Rows[]::new);
         // Only an isolated node fails in time, and it has not sent the command.
         written = log.writeRows(Command.of(parts), ClusterLog.UNTIL_WRITTEN)
-                .handle((done, failure) -> {
+                .handle((_, failure) -> {
                     if (failure != null) {
                         batch.forEach(this::count);
                     }
@@ -224,7 +224,7 @@ public final class ClusterSpending implements Spending, SpendReports {
         for (long day = query.from().toEpochDay(); day < query.to().toEpochDay(); day++) {
             String table = days(day);
             String date = LocalDate.ofEpochDay(day).toString();
-            all = all.thenCompose(done -> read(table, prefix, bytes(prefix), row -> {
+            all = all.thenCompose(_ -> read(table, prefix, bytes(prefix), row -> {
                 String[] names = new String(row.key(), StandardCharsets.UTF_8).split("\0", -1);
                 if (query.model()
                         .map(model -> RowNames.boundedAfter(names[0], model))
@@ -232,7 +232,7 @@ public final class ClusterSpending implements Spending, SpendReports {
                         .equals(names[1])) {
                     long[] counts = Row.columns(row.value(), WIDTH);
                     List<String> group = List.of(query.byConsumer() ? names[0] : "", query.byModel() ? names[1] : "");
-                    add(groups.computeIfAbsent(group, absent -> new long[WIDTH]), counts);
+                    add(groups.computeIfAbsent(group, _ -> new long[WIDTH]), counts);
                     add(total, counts);
                     costs.merge(date, counts[COST], Long::sum);
                 }
@@ -244,7 +244,7 @@ public final class ClusterSpending implements Spending, SpendReports {
                 }
             }));
         }
-        return all.thenApply(done -> new SpendReport(
+        return all.thenApply(_ -> new SpendReport(
                 query.from().toString(),
                 query.to().toString(),
                 row("", "", total),
@@ -273,8 +273,8 @@ public final class ClusterSpending implements Spending, SpendReports {
         long[] total = new long[WIDTH];
         Consumer<Row> sum = row -> add(total, Row.columns(row.value(), WIDTH));
         return read(minutes(first), prefix, bytes(prefix + minute(start.getEpochSecond())), sum)
-                .thenCompose(done -> read(minutes(first + 1), prefix, bytes(prefix), sum))
-                .thenApply(done -> row(consumer, model, total));
+                .thenCompose(_ -> read(minutes(first + 1), prefix, bytes(prefix), sum))
+                .thenApply(_ -> row(consumer, model, total));
     }
 
     private static byte[] bytes(String text) {

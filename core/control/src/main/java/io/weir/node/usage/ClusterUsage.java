@@ -245,7 +245,7 @@ public final class ClusterUsage implements AutoCloseable {
         compaction = new OnDemandTask("usage-compaction", COMPACT, reports.scheduler(calls.timers()), this::compactNow);
         writing = new OnDemandTask("usage-daily", WRITE_DAILY, counting.scheduler(calls.timers()), this::writeDaily);
         this.clock = clock;
-        calls.serve(FLUSH, any -> flushDaily());
+        calls.serve(FLUSH, _ -> flushDaily());
         collector = new UsageCollector(clock, daily, region);
         store = new UsageStore(folder, maxBytes, clock);
         replicator = new UsageReplicator(collector, store, calls, disk, this::compactSoon);
@@ -354,13 +354,13 @@ public final class ClusterUsage implements AutoCloseable {
         }
         String key = consumerKeys.of(consumer);
         return flush
-                ? flushAll().thenCompose(missing -> daily.get().history(key, from))
+                ? flushAll().thenCompose(_ -> daily.get().history(key, from))
                 : daily.get().history(key, from);
     }
 
     /** Those of these keys of consumers that have daily counts. */
     public CompletionStage<Set<String>> withRequests(List<String> keys) {
-        return daily.map(days -> flushAll().thenCompose(missing -> days.withRequests(keys)))
+        return daily.map(days -> flushAll().thenCompose(_ -> days.withRequests(keys)))
                 .orElseGet(() -> CompletableFuture.completedFuture(Set.of()));
     }
 
@@ -434,8 +434,7 @@ public final class ClusterUsage implements AutoCloseable {
     public CompletionStage<List<String>> handOver() {
         return copies.handOver()
                 .thenCombine(
-                        calls.clock().completeOnTimeout(flushDaily(), false, WRITE_DAILY),
-                        (missing, written) -> missing);
+                        calls.clock().completeOnTimeout(flushDaily(), false, WRITE_DAILY), (missing, _) -> missing);
     }
 
     /** Includes every request that had ended before the call, and has stored them on all core nodes that are not missing. */
@@ -449,7 +448,7 @@ public final class ClusterUsage implements AutoCloseable {
 
     private Selection withKeys(Selection selection) {
         Map<Dimension, String> where = new HashMap<>(selection.where);
-        where.computeIfPresent(Dimension.CONSUMER, (dimension, name) -> consumerKeys.of(name));
+        where.computeIfPresent(Dimension.CONSUMER, (_, name) -> consumerKeys.of(name));
         return new Selection(selection.by, where, selection.sort, selection.top);
     }
 
@@ -471,8 +470,8 @@ public final class ClusterUsage implements AutoCloseable {
     /** Includes every request that had ended before the call. Only on a core node. */
     public CompletionStage<Export> export() {
         return flushAll()
-                .thenCompose(flushed -> reports.call(this::findDamage))
-                .thenCompose(verified -> copies.pullAll(true))
+                .thenCompose(_ -> reports.call(this::findDamage))
+                .thenCompose(_ -> copies.pullAll(true))
                 .thenCompose(calls::withCutOff)
                 .thenCompose(missing -> crashes.ofAllNodes()
                         .thenCompose(all -> disk.call(() -> new Export(
@@ -574,7 +573,7 @@ public final class ClusterUsage implements AutoCloseable {
         }
         ZoneId labels = query.step().equals(Optional.of(Step.DAY)) ? query.zone() : ZoneOffset.UTC;
         return groups(query, from, to, time -> time)
-                .report(from, to, query.step().map(step -> labels), earlier, missing);
+                .report(from, to, query.step().map(_ -> labels), earlier, missing);
     }
 
     /** Whole days are shifted in the calendar, because a change of daylight saving time gives them different lengths. */

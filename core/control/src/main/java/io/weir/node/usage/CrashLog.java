@@ -106,7 +106,7 @@ final class CrashLog {
             add(crash(calls.self(), last.get(), last.get().plus(PRECISION)));
             Files.deleteIfExists(counting.path());
         }
-        calls.serve(CRASHES, any -> established());
+        calls.serve(CRASHES, _ -> established());
         calls.serve(SURVIVED, id -> CompletableFuture.completedFuture(ownIds.contains(id)));
         calls.onChange(this::onMembers);
     }
@@ -193,7 +193,7 @@ final class CrashLog {
                         ? CompletableFuture.completedFuture(true)
                         : calls.call(crash.node(), SURVIVED, id, SURVIVED_TIMEOUT);
         return survived.thenAcceptAsync(yes -> conclude(id, crash, yes), disk.executor())
-                .exceptionally(failure -> null);
+                .exceptionally(_ -> null);
     }
 
     private synchronized void conclude(String id, Crash crash, boolean survived) {
@@ -207,7 +207,7 @@ final class CrashLog {
         // On the thread of the disk, so that all removals up to now are included.
         return disk.call(this::askReturned)
                 .thenCompose(asked -> asked)
-                .thenCompose(asked -> disk.call(() -> {
+                .thenCompose(_ -> disk.call(() -> {
                     Set<String> away = new HashSet<>(absent);
                     away.addAll(calls.absent());
                     return crashes.stream()
@@ -286,7 +286,7 @@ final class CrashLog {
                         .thenComparing(Crash::from)
                         .thenComparing(Crash::to))
                 .toList()) {
-            Crash before = merged.isEmpty() ? null : merged.get(merged.size() - 1);
+            Crash before = merged.isEmpty() ? null : merged.getLast();
             if (before != null
                     && before.node().equals(crash.node())
                     && before.to().compareTo(crash.from()) >= 0) {

@@ -202,7 +202,7 @@ public final class DailyUsage {
             UsageTable.Key key, String plan, long units, long bytesIn, long bytesOut, long cost, long nowSeconds) {
         Subject subject = new Subject(nowSeconds / DAY_SECONDS, key.consumer(), key.apiKey(), plan);
         long[] counts = pending.size() < MAX_PENDING
-                ? pending.computeIfAbsent(subject, absent -> new long[UNITS + 1])
+                ? pending.computeIfAbsent(subject, _ -> new long[UNITS + 1])
                 : pending.get(subject);
         if (counts == null) {
             dropped++;
@@ -240,10 +240,10 @@ public final class DailyUsage {
             CompletableFuture<Boolean> before = written;
             CompletableFuture<Boolean> next = new CompletableFuture<>();
             written = next;
-            before.thenCompose(done -> unsent.hasOwn()
-                            ? unsent.send().exceptionally(failure -> false)
+            before.thenCompose(_ -> unsent.hasOwn()
+                            ? unsent.send().exceptionally(_ -> false)
                             : CompletableFuture.completedFuture(true))
-                    .thenCompose(done -> write())
+                    .thenCompose(_ -> write())
                     .thenCompose(done -> done ? unsent.send() : CompletableFuture.completedFuture(false))
                     .whenComplete((done, failure) -> next.complete(failure == null && done));
         }
@@ -269,7 +269,7 @@ public final class DailyUsage {
         underWay = command;
         // An isolated node has not sent it. Otherwise the log repeats it without counting twice, however long that
         // takes.
-        return log.writeRows(command, ClusterLog.UNTIL_WRITTEN).handle((done, failure) -> {
+        return log.writeRows(command, ClusterLog.UNTIL_WRITTEN).handle((_, failure) -> {
             endWrite(batch, failure == null);
             return failure == null;
         });
@@ -277,7 +277,7 @@ public final class DailyUsage {
 
     private Command begin(Map<Subject, long[]> batch) {
         Map<Long, List<Row>> byDay = new TreeMap<>();
-        batch.forEach((subject, counts) -> byDay.computeIfAbsent(subject.day, day -> new ArrayList<>())
+        batch.forEach((subject, counts) -> byDay.computeIfAbsent(subject.day, _ -> new ArrayList<>())
                 .add(new Row(key(subject.consumer, subject.key), Row.counts(Arrays.copyOf(counts, WIDTH)))));
         // Each voter then reads its table from one end to the other.
         byDay.values().forEach(rows -> rows.sort(Comparator.comparing(Row::key, Arrays::compareUnsigned)));
@@ -387,11 +387,11 @@ public final class DailyUsage {
                     byte[] start = after.isEmpty() || Arrays.compareUnsigned(first, next) > 0 ? first : next;
                     CompletionStage<Void> all = CompletableFuture.completedFuture(null);
                     for (long day : days) {
-                        all = all.thenCompose(done -> read(day, start, limit + 1, page::add));
+                        all = all.thenCompose(_ -> read(day, start, limit + 1, page::add));
                     }
                     return all;
                 })
-                .thenApply(done -> page.report(from, to, label));
+                .thenApply(_ -> page.report(from, to, label));
     }
 
     private CompletionStage<List<Long>> days(LocalDate from, LocalDate to) {
@@ -432,7 +432,7 @@ public final class DailyUsage {
             if (!row.startsWith(prefix) || sums.size() > limit && RowNames.ORDER.compare(name, sums.lastKey()) > 0) {
                 return false;
             }
-            sums.computeIfAbsent(name, any -> new TreeMap<>())
+            sums.computeIfAbsent(name, _ -> new TreeMap<>())
                     .merge(consumer, Row.columns(row.value(), WIDTH), DailyUsage::sum);
             if (sums.size() > limit + 1) {
                 sums.pollLastEntry();
@@ -479,7 +479,7 @@ public final class DailyUsage {
                                 })
                                 .toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new)))
-                .thenApply(done -> {
+                .thenApply(_ -> {
                     Map<LocalDate, ConsumerUsage.Row> days = new TreeMap<>();
                     sums.forEach((day, sum) ->
                             days.put(LocalDate.ofEpochDay(day), Page.row(Consumer.nameOf(consumer), sum)));
@@ -493,12 +493,12 @@ public final class DailyUsage {
         return days(keptSince(), LocalDate.MAX).thenCompose(days -> {
             CompletionStage<?> all = CompletableFuture.completedFuture(found);
             for (long day : days) {
-                all = all.thenCompose(done -> CompletableFuture.allOf(consumers.stream()
+                all = all.thenCompose(_ -> CompletableFuture.allOf(consumers.stream()
                         .filter(consumer -> !found.contains(consumer))
                         .map(consumer -> noteIfCounted(day, consumer, found))
                         .toArray(CompletableFuture<?>[]::new)));
             }
-            return all.thenApply(done -> found);
+            return all.thenApply(_ -> found);
         });
     }
 
@@ -506,7 +506,7 @@ public final class DailyUsage {
         byte[] prefix = key(consumer, "");
         return log.scan(table(day), prefix, 1)
                 .thenAccept(rows -> {
-                    if (!rows.isEmpty() && rows.get(0).startsWith(prefix)) {
+                    if (!rows.isEmpty() && rows.getFirst().startsWith(prefix)) {
                         found.add(consumer);
                     }
                 })
@@ -522,7 +522,7 @@ public final class DailyUsage {
                         .map(day -> read(day, prefix, 8, row -> row.startsWith(prefix) && note(uses, day, row, prefix))
                                 .toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new)))
-                .thenApply(done -> uses);
+                .thenApply(_ -> uses);
     }
 
     private boolean note(Map<String, KeyUse> uses, long day, Row row, byte[] prefix) {

@@ -92,7 +92,7 @@ public final class NameCheck {
                         Optional.empty(),
                         false))
                 .thenApply(report ->
-                        Optional.of(sentence).filter(text -> report.total().requests() == 0));
+                        Optional.of(sentence).filter(_ -> report.total().requests() == 0));
     }
 
     private static Stream<String> configured(GatewayConfig config, Dimension dimension) {

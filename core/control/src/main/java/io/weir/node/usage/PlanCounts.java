@@ -159,8 +159,7 @@ public final class PlanCounts {
         private void add(LocalDate day, String consumer, String plan, long[] columns) {
             String first = ConsumerKeys.inRow(consumer);
             byte[] key = (first + '\0' + RowNames.boundedAfter(first, plan)).getBytes(StandardCharsets.UTF_8);
-            byMonth.computeIfAbsent(YearMonth.from(day), month -> new ArrayList<>())
-                    .add(new Row(key, Row.counts(columns)));
+            byMonth.computeIfAbsent(YearMonth.from(day), _ -> new ArrayList<>()).add(new Row(key, Row.counts(columns)));
         }
 
         public List<Rows> rows() {

@@ -1,6 +1,5 @@
 package io.weir.node.usage;
 
-import io.weir.protocol.json.DataFormat;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
@@ -9,6 +8,7 @@ import io.weir.node.support.DamagedException;
 import io.weir.node.support.FileCheck;
 import io.weir.node.support.Quarantine;
 import io.weir.node.support.SealedFile;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +73,7 @@ final class UnsentCounts {
             SealedFile file = file(left.orElseThrow().process(), batch.number());
             if (!rows.isEmpty() && Files.notExists(file.path())) {
                 YearMonth month = batch.month();
-                String table = month == null ? rows.get(rows.size() - 1).table() : PlanCounts.table(month);
+                String table = month == null ? rows.getLast().table() : PlanCounts.table(month);
                 write(
                         file,
                         Command.of(rows.toArray(Rows[]::new))
@@ -103,7 +103,7 @@ final class UnsentCounts {
     }
 
     private static SealedFile file(Path folder, String name) {
-        return new SealedFile(folder.resolve(name), unsealed -> false);
+        return new SealedFile(folder.resolve(name), _ -> false);
     }
 
     static void verify(Path folder, FileCheck check) throws IOException {
@@ -139,11 +139,11 @@ final class UnsentCounts {
     }
 
     private static Rows lastOf(Command batch) {
-        return batch.rows().get(batch.rows().size() - 1);
+        return batch.rows().getLast();
     }
 
     private static Row receiptOf(Command batch) {
-        return Row.unpack(lastOf(batch).packed()).get(0);
+        return Row.unpack(lastOf(batch).packed()).getFirst();
     }
 
     /** Keeps a batch with a receipt in a file until {@link #send} has written it. Returns false if that fails. Blocks. */
@@ -190,9 +190,7 @@ final class UnsentCounts {
     private static Optional<Command> read(SealedFile file) {
         try {
             Optional<byte[]> json = file.read();
-            return json.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(DataFormat.JSON.read(json.get(), Command.class));
+            return json.isEmpty() ? Optional.empty() : Optional.of(DataFormat.JSON.read(json.get(), Command.class));
         } catch (DamagedException e) {
             LOG.error("{}, so bills lack its requests", e.getMessage());
             return Optional.empty();
@@ -205,7 +203,7 @@ final class UnsentCounts {
         String table = lastOf(batch).table();
         Row receipt = receiptOf(batch);
         return log.get(table, List.of(receipt.key()))
-                .thenCompose(found -> Row.count(found.rows().get(0).value()) >= Row.count(receipt.value())
+                .thenCompose(found -> Row.count(found.rows().getFirst().value()) >= Row.count(receipt.value())
                         ? CompletableFuture.completedFuture(true)
                         : log.writeRows(
                                         batch.plus(List.of(Rows.of(table, Rows.Op.EXPECT, found.rows()))),

@@ -99,11 +99,11 @@ final class UsageCollector {
         Segment segment = new Segment(Step.MINUTE, minute, origin, current.requests());
         boolean waited = unsaved.removeIf(old -> old.segment().period().equals(segment.period()));
         while (Content.size(unsaved) > MAX_UNSAVED_BYTES) {
-            Content oldest = unsaved.remove(0);
+            Content oldest = unsaved.removeFirst();
             lost += oldest.hasAllRows() ? oldest.segment().requests() : 0;
         }
         Optional<byte[]> change =
-                current.takeChange().filter(any -> encodedRequests > 0 && !waited && changes < MAX_CHANGES);
+                current.takeChange().filter(_ -> encodedRequests > 0 && !waited && changes < MAX_CHANGES);
         change.ifPresent(bytes -> unsaved.add(new Content(segment, encodedRequests, bytes)));
         if (change.isEmpty() || last) {
             unsaved.add(new Content(segment, current.encode()));

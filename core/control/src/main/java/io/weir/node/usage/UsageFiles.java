@@ -72,7 +72,7 @@ final class UsageFiles {
         }
 
         Segment newestFile() {
-            return written.get(written.size() - 1).segment;
+            return written.getLast().segment;
         }
     }
 
@@ -107,7 +107,7 @@ final class UsageFiles {
         Scan scan = scan(folder);
         delete(scan.outdated);
         if (!scan.orphans.isEmpty()) {
-            quarantine.setAside(scan.orphans.get(0).in(folder), orphaned(folder, scan) + FETCHED_AGAIN);
+            quarantine.setAside(scan.orphans.getFirst().in(folder), orphaned(folder, scan) + FETCHED_AGAIN);
             delete(scan.orphans);
         }
         Map<Segment, Long> stored = new LinkedHashMap<>();
@@ -135,7 +135,7 @@ final class UsageFiles {
             if (part.segment.requests() <= requests) {
                 scan.outdated.add(part);
             } else if (part.after == 0 || part.after <= requests) {
-                chains.computeIfAbsent(part.segment.period(), any -> new Chain())
+                chains.computeIfAbsent(part.segment.period(), _ -> new Chain())
                         .written
                         .add(part);
             } else {
@@ -146,7 +146,7 @@ final class UsageFiles {
     }
 
     private static String orphaned(Path folder, Scan scan) {
-        return "the file before " + scan.orphans.get(0).in(folder) + " is missing";
+        return "the file before " + scan.orphans.getFirst().in(folder) + " is missing";
     }
 
     /** Reads the files of a stopped node. Returns the newest segment of each chain. */
@@ -263,7 +263,8 @@ final class UsageFiles {
     Read read(Segment stored, long held) throws IOException {
         Chain chain = chain(stored);
         List<Content> contents = new ArrayList<>();
-        boolean replaced = !chain.unwritten.isEmpty() && chain.unwritten.get(0).hasAllRows();
+        boolean replaced =
+                !chain.unwritten.isEmpty() && chain.unwritten.getFirst().hasAllRows();
         for (int i = 0; !replaced && i < chain.written.size(); i++) {
             Part part = chain.written.get(i);
             try {

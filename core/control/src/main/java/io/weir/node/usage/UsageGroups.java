@@ -112,10 +112,9 @@ final class UsageGroups {
         merged += unknown || values.contains(OTHER) ? counts.requests : 0;
         if (!unknown) {
             total.add(key, counts);
-            groups.computeIfAbsent(new Group(NO_TIME, values), any -> new Sum()).add(key, counts);
+            groups.computeIfAbsent(new Group(NO_TIME, values), _ -> new Sum()).add(key, counts);
             if (time != NO_TIME) {
-                groups.computeIfAbsent(new Group(time, values), any -> new Sum())
-                        .add(key, counts);
+                groups.computeIfAbsent(new Group(time, values), _ -> new Sum()).add(key, counts);
             }
         }
     }

@@ -59,7 +59,7 @@ public final class UsageModule implements NodeModule {
     private static ClusterUsage startUsage(NodeContext node) throws IOException {
         Path folder = node.settings().dataDir().resolve("usage");
         DailyUsage daily = new DailyUsage(folder, ClusterLog.get(node.system()), node.clock());
-        node.checkRevisions((document, decided) -> daily.prepare(document));
+        node.checkRevisions((document, _) -> daily.prepare(document));
         node.snapshots().onActivate(snapshot -> daily.activate(snapshot.document()));
         ClusterUsage usage = new ClusterUsage(
                 folder,

@@ -119,7 +119,7 @@ final class UsageReplicator implements CursorPull.Store<Cursor> {
         return calls.call(node, LIST, cursor, CALL_TIMEOUT)
                 .thenCompose(listing -> fetch(node, listing.segments())
                         .thenApplyAsync(
-                                done -> {
+                                _ -> {
                                     store.noteLost(listing.lost());
                                     return new Page<>(listing.next(), listing.more());
                                 },

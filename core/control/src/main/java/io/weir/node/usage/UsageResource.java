@@ -158,14 +158,14 @@ public final class UsageResource implements AdminExtension {
         return call.query(name).map(text -> {
             try {
                 return LocalDate.parse(text);
-            } catch (DateTimeException e) {
+            } catch (DateTimeException _) {
                 throw AdminException.invalidValue(name, text, "a date, such as 2027-01-01; days begin in UTC");
             }
         });
     }
 
     private UsageReport checked(AdminRequest call, UsageReport report) {
-return report.withUnknown(await(names.ofFilters(call, !report.rows().isEmpty(), Instant.parse(report.from()))));
+        return report.withUnknown(await(names.ofFilters(call, !report.rows().isEmpty(), Instant.parse(report.from()))));
     }
 
     /** Whether the text is a date, with or without a time. */
@@ -217,8 +217,7 @@ return report.withUnknown(await(names.ofFilters(call, !report.rows().isEmpty(), 
         DIMENSIONS.forEach(dimension ->
                 call.query(EnumNames.of(dimension)).ifPresent(value -> where.put(dimension, Unicode.normalize(value))));
         where.computeIfPresent(
-                Dimension.METHOD,
-                (dimension, method) -> method.equals(OTHER) ? method : method.toUpperCase(Locale.ROOT));
+                Dimension.METHOD, (_, method) -> method.equals(OTHER) ? method : method.toUpperCase(Locale.ROOT));
         if (!where.getOrDefault(Dimension.STATUS, "").matches("([1-5]xx)?")) {
             throw AdminException.badRequest("status", "Usage is counted by status class.", "1xx, 2xx, 3xx, 4xx or 5xx");
         }
@@ -226,8 +225,8 @@ return report.withUnknown(await(names.ofFilters(call, !report.rows().isEmpty(), 
                 .filter(text -> !text.isEmpty())
                 .ifPresent(text -> word("outcome", text, List.of(ClusterUsage.Outcome.values())));
         where.computeIfPresent(
-                Dimension.COUNTRY, (dimension, code) -> code.length() == 2 ? code.toUpperCase(Locale.ROOT) : code);
-        where.computeIfPresent(Dimension.ASN, (dimension, number) -> number.replaceFirst("(?i)^AS", ""));
+                Dimension.COUNTRY, (_, code) -> code.length() == 2 ? code.toUpperCase(Locale.ROOT) : code);
+        where.computeIfPresent(Dimension.ASN, (_, number) -> number.replaceFirst("(?i)^AS", ""));
         checkLocation("country", where.getOrDefault(Dimension.COUNTRY, ""), "(?!UK)[A-Z]{2}", "a code such as GB");
         checkLocation("asn", where.getOrDefault(Dimension.ASN, ""), "\\d{1,10}", "a number");
         Selection selection = new Selection(
@@ -263,7 +262,7 @@ return report.withUnknown(await(names.ofFilters(call, !report.rows().isEmpty(), 
 
     private static HttpResponse csvResponse(ClusterUsage.Query query, UsageReport report) {
         List<String> head = new ArrayList<>();
-        query.step().ifPresent(step -> head.add("time"));
+        query.step().ifPresent(_ -> head.add("time"));
         query.selection().by().forEach(dimension -> head.add(EnumNames.of(dimension)));
         head.addAll(FIGURES);
         if (query.compare()) {

@@ -138,14 +138,15 @@ final class UsageStore {
         }
         List<Segment> gone = inventory.stored().stream().filter(this::needs).toList();
         if (!gone.isEmpty()) {
-            quarantine.setAside(UsageFiles.file(folder, gone.get(0)), missing(folder, gone) + UsageFiles.FETCHED_AGAIN);
+            quarantine.setAside(
+                    UsageFiles.file(folder, gone.getFirst()), missing(folder, gone) + UsageFiles.FETCHED_AGAIN);
         }
         noteLost(
                 Stream.of(inventory.lost(), gone, orphans).flatMap(List::stream).toList());
     }
 
     private static String missing(Path folder, List<Segment> gone) {
-        return UsageFiles.file(folder, gone.get(0))
+        return UsageFiles.file(folder, gone.getFirst())
                 + (gone.size() == 1 ? " is missing" : " and " + (gone.size() - 1) + " more files of usage are missing");
     }
 
@@ -205,7 +206,7 @@ final class UsageStore {
     }
 
     private NavigableMap<Long, Map<Long, Stored>> of(Step step) {
-        return periods.computeIfAbsent(step, any -> new TreeMap<>());
+        return periods.computeIfAbsent(step, _ -> new TreeMap<>());
     }
 
     private @Nullable Stored find(Segment segment) {
@@ -252,20 +253,20 @@ final class UsageStore {
         if (old != null) {
             changes.remove(old.sequence);
         }
-        lost.computeIfPresent(segment.period(), (period, known) -> known.requests > segment.requests ? known : null);
+        lost.computeIfPresent(segment.period(), (_, known) -> known.requests > segment.requests ? known : null);
         changes.put(++sequence, segment);
         enter(new Stored(segment, bytes, sequence));
     }
 
     private void enter(Stored stored) {
         of(stored.segment.step)
-                .computeIfAbsent(stored.segment.start, any -> new TreeMap<>())
+                .computeIfAbsent(stored.segment.start, _ -> new TreeMap<>())
                 .put(stored.segment.origin, stored);
     }
 
     private void forget(Stored stored) {
         changes.remove(stored.sequence);
-        of(stored.segment.step).computeIfPresent(stored.segment.start, (start, origins) -> {
+        of(stored.segment.step).computeIfPresent(stored.segment.start, (_, origins) -> {
             origins.remove(stored.segment.origin);
             return origins.isEmpty() ? null : origins;
         });
@@ -283,12 +284,12 @@ final class UsageStore {
             return chain.stream().findFirst();
         }
         byte[] merged = UsageTable.merge(chain.stream().map(Content::bytes).toList(), consumers);
-        return Optional.of(new Content(chain.get(chain.size() - 1).segment, merged));
+        return Optional.of(new Content(chain.getLast().segment, merged));
     }
 
     /** What another node must {@link #put}, in this order, if it has {@link #held} that many requests of the segment. */
     List<Content> since(Segment segment, long held) throws IOException {
-        return since(segment, held, reason -> {});
+        return since(segment, held, _ -> {});
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // the lock is held
@@ -483,7 +484,7 @@ final class UsageStore {
         for (Step step : List.of(Step.HOUR, Step.DAY)) {
             for (var period :
                     byPeriod(covering(0, step.floor(settled), step), step).entrySet()) {
-                if (period.getValue().get(0).step != step) {
+                if (period.getValue().getFirst().step != step) {
                     sumUp(period.getKey(), period.getValue());
                 }
             }
@@ -552,7 +553,8 @@ final class UsageStore {
         if (parts.isEmpty()) {
             return Optional.empty();
         }
-        Optional<Content> content = parts.get(0).step == period.step ? get(period) : Optional.of(sum(period, parts));
+        Optional<Content> content =
+                parts.getFirst().step == period.step ? get(period) : Optional.of(sum(period, parts));
         if (content.map(read -> read.segment.requests).orElse(0L) < requests(parts)) {
             throw new DamagedException("a file of usage was damaged while the backup was written");
         }

@@ -453,7 +453,7 @@ final class UsageTable {
                 crowded |= shrinks && !lost.isEmpty();
                 mergeAt = rows.size() + MAX_COMBINATIONS;
             }
-            return rows.computeIfAbsent(key, any -> new UsageCounts());
+            return rows.computeIfAbsent(key, _ -> new UsageCounts());
         }
 
         private Key withoutConsumer(Key rare) {

@@ -1,8 +1,8 @@
 package io.weir.node.admin;
 
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.weir.config.model.HostPort;
 import io.weir.node.admin.AdminRequest.AdminCaller;
@@ -47,7 +47,7 @@ final class AdminAuthenticatorTest {
         return new AdminAuthenticator(
                 tokens,
                 issuer,
-                new AdminLoginLimiter(policy -> guesses, Runnable::run),
+                new AdminLoginLimiter(_ -> guesses, Runnable::run),
                 new AdminListenerSettings(
                         plain.address(),
                         plain.token(),
@@ -60,9 +60,8 @@ final class AdminAuthenticatorTest {
 
     private static HttpRequest withCertificate() {
         SSLSession session = (SSLSession) Proxy.newProxyInstance(
-                AdminAuthenticatorTest.class.getClassLoader(),
-                new Class<?>[] {SSLSession.class},
-                (proxy, method, arguments) -> new Certificate[] {CERTIFICATE});
+                AdminAuthenticatorTest.class.getClassLoader(), new Class<?>[] {SSLSession.class}, (_, _, _) ->
+                        new Certificate[] {CERTIFICATE});
         return HttpRequest.create().addAttribute(AttributeKeys.sslSession, SslSessionInfo.create(session));
     }
 
@@ -71,9 +70,12 @@ final class AdminAuthenticatorTest {
     }
 
     private HttpResponse login(AdminAuthenticator authenticator, HttpRequest request, int status) {
-        return authenticator.login(
-                new AdminRequest(request, Map.of(), AdminCaller.ANONYMOUS, attempt),
-                call -> { if (status != 200) { throw AdminException.of(status, "failed", "Failed", ""); } return HttpResponse.create(); });
+        return authenticator.login(new AdminRequest(request, Map.of(), AdminCaller.ANONYMOUS, attempt), _ -> {
+            if (status != 200) {
+                throw AdminException.of(status, "failed", "Failed", "");
+            }
+            return HttpResponse.create();
+        });
     }
 
     @ParameterizedTest
@@ -105,7 +107,8 @@ final class AdminAuthenticatorTest {
     @CsvSource({"200, 0", "400, 0", "401, 1", "503, 0"})
     void onlyAnInvalidCredentialCountsAsAFailedLogin(int status, int failures) {
         AdminAuthenticator authenticator = authenticator(false);
-        assertThat(catchThrowable(() -> login(authenticator, HttpRequest.create(), status)) == null).isEqualTo(status == 200);
+        assertThat(catchThrowable(() -> login(authenticator, HttpRequest.create(), status)) == null)
+                .isEqualTo(status == 200);
 
         assertThat(authenticator.wrongCredentials()).isEqualTo(failures);
         assertThat(guesses.left).hasValue(1000 - failures);
@@ -114,7 +117,8 @@ final class AdminAuthenticatorTest {
 
     @Test
     void aLoginNeedsTheCertificateThatIsRequired() {
-        assertThat(login(authenticator(true), withCertificate(), 200).status().intValue()).isEqualTo(200);
+        assertThat(login(authenticator(true), withCertificate(), 200).status().intValue())
+                .isEqualTo(200);
         assertThatThrownBy(() -> login(authenticator(true), HttpRequest.create(), 200))
                 .hasMessage("A client certificate is required");
     }

@@ -1,14 +1,12 @@
 package io.weir.node.admin;
 
-import io.weir.protocol.json.DataFormat;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.weir.config.model.HostPort;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.support.NodeEnvironment;
 import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestKind;
+import io.weir.protocol.json.DataFormat;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -22,6 +20,8 @@ import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** An admin API on a free port over ports that a test plays, and a client that has its token. */
 public final class AdminClient implements AutoCloseable {
@@ -79,7 +79,7 @@ public final class AdminClient implements AutoCloseable {
                           sharding = ""
                         }
                         """).withFallback(ConfigFactory.load())),
-                        new NodeScope(new NodeEnvironment(new TestClock(), Map.of(), status -> {}))));
+                        new NodeScope(new NodeEnvironment(new TestClock(), Map.of(), _ -> {}))));
     }
 
     public HostPort address() {

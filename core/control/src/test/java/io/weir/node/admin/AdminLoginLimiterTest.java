@@ -11,7 +11,7 @@ final class AdminLoginLimiterTest {
     private static final int MAX_ADDRESSES = 10_000;
 
     private final FakeGuessLimit limit = new FakeGuessLimit();
-    private final AdminLoginLimiter logins = new AdminLoginLimiter(policy -> limit, Runnable::run);
+    private final AdminLoginLimiter logins = new AdminLoginLimiter(_ -> limit, Runnable::run);
     private final long start = System.nanoTime();
 
     @Test

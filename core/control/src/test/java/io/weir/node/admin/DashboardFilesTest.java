@@ -17,7 +17,8 @@ class DashboardFilesTest {
             for (String file : List.of(
                     "",
                     "pages/usage.js",
-                    "vendor/preact.js", "vendor/codemirror.js",
+                    "vendor/preact.js",
+                    "vendor/codemirror.js",
                     "vendor/uplot.js",
                     "vendor/uplot.css")) {
                 HttpResponse<String> response = admin.send(admin.anonymous("/ui/" + file));

@@ -23,7 +23,7 @@ public final class FakeBundles implements BundleService {
 
     @Override
     public OptionalInt size(String sha256, Uploader asker) {
-        return read(sha256).filter(any -> !asker.isTeam() || uploads.contains(List.of(sha256, asker))).stream()
+        return read(sha256).filter(_ -> !asker.isTeam() || uploads.contains(List.of(sha256, asker))).stream()
                 .mapToInt(content -> content.length)
                 .findFirst();
     }

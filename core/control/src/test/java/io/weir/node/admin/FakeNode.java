@@ -110,7 +110,7 @@ public final class FakeNode implements ClusterView, ConfigService {
 
     private final List<BooleanSupplier> readiness = new ArrayList<>(List.of(tokens::caughtUp));
     private NodeServices services = NodeServices.NONE
-            .with(ConsumerStore.KeyCheck.class, key -> Optional.empty())
+            .with(ConsumerStore.KeyCheck.class, _ -> Optional.empty())
             .with(Rollbacks.class, new Rollbacks())
             .with(NamedSecrets.class, new NamedSecrets(new MemoryVault()))
             .with(StartFiles.class, new StartFiles());
@@ -171,11 +171,11 @@ public final class FakeNode implements ClusterView, ConfigService {
                 tokens,
                 token -> issuer.holder(token),
                 audit,
-                policy -> guessLimit,
+                _ -> guessLimit,
                 freshness,
                 isolation,
                 () -> readiness.stream().allMatch(BooleanSupplier::getAsBoolean),
-                openMetrics -> "weir_requests_total 1\n",
+                _ -> "weir_requests_total 1\n",
                 AdminParts.of(all));
     }
 

@@ -77,7 +77,7 @@ class ClusterAuditTest {
             Entry entry = one.oldestFirst("")
                     .filter(it -> it.who().equals("ci"))
                     .toList()
-                    .get(0);
+                    .getFirst();
             assertThat(entry.node()).isEqualTo("node-1");
             assertThat(entry.changes()).containsExactly("route a: added");
             assertThat(entry.before()).isEqualTo(7);
@@ -100,7 +100,7 @@ class ClusterAuditTest {
         List<String> lines = Files.readAllLines(directory.resolve("audit/audit.jsonl"));
         assertThat(lines).hasSize(4);
         assertThat(AuditLine.firstBroken(lines)).isEqualTo(-1);
-        assertThat(AuditLine.read(lines.get(0)).orElseThrow().previous()).isEqualTo(AuditLine.INITIAL_HASH);
+        assertThat(AuditLine.read(lines.getFirst()).orElseThrow().previous()).isEqualTo(AuditLine.INITIAL_HASH);
     }
 
     @Test
@@ -143,7 +143,7 @@ class ClusterAuditTest {
         all.addAll(Files.readAllLines(directory.resolve("log.1")));
         all.addAll(Files.readAllLines(file));
         assertThat(AuditLine.firstBroken(all)).isEqualTo(-1);
-        assertThat(AuditLine.read(all.get(all.size() - 1)).orElseThrow().who()).isEqualTo("who-19");
+        assertThat(AuditLine.read(all.getLast()).orElseThrow().who()).isEqualTo("who-19");
         assertThat(directory.resolve("log.3")).doesNotExist();
     }
 

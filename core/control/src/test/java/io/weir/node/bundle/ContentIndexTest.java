@@ -41,7 +41,7 @@ class ContentIndexTest {
             return false;
         }
         for (Change change : command.changes()) {
-            entries.compute(change.id(), (id, before) -> change.text().isEmpty() ? null : change.text());
+            entries.compute(change.id(), (_, _) -> change.text().isEmpty() ? null : change.text());
             index.update(Map.of(change.id(), change.text()));
         }
         command.rows().stream()

@@ -14,7 +14,7 @@ class BackoffTest {
     @Test
     void eachFailureDoublesTheWaitUpToHalfAMinute() {
         List<Long> seconds = IntStream.range(0, 7)
-                .mapToObj(i -> backoff.failed(0).toSeconds())
+                .mapToObj(_ -> backoff.failed(0).toSeconds())
                 .toList();
         assertThat(seconds).containsExactly(1L, 2L, 4L, 8L, 16L, 30L, 30L);
     }

@@ -39,7 +39,7 @@ class ConfigConcurrencyTest {
                     outcomes.stream().filter(Outcome.Accepted.class::isInstance).toList();
             assertThat(accepted).as("of %s", outcomes).hasSize(1);
             assertThat(outcomes).filteredOn(it -> !accepted.contains(it)).containsOnly(new Outcome.Stale(2));
-            nodes.assertLive(2, name(outcomes.indexOf(accepted.get(0))));
+            nodes.assertLive(2, name(outcomes.indexOf(accepted.getFirst())));
         }
     }
 

@@ -101,13 +101,13 @@ class ConfigControlTest {
             busy.refusal = "";
             Await.until(() -> "the joiner catches up", joiner::ready);
             assertThat(joiner.failure()).isEmpty();
-            assertThat(joiner.live()).isEqualTo(nodes.controls.get(0).live());
+            assertThat(joiner.live()).isEqualTo(nodes.controls.getFirst().live());
         }
     }
 
     private static Map<String, Long> revisions(ConfigNodes nodes) {
         return nodes.controls
-                .get(0)
+                .getFirst()
                 .revisions()
                 .toCompletableFuture()
                 .orTimeout(Await.SECONDS, TimeUnit.SECONDS)

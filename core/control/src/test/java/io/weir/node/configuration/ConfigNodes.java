@@ -59,7 +59,7 @@ final class ConfigNodes {
     }
 
     Outcome dryRun(Configuration document) {
-        return outcome(controls.get(0)
+        return outcome(controls.getFirst()
                 .put(document, OptionalLong.empty(), true, "test")
                 .toCompletableFuture());
     }

@@ -57,7 +57,7 @@ class PendingRevisionTest {
         stager = nodes.stagers.get(1);
         control.onActivate(
                 () -> gate.activated(control.live().revision(), control.live().hash()));
-        bans = SharedEntries.startRestrictions(cluster.system(0), "bans", texts -> {}, text -> false);
+        bans = SharedEntries.startRestrictions(cluster.system(0), "bans", _ -> {}, _ -> false);
         SharedEntries.startRestrictions(
                 cluster.system(1),
                 "bans",
@@ -68,7 +68,7 @@ class PendingRevisionTest {
                         banned.add(id);
                     }
                 }),
-                text -> false);
+                _ -> false);
         assertThat(missing(store("old"))).isEmpty();
         assertThat(result(bans.put("old", "text")).missing()).isEmpty();
     }

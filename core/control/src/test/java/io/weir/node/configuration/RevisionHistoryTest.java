@@ -31,8 +31,8 @@ class RevisionHistoryTest {
     }
 
     private ConfigMark add(boolean byController) {
-        all.add(after(all.get(all.size() - 1), byController, "h" + all.size()));
-        return all.get(all.size() - 1);
+        all.add(after(all.getLast(), byController, "h" + all.size()));
+        return all.getLast();
     }
 
     private static Map<String, ConfigMark> byId(Collection<ConfigMark> marks) {
@@ -58,8 +58,8 @@ class RevisionHistoryTest {
                             .map(mark -> all.get((int) mark.base()))
                             .toList())
                     .hasSizeLessThanOrEqualTo(300);
-            assertThat(last.get(last.size() - 1).manualCount()).isEqualTo(manual.size());
-            assertThat(RevisionHistory.ancestors(byId(kept), all.get(all.size() - 1)))
+            assertThat(last.getLast().manualCount()).isEqualTo(manual.size());
+            assertThat(RevisionHistory.ancestors(byId(kept), all.getLast()))
                     .noneMatch(revision -> revision.state() == RevisionState.APART);
         }
     }

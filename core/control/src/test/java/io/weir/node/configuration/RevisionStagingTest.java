@@ -1,17 +1,17 @@
 package io.weir.node.configuration;
 
-import com.typesafe.config.ConfigFactory;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.ActorSystem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import io.weir.node.state.Compilation;
 import io.weir.node.state.Occasion;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,13 +38,13 @@ class RevisionStagingTest {
     @AfterAll
     static void stop() {
         system.terminate();
-system.getWhenTerminated().toCompletableFuture().join();
+        system.getWhenTerminated().toCompletableFuture().join();
     }
 
     @BeforeEach
     void open() throws IOException {
         work = new RevisionStaging(
-                system, RevisionStore.open(directory), stager, liveState, (text, occasion) -> {}, Long.MAX_VALUE);
+                system, RevisionStore.open(directory), stager, liveState, (_, _) -> {}, Long.MAX_VALUE);
     }
 
     @Test
@@ -61,8 +61,8 @@ system.getWhenTerminated().toCompletableFuture().join();
 
     @Test
     void aConfigurationThatNeedsMoreThanTheHeapIsRefusedBeforeItIsStaged() throws IOException {
-        RevisionStaging small = new RevisionStaging(
-                system, RevisionStore.open(directory), stager, liveState, (text, occasion) -> {}, 1 << 20);
+        RevisionStaging small =
+                new RevisionStaging(system, RevisionStore.open(directory), stager, liveState, (_, _) -> {}, 1 << 20);
         assertThatThrownBy(() -> small.stage(MARK, TEXT, Occasion.CHANGE, new Compilation())
                         .toCompletableFuture()
                         .join())

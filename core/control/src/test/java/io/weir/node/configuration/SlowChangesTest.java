@@ -72,8 +72,8 @@ class SlowChangesTest {
     void theDryRunOfARollbackDoesNotYieldToItself() throws IOException {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
             ConfigNodes nodes = ConfigNodes.start(cluster, 1, directory, Optional.of(document("first")));
-            ConfigControl node = nodes.controls.get(0);
-            nodes.stagers.get(0).slowUpstream = "slow";
+            ConfigControl node = nodes.controls.getFirst();
+            nodes.stagers.getFirst().slowUpstream = "slow";
             CompletableFuture<Outcome> dryRun = node.put(
                             document("slow"), OptionalLong.empty(), true, Origin.ofRollback("test", "", false))
                     .toCompletableFuture();
@@ -85,7 +85,7 @@ class SlowChangesTest {
                 assertThat(put(node, "other", HURRIED))
                         .isEqualTo(new Outcome.Unavailable("the change timed out in the queue, behind " + WORK));
             }
-            nodes.stagers.get(0).slowUpstream = "";
+            nodes.stagers.getFirst().slowUpstream = "";
             assertThat(outcome(dryRun)).isEqualTo(new Outcome.Accepted(2, hash("slow")));
         }
     }
@@ -133,11 +133,11 @@ class SlowChangesTest {
     void aCompilationThatNeverEndsIsRejectedAndCancelled() throws IOException {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
             ConfigNodes nodes = ConfigNodes.start(cluster, 1, directory, Optional.of(document("first")));
-            FakeStager slow = nodes.stagers.get(0);
+            FakeStager slow = nodes.stagers.getFirst();
             slow.slowUpstream = "slow";
             CompletableFuture<Outcome> change = nodes.proposed(0, document("slow"), OptionalLong.empty());
-            awaitWork(nodes.controls.get(0));
-            assertThat(put(nodes.controls.get(0), "other", HURRIED))
+            awaitWork(nodes.controls.getFirst());
+            assertThat(put(nodes.controls.getFirst(), "other", HURRIED))
                     .as("it does not wait for the change before it")
                     .isEqualTo(new Outcome.Unavailable("the change timed out in the queue, behind " + WORK));
 

@@ -93,7 +93,7 @@ class StartFileTest {
                 settings.documentMode(),
                 atStart,
                 node,
-                (before, after) -> CountChanges.consents(before.document(), after.document(), name -> false));
+                (before, after) -> CountChanges.consents(before.document(), after.document(), _ -> false));
     }
 
     /** The files count as written long ago. */
@@ -168,7 +168,7 @@ class StartFileTest {
         node.outcome = CompletableFuture.completedFuture(new Outcome.Refused("node-2", "bad.txt does not exist"));
         Files.writeString(conf("weir.yaml"), MAIN.replace("first", "second"));
         IntStream.range(0, 30)
-                .forEach(attempt -> assertThat(pollsUntilProposal(follower)).isPresent());
+                .forEach(_ -> assertThat(pollsUntilProposal(follower)).isPresent());
         assertThat(pollsUntilProposal(follower)).hasValue(60);
 
         setLive(Map.of("main", MAIN.replace("first", "third"), "admin", ADMIN));
@@ -207,7 +207,7 @@ class StartFileTest {
     void aFileThatIsDeletedAndCopiedAgainIsNoChange() throws Exception {
         FileFollower follower = watchFolder();
         Files.delete(conf("admin.yaml"));
-        IntStream.range(0, 9).forEach(i -> follower.poll());
+        IntStream.range(0, 9).forEach(_ -> follower.poll());
         assertThat(node.lastIfMatch).isEmpty();
 
         Files.writeString(conf("admin.yaml"), ADMIN);
@@ -336,7 +336,7 @@ class StartFileTest {
         FileFollower follower = watchFolder();
         for (String text : List.of(changed("deletes"), changed("cuts"))) {
             Files.writeString(conf("admin.yaml"), text);
-            IntStream.range(0, 9).forEach(i -> follower.poll());
+            IntStream.range(0, 9).forEach(_ -> follower.poll());
         }
         assertThat(node.lastIfMatch).isEmpty();
 
@@ -432,11 +432,11 @@ class StartFileTest {
         assertThat(follower.warning()).isEmpty();
 
         Files.writeString(path, "weir: 1\nsecret: hunter2\n");
-        IntStream.range(0, 2).forEach(i -> follower.poll());
+        IntStream.range(0, 2).forEach(_ -> follower.poll());
         assertThat(follower.warning()).contains(path + " cannot be applied. For the reason: weir reload --dry-run");
 
         Files.writeString(path, "weir: 1\n");
-        IntStream.range(0, 2).forEach(i -> follower.poll());
+        IntStream.range(0, 2).forEach(_ -> follower.poll());
         assertThat(follower.warning()).contains(path + " has changed, and is not in force. To apply it: weir reload");
 
         node.live = new ConfigService.Live(13, "", Configuration.of("weir: 1\n"));

@@ -1,6 +1,5 @@
 package io.weir.node.configuration;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -12,6 +11,7 @@ import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Seeds;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ class StoredDifferencesTest {
     }
 
     private Stored last() {
-        return all.get(all.size() - 1);
+        return all.getLast();
     }
 
     private Stored next(boolean byController) {
@@ -142,7 +142,7 @@ class StoredDifferencesTest {
             own.adopt(revision.mark(), revision.text());
             RevisionFolder.Entry written = files.find(revision.mark().number()).orElseThrow();
             bytes += Files.size(written.file());
-            assertThat(files.chain(written).get(0).link()).isNull();
+            assertThat(files.chain(written).getFirst().link()).isNull();
         } while (own.state().live() == 1);
         return bytes / (revision.mark().number() - 1);
     }
@@ -154,7 +154,7 @@ class StoredDifferencesTest {
         DamageTrials.run(
                 dataDir, directory.resolve(name), true, check -> RevisionStore.verify(directory, check), () -> {
                     boolean intact = RevisionStore.verify(directory, new FileCheck());
-                    assertThat(RevisionStore.salvage(directory).orElse(all.get(0)))
+                    assertThat(RevisionStore.salvage(directory).orElse(all.getFirst()))
                             .isEqualTo(all.get(intact ? 3 : salvaged));
                     RevisionStore opened = RevisionStore.open(directory);
                     assertExact(opened);

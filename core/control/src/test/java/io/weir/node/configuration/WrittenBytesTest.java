@@ -47,7 +47,7 @@ class WrittenBytesTest {
     }
 
     private static void put(ConfigNodes nodes, String text) {
-        ConfigControl proposer = nodes.controls.get(0);
+        ConfigControl proposer = nodes.controls.getFirst();
         Configuration next = new Configuration(text, proposer.read(text, "main").orThrow());
         assertThat(ConfigNodes.outcome(proposer.put(next, OptionalLong.empty(), false, Origin.ofController("a route"))
                         .toCompletableFuture()))

@@ -47,7 +47,7 @@ class ConsumerImportTest {
 
     private final TestConsumers log = new TestConsumers();
     private final ConsumerStore store =
-            new ConsumerStore(log.stored, log, List::of, key -> Optional.empty(), ForkJoinPool.commonPool());
+            new ConsumerStore(log.stored, log, List::of, _ -> Optional.empty(), ForkJoinPool.commonPool());
 
     @AfterAll
     static void stop() {
@@ -178,7 +178,7 @@ class ConsumerImportTest {
                 Mode.REPLACE, Scope.WHOLE, List.of("{'name':'a'}", line.formatted("c", "two", ",'disabled':'maybe'")));
 
         assertThat(rejected.errors()).extracting(RejectedLine::line).containsExactly(1L, 2L);
-        assertThat(rejected.errors().get(0).cause()).contains("which is in a rejected line of \"c\"");
+        assertThat(rejected.errors().getFirst().cause()).contains("which is in a rejected line of \"c\"");
         assertStored("a", field.formatted("two"));
         assertStored("b", field.formatted("one"));
         for (String name : List.of("a", "b")) {
@@ -280,7 +280,8 @@ class ConsumerImportTest {
         Imported report = merge(many(i -> withKey("c" + i, "" + (i + 1))));
 
         assertThat(report.rejected()).isEqualTo(MANY);
-        assertThat(report.errors().get(0).cause()).contains("the line of \"c" + (MANY - 1) + "\", which is rejected");
+        assertThat(report.errors().getFirst().cause())
+                .contains("the line of \"c" + (MANY - 1) + "\", which is rejected");
         assertThat(report.errors().get(MANY - 1).cause()).contains("\"keeper\" has the API key");
         assertThat(IntStream.range(0, MANY)).allMatch(i -> ownerName("" + i).equals("c" + i));
     }

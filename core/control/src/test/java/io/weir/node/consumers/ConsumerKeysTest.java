@@ -25,7 +25,7 @@ class ConsumerKeysTest {
 
     /** Returns its key. */
     private String put(String name, String externalId) {
-        store.update(name, any -> consumer(name, externalId))
+        store.update(name, _ -> consumer(name, externalId))
                 .toCompletableFuture()
                 .join();
         return log.stored.find(name).orElseThrow().key();

@@ -2,7 +2,6 @@ package io.weir.node.consumers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.parse.ConsumerJson;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.FakeNode;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 @Tag("wire")
 class ConsumerResourceTest {

@@ -1,11 +1,9 @@
 package io.weir.node.testkit;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -22,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Headless Chromium, driven through the {@code chromedriver} on the path (W3C WebDriver). Elements are named by XPath. */
 public final class Chromium implements AutoCloseable {
@@ -41,7 +41,7 @@ public final class Chromium implements AutoCloseable {
 
     public Chromium(Path folder, List<String> moreFlags) throws IOException {
         TestKind.PROCESS.requireTag();
-        int port = Ports.lasting(1).get(0);
+        int port = Ports.lasting(1).getFirst();
         Path log = folder.resolve("chromedriver.log");
         address = "http://127.0.0.1:" + port;
         List<String> flags = new ArrayList<>(List.of(
@@ -84,7 +84,7 @@ public final class Chromium implements AutoCloseable {
     private static boolean isListening(int port) {
         try (Socket socket = new Socket("127.0.0.1", port)) {
             return socket.isConnected();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -132,7 +132,8 @@ public final class Chromium implements AutoCloseable {
 
     /** Types where the focus and the cursor are. */
     public void keys(String text) {
-        List<Map<String, String>> strokes = text.chars().mapToObj(Character::toString)
+        List<Map<String, String>> strokes = text.chars()
+                .mapToObj(Character::toString)
                 .flatMap(key -> Stream.of("keyDown", "keyUp").map(type -> Map.of("type", type, "value", key)))
                 .toList();
         command("/actions", Map.of("actions", List.of(Map.of("type", "key", "id", "keyboard", "actions", strokes))));
@@ -208,14 +209,14 @@ public final class Chromium implements AutoCloseable {
     }
 
     private JsonNode post(String path, Map<String, ?> body) {
-            HttpRequest request = HttpRequest.newBuilder(URI.create(address + path))
-                    .timeout(Duration.ofSeconds(Await.SECONDS))
-                    .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
-                    .build();
-            return JSON.readTree(client.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                            .join()
-                            .body())
-                    .path("value");
+        HttpRequest request = HttpRequest.newBuilder(URI.create(address + path))
+                .timeout(Duration.ofSeconds(Await.SECONDS))
+                .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
+                .build();
+        return JSON.readTree(client.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                        .join()
+                        .body())
+                .path("value");
     }
 
     @Override

@@ -31,7 +31,7 @@ public final class TestConsumers implements ConsumerStore.Log, Table {
 
     /** Accepts any signature key. */
     public TestConsumers() {
-        this(key -> Optional.empty());
+        this(_ -> Optional.empty());
     }
 
     public TestConsumers(ConsumerStore.KeyCheck keyCheck) {
@@ -67,7 +67,7 @@ public final class TestConsumers implements ConsumerStore.Log, Table {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         Row.unpack(command.rows().get(1).packed())
-                .forEach(row -> rows.compute(row.key(), (key, old) -> row.value().length == 0 ? null : row.value()));
+                .forEach(row -> rows.compute(row.key(), (_, _) -> row.value().length == 0 ? null : row.value()));
         return CompletableFuture.completedFuture(
                 Optional.of(new Position(new History("test", 0), version.incrementAndGet())));
     }
@@ -79,9 +79,7 @@ public final class TestConsumers implements ConsumerStore.Log, Table {
 
     /** Stores them, whatever the configuration has. */
     public StoredConsumers with(Consumer... consumers) {
-        assertThat(store(List::of)
-                        .takeOver(List.of(consumers)))
-                .isEmpty();
+        assertThat(store(List::of).takeOver(List.of(consumers))).isEmpty();
         return stored;
     }
 }

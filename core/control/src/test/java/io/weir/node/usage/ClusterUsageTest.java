@@ -201,7 +201,7 @@ class ClusterUsageTest {
                         0);
             }
             Set<String> names = new HashSet<>();
-            UsageTable.read(minute.encode(), true).forEach((key, counts) -> names.add(key.consumer()));
+            UsageTable.read(minute.encode(), true).forEach((key, _) -> names.add(key.consumer()));
             kept.add(names.size());
         }
         assertThat(kept.subList(0, 3)).allMatch(count -> count <= 3 * UsageTable.CROWDED_ROWS);
@@ -320,7 +320,7 @@ class ClusterUsageTest {
                 .hasSize(10)
                 .allMatch(row -> row.figures().requests() == 10_000);
         UsageReport both = report(node, Dimension.CONSUMER, Dimension.ROUTE);
-        assertThat(both.rows().get(0).figures().requests()).isEqualTo(100_000);
+        assertThat(both.rows().getFirst().figures().requests()).isEqualTo(100_000);
         assertThat(both.merged())
                 .isGreaterThan(60_000)
                 .isEqualTo(both.rows().stream()

@@ -3,7 +3,6 @@ package io.weir.node.usage;
 import static io.weir.node.admin.AdminClient.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.ConfigService;
@@ -23,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 @Tag("wire")
 class SpendResourceTest {

@@ -36,7 +36,7 @@ class UnsentCountsTest {
             log.whenCaughtUp().toCompletableFuture().join();
             PlanCounts.Additions counts = new PlanCounts.Additions();
             counts.use(LocalDate.of(2127, 4, 1), "acme", "gold", 1, 100);
-            Rows rows = counts.rows().get(0);
+            Rows rows = counts.rows().getFirst();
 
             UnsentCounts first = new UnsentCounts(usage, log);
             Command arrived = first.withReceipt(Command.of(rows));

@@ -70,8 +70,8 @@ class UsageReplicatorTest {
             loop.accept(request);
             expectedRequests.accept(request);
             long second = now.getEpochSecond();
-            UsageTable minute = expected.computeIfAbsent(Step.MINUTE.floor(second), any -> new UsageTable("eu"));
-            expectedRequests.drain((key, plan, units, bytesIn, bytesOut, micros, cost) ->
+            UsageTable minute = expected.computeIfAbsent(Step.MINUTE.floor(second), _ -> new UsageTable("eu"));
+            expectedRequests.drain((key, _, _, bytesIn, bytesOut, micros, cost) ->
                     minute.add(key, false, bytesIn, bytesOut, micros, cost, second));
         }
 
@@ -144,7 +144,7 @@ class UsageReplicatorTest {
                 case 3 -> {
                     if (!changes.isEmpty()) {
                         Damage.FLIPPED_BIT.inflict(changes.get(random.nextInt(changes.size())), 9);
-                        copy.store.read(0, Long.MAX_VALUE, Step.MINUTE, false, content -> {});
+                        copy.store.read(0, Long.MAX_VALUE, Step.MINUTE, false, _ -> {});
                     }
                 }
                 default -> {
@@ -222,8 +222,8 @@ class UsageReplicatorTest {
     @Test
     void aNodeWritesItsWholeMinuteAgainAfterDamage() throws IOException {
         Node origin = withTwoChanges("origin");
-        Damage.FLIPPED_BIT.inflict(origin.files(".change1").get(0), 9);
-        assertThat(origin.store.read(0, Long.MAX_VALUE, Step.MINUTE, true, content -> {}))
+        Damage.FLIPPED_BIT.inflict(origin.files(".change1").getFirst(), 9);
+        assertThat(origin.store.read(0, Long.MAX_VALUE, Step.MINUTE, true, _ -> {}))
                 .isEqualTo(30);
 
         origin.saveNewCustomers(1);
@@ -245,7 +245,7 @@ class UsageReplicatorTest {
                                 Step.MINUTE,
                                 false,
                                 content -> UsageTable.read(content.bytes(), false)
-                                        .forEach((key, counts) -> read.add(counts.requests)));
+                                        .forEach((_, counts) -> read.add(counts.requests)));
                 assertThat(read.stream().mapToLong(requests -> requests).sum() + lost)
                         .isEqualTo(130);
                 return lost == 0;
@@ -257,7 +257,7 @@ class UsageReplicatorTest {
     void changesThatTheDiskDoesNotTakeAreCopiedAndWrittenLaterInTheirOrder() throws IOException {
         Node origin = withTwoChanges("origin");
         Path obstacle = Files.createDirectory(Path.of(
-                origin.files(".usage1").get(0).toString().replace("-100.usage1", "-135-after-130.change1.new")));
+                origin.files(".usage1").getFirst().toString().replace("-100.usage1", "-135-after-130.change1.new")));
         origin.saveNewCustomers(5);
         origin.saveNewCustomers(7);
         assertThat(origin.files(".change1")).hasSize(2);
@@ -274,7 +274,7 @@ class UsageReplicatorTest {
     @Test
     void aCrashWhileChangesAreMergedCountsNothingTwice() throws IOException {
         Node origin = withTwoChanges("origin");
-        Content whole = origin.store.get(origin.segments().get(0)).orElseThrow();
+        Content whole = origin.store.get(origin.segments().getFirst()).orElseThrow();
         Files.write(UsageFiles.file(origin.files, whole.segment()), whole.bytes());
 
         new Node("origin").assertComplete();
@@ -289,7 +289,7 @@ class UsageReplicatorTest {
         origin.store.close();
 
         assertThat(origin.files(".change1")).isEmpty();
-        assertThat(allRows(Files.readAllBytes(origin.files("-130.usage1").get(0))))
+        assertThat(allRows(Files.readAllBytes(origin.files("-130.usage1").getFirst())))
                 .isEqualTo(allRows(expected.values().iterator().next().encode()));
     }
 }

@@ -1,6 +1,5 @@
 package io.weir.node.usage;
 
-import io.weir.protocol.json.DataFormat;
 import static io.weir.node.testkit.TestUsage.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.weir.node.support.Worker;
 import io.weir.node.testkit.LocalCalls;
 import io.weir.node.testkit.TestUsage;
 import io.weir.protocol.admin.UsageReport;
+import io.weir.protocol.json.DataFormat;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -152,7 +152,7 @@ class UsageResourceTest {
 
         UsageReport.Row row = groups.report(now, now, Optional.empty(), Optional.empty(), List.of())
                 .rows()
-                .get(0);
+                .getFirst();
 
         assertThat(row.figures())
                 .extracting("requests", "clientErrors", "bytesOut", "forwarded", "unclassified")
@@ -214,7 +214,8 @@ class UsageResourceTest {
     void mistakesNameTheParameter(String query) throws Exception {
         HttpResponse<String> response = admin.get("/v1/usage?" + query);
         assertThat(response.statusCode()).isEqualTo(400);
-        assertThat(AdminClient.json(response).path("field").asString()).isEqualTo(query.substring(0, query.indexOf('=')));
+        assertThat(AdminClient.json(response).path("field").asString())
+                .isEqualTo(query.substring(0, query.indexOf('=')));
     }
 
     /** The requests are at 10:30 and 11:30 UTC on 1 December. At +13:00, midnight is between them. */
@@ -236,8 +237,9 @@ class UsageResourceTest {
             })
     void neighbouringReportsCountEachRequestOnce(int daysLater, String query, String expected) throws Exception {
         now = now.plusSeconds(daysLater * 86_400L);
-        UsageReport report =
-                DataFormat.JSON.mapper().readValue(admin.get("/v1/usage?" + query).body(), UsageReport.class);
+        UsageReport report = DataFormat.JSON
+                .mapper()
+                .readValue(admin.get("/v1/usage?" + query).body(), UsageReport.class);
 
         assertThat(report.rows().stream()
                         .map(row -> row.time() + "=" + row.figures().requests())

@@ -15,7 +15,7 @@ public final class UsageTableFuzzing {
         UsageTable table = allocatingAtMost(65_536 + 1024L * bytes.length, () -> {
             try {
                 return read(bytes);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return null;
             }
         });

@@ -2,9 +2,9 @@ package io.weir.node.log;
 
 import io.weir.node.support.CborFormat;
 import io.weir.protocol.json.DataFormat;
-import tools.jackson.dataformat.cbor.CBORConstants;
 import java.nio.ByteBuffer;
 import java.util.List;
+import tools.jackson.dataformat.cbor.CBORConstants;
 
 /** The encoding of frames, commands and the file. */
 final class Cbor {

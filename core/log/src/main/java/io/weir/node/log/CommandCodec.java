@@ -1,15 +1,15 @@
 package io.weir.node.log;
 
+import java.util.ArrayList;
+import java.util.List;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
-import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.module.SimpleModule;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Writes and reads a {@link Command} as the library would, but without reflection. That is slow with the flags of a node, and requests

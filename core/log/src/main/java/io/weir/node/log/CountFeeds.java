@@ -121,7 +121,7 @@ final class CountFeeds {
         feeds.remove(feed);
         feeds.add(feed);
         if (feeds.size() > MAX_FEEDS) {
-            feeds.remove(0);
+            feeds.removeFirst();
         }
         return feed;
     }

@@ -22,12 +22,12 @@ final class Entries {
     Map<String, String> unfollowed() {
         return sets.keySet().stream()
                 .filter(name -> name.startsWith(Change.UNFOLLOWED))
-                .collect(Collectors.toMap(name -> name, name -> ""));
+                .collect(Collectors.toMap(name -> name, _ -> ""));
     }
 
     /** Returns whether the entry is different now. */
     boolean apply(Change change) {
-        Map<String, String> set = sets.computeIfAbsent(change.set(), name -> new HashMap<>());
+        Map<String, String> set = sets.computeIfAbsent(change.set(), _ -> new HashMap<>());
         String before = set.getOrDefault(change.id(), "");
         String after = change.applyTo(before);
         if (after.isEmpty()) {

@@ -46,7 +46,7 @@ public final class FileDisk implements LogDisk {
     public boolean exists() {
         try {
             return Files.exists(file) || Files.exists(mark) || !tables.files().isEmpty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return true; // opening it reports the failure
         }
     }
@@ -120,7 +120,7 @@ public final class FileDisk implements LogDisk {
     public Optional<byte[]> readMark() throws IOException {
         try (InputStream in = Files.newInputStream(mark)) {
             return Optional.of(in.readNBytes(SECTOR_BYTES));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         }
     }
@@ -130,7 +130,7 @@ public final class FileDisk implements LogDisk {
         try (FileChannel channel = FileChannel.open(mark, StandardOpenOption.WRITE)) {
             PrivateFiles.write(channel, ByteBuffer.wrap(bytes));
             channel.force(false);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             PrivateFiles.replace(mark, ByteBuffer.wrap(bytes));
         }
     }

@@ -202,7 +202,7 @@ final class Layer {
         Store now = store;
         List<byte[]> all = new ArrayList<>(List.of(now.pages));
         if (!all.isEmpty()) {
-            all.add(Arrays.copyOf(all.remove(all.size() - 1), now.used));
+            all.add(Arrays.copyOf(all.removeLast(), now.used));
         }
         return all;
     }

@@ -112,7 +112,7 @@ final class LayeredTable implements Table {
 
     private List<Layer> fixedLayers() {
         List<Layer> all = layers;
-        return Stream.concat(Stream.of(all.get(0).fixed()), all.stream().skip(1))
+        return Stream.concat(Stream.of(all.getFirst().fixed()), all.stream().skip(1))
                 .toList();
     }
 
@@ -148,7 +148,7 @@ final class LayeredTable implements Table {
         List<Layer> all = layers;
         for (List<Row> rows = below.scan(Row.NONE, MAX_PAGE_ROWS);
                 !rows.isEmpty();
-                rows = below.scan(rows.get(rows.size() - 1).nextKey(), MAX_PAGE_ROWS)) {
+                rows = below.scan(rows.getLast().nextKey(), MAX_PAGE_ROWS)) {
             rows.stream().filter(row -> isCurrent(all, row)).forEach(to);
         }
         for (int i = 0; i < all.size(); i++) {
@@ -176,7 +176,7 @@ final class LayeredTable implements Table {
     }
 
     Layer open() {
-        return layers.get(0);
+        return layers.getFirst();
     }
 
     /** Later changes go to a new layer. */

@@ -65,7 +65,7 @@ final class LmdbConverter {
             long bytes = 0;
             for (List<Row> page = scan(file, Row.NONE, PAGE_ROWS);
                     !page.isEmpty();
-                    page = scan(file, page.get(page.size() - 1).nextKey(), PAGE_ROWS)) {
+                    page = scan(file, page.getLast().nextKey(), PAGE_ROWS)) {
                 piece.addAll(page);
                 bytes += page.stream()
                         .mapToLong(row -> row.key().length + row.value().length + 64)
@@ -93,9 +93,9 @@ final class LmdbConverter {
         @Override
         public byte[] get(byte[] key) {
             List<Row> first = scan(key, 1);
-            return first.isEmpty() || !Arrays.equals(first.get(0).key(), key)
+            return first.isEmpty() || !Arrays.equals(first.getFirst().key(), key)
                     ? Row.NONE
-                    : first.get(0).value();
+                    : first.getFirst().value();
         }
 
         @Override
@@ -125,7 +125,7 @@ final class LmdbConverter {
         byte[] stored = query(file, ABOUT, Row.NONE, (about, txn) -> bytes(file, about.get(txn, direct(POSITION_KEY))));
         try {
             return stored.length == 0 ? Position.NONE : Cbor.decode(stored, Position.class);
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             throw damaged(file, "its position cannot be read");
         }
     }

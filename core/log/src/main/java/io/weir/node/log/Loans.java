@@ -93,7 +93,7 @@ final class Loans {
                     starts.put(from, size);
                     size = channel.size();
                     last = to;
-                } catch (IOException e) {
+                } catch (IOException _) {
                     broken = true;
                 }
             }
@@ -140,7 +140,7 @@ final class Loans {
     private Loan begin(StoredBase base, Optional<Position> known) throws IOException {
         PrivateFiles.createFolder(folder);
         Journal journal =
-                journals.compute(base, (same, old) -> old == null || old.isBroken() ? new Journal(newPath()) : old);
+                journals.compute(base, (_, old) -> old == null || old.isBroken() ? new Journal(newPath()) : old);
         Optional<Loan> changes = known.flatMap(journal::since);
         if (changes.isPresent()) {
             return changes.get();

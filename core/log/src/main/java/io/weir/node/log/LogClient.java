@@ -206,7 +206,7 @@ public final class LogClient {
     /** Completes when the listener has the existing entries. */
     public CompletableFuture<Void> subscribe(String set, Listener listener) {
         return onLoop(done -> {
-            listeners.computeIfAbsent(set, name -> new ArrayList<>()).add(listener);
+            listeners.computeIfAbsent(set, _ -> new ArrayList<>()).add(listener);
             if (!copy.set(set).isEmpty()) {
                 tell(listener, Map.copyOf(copy.set(set)));
             }
@@ -233,7 +233,7 @@ public final class LogClient {
         return onLoop(result -> {
             try {
                 queued.add(new Proposal(Cbor.encode(command), claims, loop.millis() + timeout.toMillis(), result));
-            } catch (UncheckedIOException e) {
+            } catch (UncheckedIOException _) {
                 result.completeExceptionally(
                         new IllegalArgumentException("a text of the command is not valid Unicode"));
                 return;
@@ -388,20 +388,19 @@ public final class LogClient {
     public void receive(Frame.ToClient frame) {
         loop.execute(() -> {
             switch (frame) {
-case Frame.Update update -> onUpdate(update);
-case Frame.Done done -> onDone(done);
-case Frame.Found found -> onReply(found.id(), found);
-case Frame.Selected selected -> onReply(selected.id(), selected);
-case Frame.Watched watched -> onReply(watched.id(), watched);
-case Frame.ClientBlock block -> tables.download.receive(block.source(), block.block());
-case Frame.Applied applied -> onReply(applied.id(), applied);
-case Frame.Await await -> {
-                Runnable confirm = () -> network.send(await.origin(), new Frame.Applied(await.id()));
-                addWaiter(await.position(), MAX_SYNC_PAUSE_MILLIS, new CompletableFuture<>())
-                        .thenRun(await.onArrival() ? confirm : () -> host.whenVisible(confirm));
+                case Frame.Update update -> onUpdate(update);
+                case Frame.Done done -> onDone(done);
+                case Frame.Found found -> onReply(found.id(), found);
+                case Frame.Selected selected -> onReply(selected.id(), selected);
+                case Frame.Watched watched -> onReply(watched.id(), watched);
+                case Frame.ClientBlock block -> tables.download.receive(block.source(), block.block());
+                case Frame.Applied applied -> onReply(applied.id(), applied);
+                case Frame.Await await -> {
+                    Runnable confirm = () -> network.send(await.origin(), new Frame.Applied(await.id()));
+                    addWaiter(await.position(), MAX_SYNC_PAUSE_MILLIS, new CompletableFuture<>())
+                            .thenRun(await.onArrival() ? confirm : () -> host.whenVisible(confirm));
+                }
             }
-
-}
         });
     }
 
@@ -550,7 +549,7 @@ case Frame.Await await -> {
         Map<String, Map<String, String>> changed = new LinkedHashMap<>();
         for (Change change : changes) {
             if (copy.apply(change)) {
-                changed.computeIfAbsent(change.set(), set -> new LinkedHashMap<>())
+                changed.computeIfAbsent(change.set(), _ -> new LinkedHashMap<>())
                         .put(change.id(), copy.text(change.set(), change.id()));
             }
         }
@@ -643,7 +642,7 @@ case Frame.Await await -> {
         if (batch != null && batch.repeatMillis() <= dueMillis) {
             send(batch.proposals(), batch.frame());
         }
-        questions.replaceAll((id, question) -> {
+        questions.replaceAll((_, question) -> {
             if (question.repeatMillis() > dueMillis) {
                 return question;
             }

@@ -58,7 +58,7 @@ final class LogFile implements RaftStore {
     private long size;
     private long stored;
     private long storedSnapshot;
-    private Consumer<IOException> onFailure = failure -> {};
+    private Consumer<IOException> onFailure = _ -> {};
 
     /**
      * @param contact the group to assume until the log says better; empty until a leader has admitted this node
@@ -349,7 +349,7 @@ final class LogFile implements RaftStore {
     }
 
     long snapshotIndex() {
-        return snapshot.isEmpty() ? 0 : snapshot.get(0).index();
+        return snapshot.isEmpty() ? 0 : snapshot.getFirst().index();
     }
 
     /** That of the snapshot for an entry before its end. */
@@ -357,7 +357,7 @@ final class LogFile implements RaftStore {
         RaftWire.Entry entry = entries.get(index);
         return entry != null
                 ? entry.term()
-                : snapshot.isEmpty() ? 0 : snapshot.get(0).term();
+                : snapshot.isEmpty() ? 0 : snapshot.getFirst().term();
     }
 
     /** The latest group, final or not. */
@@ -376,7 +376,7 @@ final class LogFile implements RaftStore {
     }
 
     private Group firstGroup() {
-        return snapshot.isEmpty() ? identity.contact() : snapshot.get(0).group();
+        return snapshot.isEmpty() ? identity.contact() : snapshot.getFirst().group();
     }
 
     /** The result of all entries, final or not. */
@@ -404,7 +404,7 @@ final class LogFile implements RaftStore {
                 ? null
                 : models.createSnapshotEntryBuilder()
                         .setIndex(snapshotIndex())
-                        .setTerm(snapshot.get(0).term())
+                        .setTerm(snapshot.getFirst().term())
                         .setGroupMembersView(RaftWire.view(firstGroup()))
                         .setSnapshotChunks(
                                 snapshot.stream().map(RaftWire.Chunk::model).toList())
@@ -465,7 +465,7 @@ final class LogFile implements RaftStore {
 
     /** Returns whether the snapshot is complete, and has taken the place of the entries before it. */
     private boolean collect(RaftWire.Chunk chunk) {
-        Map<Integer, RaftWire.Chunk> chunks = arriving.computeIfAbsent(chunk.index(), any -> new TreeMap<>());
+        Map<Integer, RaftWire.Chunk> chunks = arriving.computeIfAbsent(chunk.index(), _ -> new TreeMap<>());
         chunks.put(chunk.number(), chunk);
         if (chunks.size() < chunk.count()) {
             return false;

@@ -55,12 +55,12 @@ public final class LogRecovery {
      * @param remembersCluster see {@link LogServer.Host#rememberedCluster}
      */
     public static boolean hasOtherVoters(Path dataDir, boolean remembersCluster) throws IOException {
-        return LogFile.salvage(new FileDisk(dataDir), gap -> {}).hadOtherVoters(remembersCluster);
+        return LogFile.salvage(new FileDisk(dataDir), _ -> {}).hadOtherVoters(remembersCluster);
     }
 
     /** Whether any entry of the log can be read. A node that has set its log aside has none until a majority admits it. */
     public static boolean hasEntries(Path dataDir) throws IOException {
-        return LogFile.salvage(new FileDisk(dataDir), gap -> {}).lastIndex() > 0;
+        return LogFile.salvage(new FileDisk(dataDir), _ -> {}).lastIndex() > 0;
     }
 
     /**
@@ -75,7 +75,7 @@ public final class LogRecovery {
         LogRecovery recovery = new LogRecovery(new FileDisk(from), new FileDisk(scratch));
         try {
             recovery.build(
-                    LogFile.salvage(new FileDisk(dataDir), gap -> {}).identity().history(), name, nowMillis, amendment);
+                    LogFile.salvage(new FileDisk(dataDir), _ -> {}).identity().history(), name, nowMillis, amendment);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         } finally {
@@ -144,14 +144,14 @@ public final class LogRecovery {
     private void noteLossesOfLog(LogFile remains, List<Long> gaps) throws IOException {
         List<RaftWire.Chunk> chunks = remains.snapshot();
         Optional<SyncMark> mark = SyncMark.ifIntact(source);
-        if (chunks.isEmpty() || chunks.size() < chunks.get(0).count()) {
+        if (chunks.isEmpty() || chunks.size() < chunks.getFirst().count()) {
             losses.add(
                     (chunks.isEmpty() ? "the snapshot" : "a part of the snapshot")
                             + " of the log is lost, and with it perhaps the configuration, revocations, tokens, certificates and recent changes of tables");
         }
         if (!gaps.isEmpty() || mark.isPresent() && mark.get().length() > source.size()) {
             losses.add("changes that were acknowledged may be lost, because the log cannot be read at byte "
-                    + (gaps.isEmpty() ? source.size() : gaps.get(0)));
+                    + (gaps.isEmpty() ? source.size() : gaps.getFirst()));
         } else if (mark.isEmpty() || mark.get().generation() != remains.generation()) {
             losses.add("it is not known whether the log has its last changes");
         }
@@ -161,7 +161,7 @@ public final class LogRecovery {
     private Map<String, Position> namedTables(List<RaftWire.Chunk> chunks) throws IOException {
         Map<String, Position> named = new TreeMap<>();
         if (!chunks.isEmpty()) {
-            named.putAll(chunks.get(0).piece().saved().bases());
+            named.putAll(chunks.getFirst().piece().saved().bases());
             named.values().removeIf(Position.NONE::equals);
         } else {
             source.tables().files().forEach(file -> named.put(tableOf(file), Position.NONE));
@@ -194,7 +194,7 @@ public final class LogRecovery {
             int gaps = RocksFile.salvage(damaged.orElseThrow(() -> new DamagedException("it has no file")), copy::add);
             losses.add("the table " + table + " is damaged in " + Math.max(1, gaps) + (gaps > 1 ? " places" : " place")
                     + "; " + copy.rows + " of its rows could be read");
-        } catch (DamagedException e) {
+        } catch (DamagedException _) {
             losses.add("the table " + table + " is lost, apart from its recent changes");
         }
     }

@@ -230,7 +230,7 @@ public final class LogServer {
             return (hasReplayed() ? store.voter().map(Voter::state) : store.replayIntact())
                     .map(state -> host.summarize(state.entries()::set, state.tables()::table))
                     .orElse("");
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             return ""; // the table reports its damage
         }
     }
@@ -273,24 +273,24 @@ public final class LogServer {
 
     public void receive(Frame.ToServer frame) {
         switch (frame) {
-case Frame.Request request -> serve(request);
-case Frame.Relay relay -> {
-            if (relay.reply() instanceof Frame.ToClient reply) {
-                network.send(relay.origin(), reply);
+            case Frame.Request request -> serve(request);
+            case Frame.Relay relay -> {
+                if (relay.reply() instanceof Frame.ToClient reply) {
+                    network.send(relay.origin(), reply);
+                }
             }
+            case Frame.Hello hello -> onHello(hello);
+            case Frame.Raft raft -> onRaft(raft);
+            case Frame.Fetch fetch ->
+                store.voter().flatMap(voter -> voter.lend(fetch.table())).ifPresent(base -> upload.send(base, fetch));
+            case Frame.ServerBlock block -> download.receive(block.source(), block.block());
         }
-case Frame.Hello hello -> onHello(hello);
-case Frame.Raft raft -> onRaft(raft);
-case Frame.Fetch fetch -> store.voter().flatMap(voter -> voter.lend(fetch.table())).ifPresent(base -> upload.send(base, fetch));
-case Frame.ServerBlock block -> download.receive(block.source(), block.block());
-
-}
     }
 
     /** All that this voter has applied; empty if that is nothing, or is known to be wrong. */
     public Optional<FixedState> fix() {
         return store.voter()
-                .filter(voter -> tables.isPresent() && comparison().problem().isEmpty())
+                .filter(_ -> tables.isPresent() && comparison().problem().isEmpty())
                 .map(voter -> voter.state().fix());
     }
 
@@ -578,11 +578,12 @@ case Frame.ServerBlock block -> download.receive(block.source(), block.block());
 
     private void lead(Voter voter, Frame.Call call, Consumer<Frame> reply) {
         switch (call) {
-case Frame.Propose batch -> voter.propose(batch, reply);
-case Frame.Read _, Frame.Select _ -> voter.read(call, reply);
-case Frame.Remove remove when !stepping -> voter.finalGroup().ifPresent(group -> remove(voter, group, remove, reply));
-case Frame.Watch _, Frame.Sync _, Frame.Remove _ -> {}
-}
+            case Frame.Propose batch -> voter.propose(batch, reply);
+            case Frame.Read _, Frame.Select _ -> voter.read(call, reply);
+            case Frame.Remove remove
+            when !stepping -> voter.finalGroup().ifPresent(group -> remove(voter, group, remove, reply));
+            case Frame.Watch _, Frame.Sync _, Frame.Remove _ -> {}
+        }
     }
 
     private void remove(Voter voter, Group group, Frame.Remove remove, Consumer<Frame> reply) {
@@ -666,7 +667,7 @@ case Frame.Watch _, Frame.Sync _, Frame.Remove _ -> {}
         VoterPlan plan = plan(group);
         // A newcomer passes through earlier groups while it catches up.
         List<LogStatus.Voting> voters = group.voters().stream()
-                .filter(voter -> store.group().votes(store.id()))
+                .filter(_ -> store.group().votes(store.id()))
                 .map(voter -> new LogStatus.Voting(
                         plan.name(voter),
                         plan.of(voter).map(one -> one.peer().presence().uid()).orElse(0L),
@@ -676,7 +677,7 @@ case Frame.Watch _, Frame.Sync _, Frame.Remove _ -> {}
                 peers.all().stream().map(peer -> peer.presence().uid()).collect(Collectors.toUnmodifiableSet());
         List<Peer> alive = peers.alive();
         Map<String, String> names =
-                peers.all().stream().collect(Collectors.toMap(Peer::address, Peer::name, (one, other) -> other));
+                peers.all().stream().collect(Collectors.toMap(Peer::address, Peer::name, (_, other) -> other));
         LogStatus.Mesh mesh = new LogStatus.Mesh(wasMember, links.working(), links.reported(alive), names);
         Peer self = self();
         return new LogStatus(
@@ -861,7 +862,7 @@ case Frame.Watch _, Frame.Sync _, Frame.Remove _ -> {}
                     .orElse(null);
             String summary = peers.at(address)
                     .filter(peer -> peer.history().isForeignTo(store.history()))
-                    .map(peer -> summaries.own(self()))
+                    .map(_ -> summaries.own(self()))
                     .orElse(null);
             network.send(
                     address,
@@ -888,7 +889,7 @@ case Frame.Watch _, Frame.Sync _, Frame.Remove _ -> {}
             boolean alive = peers.isAlive(to.id());
             // Large messages would pile up for a node that is away.
             peers.get(to.id())
-                    .filter(peer -> alive || !message.isLarge())
+                    .filter(_ -> alive || !message.isLarge())
                     .ifPresent(
                             peer -> network.send(peer.address(), new Frame.Raft(self(), peers.seen(to.id()), message)));
             if (leads() && loop.millis() - searchedMillis >= RETRY_MILLIS && (!alive || lacksLink())) {

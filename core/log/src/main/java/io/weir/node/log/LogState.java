@@ -65,7 +65,7 @@ final class LogState {
 
         static byte[] join(List<Part> parts) {
             if (parts.size() == 1) {
-                return parts.get(0).bytes;
+                return parts.getFirst().bytes;
             }
             ByteBuffer all = ByteBuffer.allocate(
                     parts.stream().mapToInt(part -> part.bytes.length).sum());
@@ -108,7 +108,7 @@ final class LogState {
 
     /** The first snapshot of a log that goes on from this state. The indexes of its layers would mean nothing there. */
     List<Piece> founding() {
-        Tables.Saved saved = tables.save(name -> true);
+        Tables.Saved saved = tables.save(_ -> true);
         List<Tables.Slice> open = saved.slices().stream()
                 .map(slice -> new Tables.Slice(slice.table(), 0, slice.packed()))
                 .toList();
@@ -133,8 +133,7 @@ final class LogState {
     }
 
     List<Piece> snapshot() {
-        return pieces(
-                index, List.copyOf(sessions.values()), List.copyOf(unfinished), entries, tables.save(name -> true));
+        return pieces(index, List.copyOf(sessions.values()), List.copyOf(unfinished), entries, tables.save(_ -> true));
     }
 
     private static List<Piece> pieces(
@@ -148,7 +147,7 @@ final class LogState {
                 pieces.add(new Piece(index, List.of(), List.of(), new ArrayList<>(), bases));
                 bytes = 0;
             }
-            pieces.get(pieces.size() - 1).entries().add(entry);
+            pieces.getLast().entries().add(entry);
             bytes += entry.bytes();
         }
         for (int from = 0; from < saved.slices().size(); from += SLICES_OF_A_PIECE) {
@@ -197,7 +196,7 @@ final class LogState {
         Table table = tables.table(select.table());
         List<Row> keys = Row.unpack(select.keys());
         List<Row> rows = select.limit() > 0
-                ? table.scan(keys.get(0).key(), select.limit())
+                ? table.scan(keys.getFirst().key(), select.limit())
                 : keys.stream()
                         .map(row -> new Row(row.key(), table.get(row.key())))
                         .toList();
@@ -206,7 +205,7 @@ final class LogState {
 
     /** Returns the reply to the proposer, if this part completes a batch that is not outdated. */
     Optional<Frame.Done> apply(long entryIndex, Part part) {
-        return apply(entryIndex, part, change -> {});
+        return apply(entryIndex, part, _ -> {});
     }
 
     /** The same for a state whose tables others read. */
@@ -251,8 +250,8 @@ final class LogState {
     private boolean collect(Part part) {
         boolean continues = part.number() > 0
                 && part.number() == unfinished.size()
-                && unfinished.get(0).session() == part.session()
-                && unfinished.get(0).sequence() == part.sequence();
+                && unfinished.getFirst().session() == part.session()
+                && unfinished.getFirst().sequence() == part.sequence();
         if (!continues) {
             unfinished.clear();
         }

@@ -67,7 +67,7 @@ final class LogStore {
 
     /** With another id, it has cast no vote and acknowledged nothing. Its former self stays a voter until a majority replaces it. */
     private LogFile replaceDamaged(String reason, String cluster) throws IOException {
-        LogFile remains = LogFile.salvage(disk, gap -> {});
+        LogFile remains = LogFile.salvage(disk, _ -> {});
         History known =
                 remains.identity().history().exists() ? remains.identity().history() : new History(cluster, 0);
         if (!remains.hadOtherVoters(!cluster.isEmpty())) {
@@ -198,8 +198,8 @@ final class LogStore {
     /** The result of all entries, final or not. Empty unless this node votes, and its files are intact. */
     Optional<LogState> replayIntact() {
         try {
-            return Optional.ofNullable(file).filter(own -> isIntactVoter()).map(LogFile::replayAll);
-        } catch (UncheckedIOException e) {
+            return Optional.ofNullable(file).filter(_ -> isIntactVoter()).map(LogFile::replayAll);
+        } catch (UncheckedIOException _) {
             return Optional.empty(); // the table reports its damage
         }
     }

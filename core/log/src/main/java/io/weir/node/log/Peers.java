@@ -40,7 +40,7 @@ final class Peers {
         }
         boolean news = before == null || !isAlive(before) || !isSame(before.peer(), peer);
         if (news) {
-            byId.replaceAll((id, word) -> word.peer().address().equals(peer.address())
+            byId.replaceAll((_, word) -> word.peer().address().equals(peer.address())
                     ? new Word(word.peer(), word.atMillis(), word.committed(), true)
                     : word);
         }

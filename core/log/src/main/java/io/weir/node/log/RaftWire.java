@@ -69,7 +69,7 @@ final class RaftWire {
                     : MODELS.createUpdateRaftGroupMembersOpBuilder()
                             .setMembers(List.copyOf(group.members()))
                             .setVotingMembers(List.copyOf(group.voters()))
-                            .setEndpoint(group.voters().get(0))
+                            .setEndpoint(group.voters().getFirst())
                             .setMode(MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER)
                             .build();
             return MODELS.createLogEntryBuilder()
@@ -144,52 +144,56 @@ final class RaftWire {
         VoterId sender = (VoterId) model.getSender();
         int term = model.getTerm();
         return switch (model) {
-case AppendEntriesRequest it -> new Message(
-                    Kind.APPEND,
-                    sender,
-                    term,
-                    new At(it.getPreviousLogIndex(), it.getPreviousLogTerm()),
-                    it.getCommitIndex(),
-                    new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
-                    new Load(first(it.getLogEntries()), null, null));
-case AppendEntriesSuccessResponse it -> new Message(
-                    Kind.APPENDED,
-                    sender,
-                    term,
-                    new At(it.getLastLogIndex(), 0),
-                    0,
-                    new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
-                    Load.NONE);
-case AppendEntriesFailureResponse it -> new Message(
-                    Kind.NOT_APPENDED,
-                    sender,
-                    term,
-                    new At(it.getExpectedNextIndex(), 0),
-                    0,
-                    new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
-                    Load.NONE);
-case InstallSnapshotRequest it -> {
-SnapshotChunk chunk = it.getSnapshotChunk();
-            yield new Message(
-                    Kind.SNAPSHOT,
-                    sender,
-                    term,
-                    new At(it.getSnapshotIndex(), it.getSnapshotTerm()),
-                    it.getTotalSnapshotChunkCount(),
-                    new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
-                    new Load(List.of(), group(it.getGroupMembersView()), chunk == null ? null : Chunk.of(chunk)));
-}
-case InstallSnapshotResponse it -> new Message(
-                    Kind.WANT_CHUNK,
-                    sender,
-                    term,
-                    new At(it.getSnapshotIndex(), 0),
-                    it.getRequestedSnapshotChunkIndex(),
-                    new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
-                    Load.NONE);
-default -> ofElection(model);
-};
-}
+            case AppendEntriesRequest it ->
+                new Message(
+                        Kind.APPEND,
+                        sender,
+                        term,
+                        new At(it.getPreviousLogIndex(), it.getPreviousLogTerm()),
+                        it.getCommitIndex(),
+                        new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
+                        new Load(first(it.getLogEntries()), null, null));
+            case AppendEntriesSuccessResponse it ->
+                new Message(
+                        Kind.APPENDED,
+                        sender,
+                        term,
+                        new At(it.getLastLogIndex(), 0),
+                        0,
+                        new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
+                        Load.NONE);
+            case AppendEntriesFailureResponse it ->
+                new Message(
+                        Kind.NOT_APPENDED,
+                        sender,
+                        term,
+                        new At(it.getExpectedNextIndex(), 0),
+                        0,
+                        new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
+                        Load.NONE);
+            case InstallSnapshotRequest it -> {
+                SnapshotChunk chunk = it.getSnapshotChunk();
+                yield new Message(
+                        Kind.SNAPSHOT,
+                        sender,
+                        term,
+                        new At(it.getSnapshotIndex(), it.getSnapshotTerm()),
+                        it.getTotalSnapshotChunkCount(),
+                        new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
+                        new Load(List.of(), group(it.getGroupMembersView()), chunk == null ? null : Chunk.of(chunk)));
+            }
+            case InstallSnapshotResponse it ->
+                new Message(
+                        Kind.WANT_CHUNK,
+                        sender,
+                        term,
+                        new At(it.getSnapshotIndex(), 0),
+                        it.getRequestedSnapshotChunkIndex(),
+                        new Round(it.getQuerySequenceNumber(), it.getFlowControlSequenceNumber()),
+                        Load.NONE);
+            default -> ofElection(model);
+        };
+    }
 
     /** As many as fit in a message. The reply names the last one, and the leader goes on from there. */
     private static List<Entry> first(List<LogEntry> entries) {
@@ -204,16 +208,18 @@ default -> ofElection(model);
 
     private static Message ofElection(RaftMessage model) {
         return switch (model) {
-case PreVoteRequest it -> election(Kind.PRE_VOTE, it, new At(it.getLastLogIndex(), it.getLastLogTerm()), false);
-case PreVoteResponse it -> election(Kind.PRE_VOTED, it, At.NONE, it.isGranted());
-case VoteRequest it -> election(Kind.VOTE, it, new At(it.getLastLogIndex(), it.getLastLogTerm()), it.isSticky());
-case VoteResponse it -> election(Kind.VOTED, it, At.NONE, it.isGranted());
-default -> {
-TriggerLeaderElectionRequest it = (TriggerLeaderElectionRequest) model;
-        yield election(Kind.CAMPAIGN, it, new At(it.getLastLogIndex(), it.getLastLogTerm()), false);
-}
-};
-}
+            case PreVoteRequest it ->
+                election(Kind.PRE_VOTE, it, new At(it.getLastLogIndex(), it.getLastLogTerm()), false);
+            case PreVoteResponse it -> election(Kind.PRE_VOTED, it, At.NONE, it.isGranted());
+            case VoteRequest it ->
+                election(Kind.VOTE, it, new At(it.getLastLogIndex(), it.getLastLogTerm()), it.isSticky());
+            case VoteResponse it -> election(Kind.VOTED, it, At.NONE, it.isGranted());
+            default -> {
+                TriggerLeaderElectionRequest it = (TriggerLeaderElectionRequest) model;
+                yield election(Kind.CAMPAIGN, it, new At(it.getLastLogIndex(), it.getLastLogTerm()), false);
+            }
+        };
+    }
 
     private static Message election(Kind kind, RaftMessage model, At at, boolean yes) {
         return new Message(kind, (VoterId) model.getSender(), model.getTerm(), at, yes ? 1 : 0, Round.NONE, Load.NONE);

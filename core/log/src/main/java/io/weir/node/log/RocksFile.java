@@ -195,7 +195,7 @@ final class RocksFile implements Table {
             try (InputStream in = Files.newInputStream(file)) {
                 try {
                     in.transferTo(OutputStream.nullOutputStream());
-                } catch (IOException e) {
+                } catch (IOException _) {
                     return false;
                 }
             }
@@ -344,7 +344,7 @@ final class RocksFile implements Table {
         try {
             Files.createLink(link, file);
             return true;
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException | UnsupportedOperationException _) {
             return false;
         }
     }
@@ -377,7 +377,7 @@ final class RocksFile implements Table {
                     }
                     rows.status();
                     return gaps;
-                } catch (RocksDBException e) {
+                } catch (RocksDBException _) {
                     from = file.readableAfter(last);
                 }
             }

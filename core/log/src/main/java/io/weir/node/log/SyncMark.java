@@ -35,7 +35,7 @@ record SyncMark(long generation, long length, boolean alone) {
     static Optional<SyncMark> ifIntact(LogDisk disk) throws IOException {
         try {
             return read(disk);
-        } catch (DamagedException e) {
+        } catch (DamagedException _) {
             return Optional.empty();
         }
     }

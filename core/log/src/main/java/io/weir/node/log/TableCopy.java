@@ -27,7 +27,7 @@ final class TableCopy {
         this.disk = disk;
         this.host = host;
         merger = new TableMerger(disk, loop);
-        download = new Download(disk, loop, network, false, fetched -> onFetched.run());
+        download = new Download(disk, loop, network, false, _ -> onFetched.run());
         tables = new Tables(History.NONE, disk, null);
     }
 

@@ -318,7 +318,7 @@ public final class TableFiles implements TableDisk {
         // The latest to arrive comes last.
         return bases.stream()
                 .filter(base -> base.table().equals(table))
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .map(StoredBase::position);
     }
 
@@ -401,7 +401,7 @@ public final class TableFiles implements TableDisk {
 
         @Override
         public void damaged(StoredBase base, DamagedException damage) {
-            Optional<Path> file = base.path().filter(any -> bases.contains(base));
+            Optional<Path> file = base.path().filter(_ -> bases.contains(base));
             if (file.isPresent() && damaged.putIfAbsent(file.get(), String.valueOf(damage.getMessage())) == null) {
                 onDamage.run();
             }

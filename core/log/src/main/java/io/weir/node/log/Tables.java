@@ -186,7 +186,7 @@ public final class Tables {
     }
 
     LayeredTable writable(String name) {
-        return tables.computeIfAbsent(name, absent -> {
+        return tables.computeIfAbsent(name, _ -> {
             TableDisk.Base base = disk.create(name);
             return new LayeredTable(base, below == null ? base : new Below(below, name));
         });

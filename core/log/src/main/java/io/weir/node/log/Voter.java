@@ -317,7 +317,7 @@ final class Voter {
             last = node.replicate(part);
         }
         later(() -> queuedParts -= parts.size());
-        last.whenComplete((result, failure) -> {
+        last.whenComplete((result, _) -> {
             underWay.remove(batch.session(), batch.sequence());
             if (result != null && !closed) {
                 result.getResult().ifPresent(reply);
@@ -338,7 +338,7 @@ final class Voter {
     /** Completes with whether a majority has answered. */
     CompletableFuture<Boolean> callRoll() {
         return node.query(ROLL_CALL, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty())
-                .handle((result, failure) -> failure == null && !closed);
+                .handle((_, failure) -> failure == null && !closed);
     }
 
     /** Completes with whether it has succeeded. */
@@ -350,7 +350,7 @@ final class Voter {
             case REMOVE, RETIRE -> node.changeMembership(step.node(), MembershipChangeMode.REMOVE_MEMBER, from.index());
             case HAND_OVER -> handOver(step.node());
         };
-        return done.handle((result, failure) -> failure == null);
+        return done.handle((_, failure) -> failure == null);
     }
 
     /** The library tries once, and fails if an entry is under way. So new proposals are refused until none is left. */
@@ -359,7 +359,7 @@ final class Voter {
         handOver = new HandOver(to, ready);
         loop.schedule(() -> ready.complete(null), DRAIN_MILLIS);
         later(this::checkHandOver);
-        return ready.thenCompose(any -> {
+        return ready.thenCompose(_ -> {
             handOver = null;
             return node.transferLeadership(to);
         });
@@ -434,7 +434,7 @@ final class Voter {
             if (operation instanceof Frame.Select select) {
                 try {
                     return state.select(select);
-                } catch (UncheckedIOException e) {
+                } catch (UncheckedIOException _) {
                     return null; // the table reports its damage, and the client gets no reply
                 }
             }

@@ -146,8 +146,8 @@ class BrokenLinkStoriesTest {
         List<Machine> leaders = new ArrayList<>(List.of(world.leader()));
         world.runUntil(millis, () -> {
             List<Machine> now = world.cores().stream().filter(Machine::leads).toList();
-            if (!now.isEmpty() && !now.contains(leaders.get(leaders.size() - 1))) {
-                leaders.add(now.get(0));
+            if (!now.isEmpty() && !now.contains(leaders.getLast())) {
+                leaders.add(now.getFirst());
             }
             return false;
         });

@@ -173,7 +173,7 @@ final class Checks {
         machine.run().client.read(UNFOLLOWED, TIMEOUT).thenAccept(texts -> {
             // The reply does not name its history.
             if (!formedAnew && count > 0) {
-                has(texts, count, acknowledged.get(0).history(), "a read");
+                has(texts, count, acknowledged.getFirst().history(), "a read");
             }
         });
     }
@@ -219,8 +219,8 @@ final class Checks {
                 run.isCore() ? rows.containsAll(ids(run)) : rows.equals(ids(run)),
                 run.name() + " has other rows than entries");
         int hash = run.copy.hashCode();
-        expect(copies.computeIfAbsent(next, position -> hash) == hash, "two copies differ at one position");
-        Map<String, Long> last = lastSeen.computeIfAbsent(run, key -> new HashMap<>());
+        expect(copies.computeIfAbsent(next, _ -> hash) == hash, "two copies differ at one position");
+        Map<String, Long> last = lastSeen.computeIfAbsent(run, _ -> new HashMap<>());
         if (!sameHistory) {
             last.clear();
         }

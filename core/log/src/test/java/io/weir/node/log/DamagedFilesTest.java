@@ -65,7 +65,7 @@ class DamagedFilesTest {
                             index,
                             1,
                             LogState.Part.of(new Frame.Propose(1, index, commands))
-                                    .get(0),
+                                    .getFirst(),
                             null)
                     .model()));
             file.flush();
@@ -99,7 +99,7 @@ class DamagedFilesTest {
     private Map<String, String> start() throws IOException {
         FileDisk disk = new FileDisk(folder);
         try {
-            new LogStore("a", "", disk, new Random(0), file -> null);
+            new LogStore("a", "", disk, new Random(0), _ -> null);
             Map<String, String> all = new HashMap<>();
             try (FixedState state = LogFile.open(disk).orElseThrow().replayAll().fix()) {
                 state.entries().forEach(entry -> all.put(entry.id() + " of " + entry.set(), entry.text()));
@@ -178,7 +178,7 @@ class DamagedFilesTest {
     void aLogThatIsDeletedWhileTheNodeRunsIsNotReportedAsIntact() throws IOException {
         FileDisk disk = new FileDisk(folder);
         try {
-            LogStore store = new LogStore("a", "", disk, new Random(0), file -> null);
+            LogStore store = new LogStore("a", "", disk, new Random(0), _ -> null);
             Files.delete(folder.resolve("log/entries"));
             store.failed("a write has failed");
             assertThatThrownBy(store::verify).hasMessageContaining("cannot be used: a write has failed");
@@ -204,7 +204,7 @@ class DamagedFilesTest {
     private Map<String, String> recovered(Damage damage, Path file, int at, String loss) throws IOException {
         reset();
         damage.inflict(file, at);
-        LogRecovery.Result result = LogRecovery.run(folder, folder, "a", 1, sets -> List.of());
+        LogRecovery.Result result = LogRecovery.run(folder, folder, "a", 1, _ -> List.of());
         assertThat(String.join("; ", result.losses())).contains(loss);
         assertThat(result.kept().resolve("log/tables")).isNotEmptyDirectory();
         return start();

@@ -51,9 +51,9 @@ class LmdbConverterTest {
         assertThat(Folders.list(folder.resolve("tables"))).singleElement().matches(Files::isDirectory);
 
         Row added = new Row(new byte[] {'z'}, new byte[] {2});
-        files.bases().get(0).merge(List.of(added), new Position(POSITION.history(), 8));
+        files.bases().getFirst().merge(List.of(added), new Position(POSITION.history(), 8));
         files.close();
-        assertThat(all(open().bases().get(0)))
+        assertThat(all(open().bases().getFirst()))
                 .isEqualTo(Row.pack(
                         Stream.concat(rows(count).stream(), Stream.of(added)).toList()));
     }
@@ -142,7 +142,7 @@ class LmdbConverterTest {
 
     private static void assertHas(TableFiles files, List<Row> rows) {
         assertThat(files.bases()).extracting(TableDisk.Base::position).containsExactly(POSITION);
-        assertThat(all(files.bases().get(0))).isEqualTo(Row.pack(rows));
+        assertThat(all(files.bases().getFirst())).isEqualTo(Row.pack(rows));
     }
 
     private static byte[] all(Table table) {

@@ -104,9 +104,8 @@ class LogFileTest {
     @Test
     void aSnapshotOfItsOwnKeepsTheArrivingChunksOfALaterOne() throws IOException {
         LogFile file = found(disk);
-        List<?> chunks =
-                (List<?>) file.restore(failure -> {}).getSnapshotEntry().getOperation();
-        RaftWire.Chunk any = RaftWire.Chunk.of((SnapshotChunk) chunks.get(0));
+        List<?> chunks = (List<?>) file.restore(_ -> {}).getSnapshotEntry().getOperation();
+        RaftWire.Chunk any = RaftWire.Chunk.of((SnapshotChunk) chunks.getFirst());
 
         file.persistSnapshotChunk(new RaftWire.Chunk(9, 1, 0, 2, any.group(), any.piece()).model());
         file.persistSnapshotChunk(new RaftWire.Chunk(5, 1, 0, 1, any.group(), any.piece()).model());
@@ -198,7 +197,7 @@ class LogFileTest {
         assertThat(file.termAt(3)).isEqualTo(2);
         assertThat(file.group()).isEqualTo(new Group(3, List.of(SELF, OTHER), List.of(SELF)));
         assertThat(file.replayAll().all()).containsExactlyInAnyOrder(FIRST, Change.put("s", "second", "x"));
-        assertThat(file.restore(failure -> {}).getTermPersistentState())
+        assertThat(file.restore(_ -> {}).getTermPersistentState())
                 .matches(term -> term.getTerm() == 5 && OTHER.equals(term.getVotedFor()));
     }
 
@@ -212,7 +211,7 @@ class LogFileTest {
 
     private static void append(LogFile file, long index, String id) throws IOException {
         file.persistLogEntries(List.of(new RaftWire.Entry(
-                        index, 1, parts(index, put("s", id, "x")).get(0), null)
+                        index, 1, parts(index, put("s", id, "x")).getFirst(), null)
                 .model()));
         file.flush();
     }

@@ -136,7 +136,7 @@ class LogSimulationTest {
                 world.require(
                         world.runUntil(3_000, () -> victim.disk.tables.damage().isEmpty()), "the damage stays");
                 world.require(victim.run().client.isBehind(), "a node that gets no changes goes on serving");
-                world.drops = (to, frame) -> false;
+                world.drops = (_, _) -> false;
             }
         } else if (cores.size() >= 3 && event == Event.OTHER_STATE) {
             world.checks.excuse(victim.name);
@@ -184,7 +184,7 @@ class LogSimulationTest {
 
     static void disturb(World world) {
         List<Fault> faults = new ArrayList<>(List.of(world.any(List.of(Fault.values()))));
-        Stream.of(Fault.values()).filter(fault -> world.random.nextBoolean()).forEach(faults::add);
+        Stream.of(Fault.values()).filter(_ -> world.random.nextBoolean()).forEach(faults::add);
         int calm = world.any(List.of(3, 10, 25));
         for (long end = world.now + 4_000 + world.random.nextInt(12_000); world.now < end; ) {
             Machine machine = world.any(world.ours());
@@ -246,9 +246,9 @@ class LogSimulationTest {
     static void requireQuiet(World world) {
         world.run(5_000);
         List<Frame> frames = new ArrayList<>();
-        world.drops = (to, frame) -> !frames.add(frame);
+        world.drops = (_, frame) -> !frames.add(frame);
         world.run(2_000);
-        world.drops = (to, frame) -> false;
+        world.drops = (_, _) -> false;
         assertThat(frames)
                 .allMatch(frame ->
                         frame instanceof Frame.Raft raft && !raft.message().isLarge());

@@ -61,7 +61,7 @@ class LogStateTest {
     void batchContinuesAfterASnapshotButNotAfterANewTerm() {
         List<LogState.Part> parts = parts(1, put("s", "a", LARGE));
         List<LogState.Part> rest = parts.subList(1, parts.size());
-        apply(List.of(parts.get(0), LogState.Part.NONE));
+        apply(List.of(parts.getFirst(), LogState.Part.NONE));
         assertThat(apply(rest)).isEmpty();
 
         apply(parts.subList(0, 1));

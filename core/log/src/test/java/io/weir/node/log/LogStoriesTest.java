@@ -38,7 +38,7 @@ class LogStoriesTest {
     void votersStayWhenTheLeaderIsAway(String fault) {
         story(3, world -> {
             Machine away = world.leader();
-            Machine other = world.followers().get(0);
+            Machine other = world.followers().getFirst();
             String id = id(away);
             switch (fault) {
                 case "crash" -> away.crash();
@@ -76,7 +76,7 @@ class LogStoriesTest {
         story(3, world -> {
             Machine leader = world.leader();
             Machine node = core
-                    ? world.followers().get(0)
+                    ? world.followers().getFirst()
                     : world.machines.stream().filter(one -> !one.core).findAny().orElseThrow();
             LogClient client = node.run().client;
             byte[] key = {1};
@@ -99,7 +99,7 @@ class LogStoriesTest {
             LongStream.rangeClosed(2, 2 + missed).mapToObj(put).forEach(write);
             world.heal();
             assertThat(Row.count(client.table("held").get(key))).isEqualTo(2 + missed);
-            assertThat(Row.count(fixed.get(0).get(key))).isOne();
+            assertThat(Row.count(fixed.getFirst().get(key))).isOne();
         });
     }
 
@@ -126,8 +126,8 @@ class LogStoriesTest {
     void aVoterThatStartsAloneHasAllThatItStoredAndLaterDropsWhatWasNotFinal() {
         story(3, world -> {
             Machine alone = world.leader();
-            Machine other = world.followers().get(0);
-            IntStream.range(0, 12).forEach(i -> assertThat(writes(world, alone)).isTrue());
+            Machine other = world.followers().getFirst();
+            IntStream.range(0, 12).forEach(_ -> assertThat(writes(world, alone)).isTrue());
             world.isolate(List.of(alone));
             alone.run().client.write(Command.of(Checks.SET, Map.of("unfinished", "x")), Duration.ofSeconds(1));
             world.run(LONG_MILLIS);
@@ -209,7 +209,7 @@ class LogStoriesTest {
             world.heal();
             assertThat(world.leader().voters()).hasSize(3);
             world.leader().crash();
-            assertThat(writes(world, world.running().get(0))).isTrue();
+            assertThat(writes(world, world.running().getFirst())).isTrue();
         });
     }
 
@@ -219,7 +219,7 @@ class LogStoriesTest {
         story(voters, world -> {
             List<Machine> cores = new ArrayList<>(world.cores());
             Collections.shuffle(cores, world.random);
-            Machine last = cores.remove(0);
+            Machine last = cores.removeFirst();
             for (Machine next : cores) {
                 stop(world, next);
                 assertThat(writes(world, last)).isTrue();
@@ -240,7 +240,7 @@ class LogStoriesTest {
     void orderlyStopsGoOnWhenALastMessageIsLost() {
         story(3, world -> {
             Machine last = world.leader();
-            world.drops = (to, frame) ->
+            world.drops = (_, frame) ->
                     frame instanceof Frame.Hello hello && hello.from().phase() == Peer.Phase.GONE;
             List<Machine> others = new ArrayList<>(world.followers());
             Collections.shuffle(others, world.random);
@@ -327,7 +327,7 @@ class LogStoriesTest {
                     });
                     await(world, () -> member.status().withOtherLog().size() == 3);
                     world.run(LONG_MILLIS);
-                    assertThat(world.cores().get(0).voters()).containsExactly("core0", "core1", "core2");
+                    assertThat(world.cores().getFirst().voters()).containsExactly("core0", "core1", "core2");
                     assertThat(member.disk.bytes).startsWith(own);
                     member.restartWith(member.disk::erase);
                 },
@@ -359,7 +359,7 @@ class LogStoriesTest {
             world.isolate(List.of(survivor));
             world.checks.formAlone(survivor);
             assertThat(writes(world, survivor)).isTrue();
-            assertThat(writes(world, others.get(0))).isTrue();
+            assertThat(writes(world, others.getFirst())).isTrue();
             History formed = survivor.status().self().history();
             assertThat(formed.replaces(before)).isTrue();
             world.heal();
@@ -390,7 +390,7 @@ class LogStoriesTest {
     @Test
     void nodeThatCannotFormAClusterOnAFullDiskVotesAgainLater() {
         story(3, world -> {
-            Machine full = world.followers().get(0);
+            Machine full = world.followers().getFirst();
             full.disk.full = true;
             full.run().serverLoop.execute(() -> full.server().formAlone(world.now));
             await(world, () -> !full.status().failure().isEmpty());
@@ -437,7 +437,7 @@ class LogStoriesTest {
     @Test
     void voterThatHasFailedLeavesTheHeap() {
         story(3, world -> {
-            Machine full = world.followers().get(0);
+            Machine full = world.followers().getFirst();
             WeakReference<Tables> former =
                     new WeakReference<>(full.server().tables().orElseThrow());
             full.disk.full = true;
@@ -520,9 +520,9 @@ class LogStoriesTest {
             await(
                     world,
                     () -> newcomer.status().self().stored()
-                            > followers.get(0).status().self().stored());
+                            > followers.getFirst().status().self().stored());
             leader.crash();
-            world.drops = (to, frame) -> false;
+            world.drops = (_, _) -> false;
             await(world, () -> newcomer.status().votes());
         });
     }
@@ -531,7 +531,7 @@ class LogStoriesTest {
     void newcomerThatWasDroppedBeforeItsFirstEntryJoinsWithTheSameId() {
         story(1, world -> {
             Machine newcomer = world.add("newcomer", true, World.REALM);
-            world.drops = (to, frame) -> isLarge(frame);
+            world.drops = (_, frame) -> isLarge(frame);
             await(world, () -> newcomer.status().hasLog());
             String id = id(newcomer);
             newcomer.crash();

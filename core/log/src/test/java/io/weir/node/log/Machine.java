@@ -146,7 +146,7 @@ final class Machine {
         final Map<String, String> copy = new HashMap<>();
 
         Position position = Position.NONE;
-        Consumer<Upcoming> observer = change -> {};
+        Consumer<Upcoming> observer = _ -> {};
         boolean stopping;
         int reconnects;
         Peer.Candidacy candidacy = world.roles == null ? Peer.Candidacy.ANY_SEAT : Peer.Candidacy.NONE;
@@ -177,7 +177,7 @@ final class Machine {
             disk.clientTables.memoryBytes = world.tableBytes;
             client.subscribe(
                     Checks.SET,
-                    texts -> texts.forEach((id, text) -> copy.compute(id, (key, old) -> text.isEmpty() ? null : text)));
+                    texts -> texts.forEach((id, text) -> copy.compute(id, (_, _) -> text.isEmpty() ? null : text)));
             if (core) {
                 openLog();
             }

@@ -69,8 +69,7 @@ final class MemoryTables implements TableDisk {
                 return;
             }
             disk.writeAtomically(() -> {
-                sorted.forEach(row ->
-                        rows.compute(row.key(), (key, old) -> row.value().length == 0 ? null : row.value()));
+                sorted.forEach(row -> rows.compute(row.key(), (_, _) -> row.value().length == 0 ? null : row.value()));
                 if (position.equals(Position.NONE)) {
                     bases.add(this);
                 }
@@ -105,7 +104,7 @@ final class MemoryTables implements TableDisk {
         }
         Stored lent = loans.compute(
                 List.of(fetch.origin(), fetch.table()),
-                (key, old) -> old == null || fetch.offset() == 0 ? copy((Stored) base) : old);
+                (_, old) -> old == null || fetch.offset() == 0 ? copy((Stored) base) : old);
         byte[] all = Row.pack(lent.scan(Row.NONE, Integer.MAX_VALUE));
         int start = (int) Math.min(fetch.offset(), all.length);
         return new Block(

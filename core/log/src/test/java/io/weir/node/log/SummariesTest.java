@@ -42,7 +42,7 @@ class SummariesTest {
     void greetingsWithinAClusterHaveNoSummary() {
         List<Frame> greetings = new ArrayList<>();
         world.found(3, 0, List.of());
-        world.drops = (to, frame) -> frame instanceof Frame.Hello && !greetings.add(frame);
+        world.drops = (_, frame) -> frame instanceof Frame.Hello && !greetings.add(frame);
         world.leader().crash();
         world.run(10_000);
 

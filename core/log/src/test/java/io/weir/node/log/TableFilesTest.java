@@ -58,12 +58,12 @@ class TableFilesTest {
             byte[] key = key(random);
             byte[] value = random.nextBoolean() ? Row.NONE : Row.counts(index);
             table.put(key, value);
-            model.compute(key, (same, old) -> value.length == 0 ? null : value);
+            model.compute(key, (_, _) -> value.length == 0 ? null : value);
             if (index % 100 == 0) {
                 table.close(index);
             }
             if (index % 250 == 0) {
-                table.merge(table.layers().get(0), HISTORY);
+                table.merge(table.layers().getFirst(), HISTORY);
                 table.dropUntil(base.position(), HISTORY);
             }
             byte[] from = key(random);
@@ -156,7 +156,7 @@ class TableFilesTest {
 
     /** Returns the number of bytes. */
     private static long fetch(TableFiles source, TableFiles target, Executable afterEachBlock) {
-        TableDisk.Base base = source.bases().get(0);
+        TableDisk.Base base = source.bases().getFirst();
         return assertDoesNotThrow(() -> {
             for (long offset = 0; ; ) {
                 TableDisk.Block block = source.lend(
@@ -181,7 +181,7 @@ class TableFilesTest {
         assertThat(fetch(source, target, () -> {})).isGreaterThan(3_000_000);
         target.close();
 
-        TableDisk.Base copy = open("b").bases().get(0);
+        TableDisk.Base copy = open("b").bases().getFirst();
         assertThat(copy.position()).isEqualTo(at(7));
         assertThat(all(copy)).isEqualTo(Row.pack(rows(0, 3_000, 1)));
     }
@@ -238,7 +238,7 @@ class TableFilesTest {
 
         source.setDamagedAside();
         assertThat(source.bases()).isEmpty();
-        assertThat(Folders.list(folder.resolve("damaged")).get(0).resolve("a/rows.1"))
+        assertThat(Folders.list(folder.resolve("damaged")).getFirst().resolve("a/rows.1"))
                 .isNotEmptyDirectory();
     }
 

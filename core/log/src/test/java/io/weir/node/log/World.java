@@ -48,9 +48,9 @@ final class World {
     /** The share of frames that are late by up to seconds. */
     double lateness;
     /** Sees each frame with its receiver, and returns whether it is dropped. */
-    BiPredicate<Machine, Frame> drops = (to, frame) -> false;
+    BiPredicate<Machine, Frame> drops = (_, _) -> false;
 
-    Predicate<Machine> isSeed = machine -> true;
+    Predicate<Machine> isSeed = _ -> true;
 
     /** Called regularly for each core node that runs, and may change its role. Null while each machine keeps its role. */
     @Nullable
@@ -82,7 +82,7 @@ final class World {
         for (int i = 0; i < cores + edges; i++) {
             add((i < cores ? "core" : "edge") + i, i < cores, REALM);
         }
-        Machine first = machines.get(0);
+        Machine first = machines.getFirst();
         first.run().serverLoop.execute(() -> first.server().found(entries));
         heal();
         return this;
@@ -207,7 +207,7 @@ final class World {
     void endFaults() {
         trace("all faults end");
         cut.clear();
-        drops = (to, frame) -> false;
+        drops = (_, _) -> false;
         loss = 0;
         duplication = 0;
         lateness = 0;

@@ -37,7 +37,7 @@ public final class BalancingPicker implements Balancer.Request {
     private int[] weights = new int[16];
     private EndpointPlan[] endpoints = new EndpointPlan[0];
     private long[] names = new long[0];
-    private LoopLoad load = endpoint -> 0;
+    private LoopLoad load = _ -> 0;
     private long key;
     private long random;
     private long now;

@@ -129,7 +129,7 @@ public final class DataPlane implements EndpointObservations, Probes {
     }
 
     private void follow(Snapshots snapshots) {
-        snapshots.onActivate(next -> onEachLoop(LoopExchanges::releaseOldRevisions));
+        snapshots.onActivate(_ -> onEachLoop(LoopExchanges::releaseOldRevisions));
         snapshots.onRemoval(inUse -> onEachLoop(one -> one.retain(inUse)));
     }
 
@@ -248,7 +248,7 @@ public final class DataPlane implements EndpointObservations, Probes {
     public ExplainService explainer(
             LimitQuery limits, RecentRequests recent, NodeCalls calls, Function<GatewayConfig, Snapshot> candidates) {
         return new Explainer(
-                traffic.get(0).loop(), pickers, listeners, fronts, limits, new WhatIf(recent, calls, candidates));
+                traffic.getFirst().loop(), pickers, listeners, fronts, limits, new WhatIf(recent, calls, candidates));
     }
 
     /** Reloads changed listener TLS files, and returns whether a listener has TLS. Blocks; never call on an event loop. */
@@ -379,7 +379,7 @@ public final class DataPlane implements EndpointObservations, Probes {
                 abort();
                 done.complete(null);
             } else {
-                traffic.get(0)
+                traffic.getFirst()
                         .loop()
                         .events()
                         .schedule(() -> awaitIdle(count, deadline, done), POLL_MILLIS, TimeUnit.MILLISECONDS);
@@ -399,8 +399,7 @@ public final class DataPlane implements EndpointObservations, Probes {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         awaitIdle(LoopExchanges::allConnections, closing(), closed);
         CompletableFuture<Void> stopped = new CompletableFuture<>();
-        closed.thenRun(
-                () -> group.shutdownGracefully(0, 1, TimeUnit.SECONDS).addListener(done -> stopped.complete(null)));
+        closed.thenRun(() -> group.shutdownGracefully(0, 1, TimeUnit.SECONDS).addListener(_ -> stopped.complete(null)));
         return stopped;
     }
 }

@@ -100,7 +100,7 @@ final class WhatIf {
         for (List<Sample> alike : samples.stream()
                 .collect(Collectors.groupingBy(Sample::request, LinkedHashMap::new, Collectors.toList()))
                 .values()) {
-            Request request = alike.get(0).request;
+            Request request = alike.getFirst().request;
             ExplainReport was = before.run(request, "");
             ExplainReport would = after.run(lockedOut.contains(request.consumer()) ? anonymous(request) : request, "");
             uncertain += (int) alike.stream()
@@ -115,7 +115,7 @@ final class WhatIf {
                         .forEach(name -> differences.add(endpoints.get(name)));
             }
             if (!differences.isEmpty()) {
-                changes.computeIfAbsent(new Kind(was.route(), differences), kind -> new ArrayList<>())
+                changes.computeIfAbsent(new Kind(was.route(), differences), _ -> new ArrayList<>())
                         .addAll(alike);
             }
         }
@@ -277,7 +277,7 @@ final class WhatIf {
                 .map(versioning -> "the query parameter " + versioning.name());
         Stream<String> uris = candidate.routes().stream()
                 .filter(route -> route.match().extras().uri().isPresent())
-                .map(route -> "the query");
+                .map(_ -> "the query");
         return Stream.of(headers, others, versions, uris)
                 .flatMap(names -> names)
                 .distinct()

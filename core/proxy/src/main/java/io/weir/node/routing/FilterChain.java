@@ -168,7 +168,7 @@ final class FilterChain implements CoreModule.CoreGateway {
     UpstreamPlan plan(int id, Upstream upstream, EndpointTable endpoints) {
         upstream.sticky()
                 .filter(Upstream.Sticky.Learned.class::isInstance)
-                .ifPresent(learned -> factories.require(Upstream.Sticky.Learned.class));
+                .ifPresent(_ -> factories.require(Upstream.Sticky.Learned.class));
         return new UpstreamPlan(
                 id,
                 upstream.name(),
@@ -190,7 +190,7 @@ final class FilterChain implements CoreModule.CoreGateway {
 
     @Override
     public <T> T lasting(Class<T> type, Supplier<T> create) {
-        return type.cast(lasting.computeIfAbsent(type, any -> create.get()));
+        return type.cast(lasting.computeIfAbsent(type, _ -> create.get()));
     }
 
     @Override
@@ -415,7 +415,7 @@ final class FilterChain implements CoreModule.CoreGateway {
         }
         return (List<T>) set.byKind.computeIfAbsent(
                 kind,
-                any -> names.stream()
+                _ -> names.stream()
                         .distinct()
                         .map(policies::get)
                         .filter(kind::isInstance)

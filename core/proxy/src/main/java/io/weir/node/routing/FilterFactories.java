@@ -61,10 +61,10 @@ final class FilterFactories implements CoreModule.CoreFilters {
                 || upstream.limits().endpointConcurrency().isPresent()) {
             throw unserved(Concurrency.class);
         }
-        return exchange -> Filter.Outcome.CONTINUE;
+        return _ -> Filter.Outcome.CONTINUE;
     };
 
-    Function<Upstream, UpstreamCredentials> credentials = upstream -> {
+    Function<Upstream, UpstreamCredentials> credentials = _ -> {
         throw unserved(BackendCredentials.class);
     };
 
@@ -78,7 +78,7 @@ final class FilterFactories implements CoreModule.CoreFilters {
     @Override
     public <P extends Policy> void perPolicy(Stage stage, Class<P> type, Function<P, Filter> factory) {
         Map<String, Filter> made = new HashMap<>();
-        withRoute(stage, type, (policy, route) -> made.computeIfAbsent(policy.name(), name -> factory.apply(policy)));
+        withRoute(stage, type, (policy, _) -> made.computeIfAbsent(policy.name(), _ -> factory.apply(policy)));
     }
 
     @Override
@@ -105,7 +105,7 @@ final class FilterFactories implements CoreModule.CoreFilters {
     public void limits(Class<? extends Policy> type, Function<CoreRoute, List<RouteLimit>> factory) {
         if (limits.isEmpty()) {
             RouteLimit.STAGES.forEach(
-                    stage -> add(stage, route -> true, (route, filters) -> addLimits(stage, route, filters)));
+                    stage -> add(stage, _ -> true, (route, filters) -> addLimits(stage, route, filters)));
         }
         types.add(type);
         limits.add(factory);
@@ -186,11 +186,11 @@ final class FilterFactories implements CoreModule.CoreFilters {
     }
 
     private void ofRoute(Stage stage, Function<RouteFilters, Optional<Filter>> factory) {
-        add(stage, route -> true, (route, filters) -> factory.apply(route).ifPresent(filters::add));
+        add(stage, _ -> true, (route, filters) -> factory.apply(route).ifPresent(filters::add));
     }
 
     private void add(Stage stage, Predicate<RouteFilters> applies, BiConsumer<RouteFilters, List<Filter>> factory) {
-        stages.computeIfAbsent(stage, any -> new ArrayList<>()).add(new Factory(applies, factory));
+        stages.computeIfAbsent(stage, _ -> new ArrayList<>()).add(new Factory(applies, factory));
     }
 
     /** What no module serves would be ignored, and a policy without a filter would let requests pass. */
@@ -209,7 +209,7 @@ final class FilterFactories implements CoreModule.CoreFilters {
         List<Filter> filters = new ArrayList<>();
         List<Step> steps = applicable.computeIfAbsent(
                 List.of(route.policies(), route.behind),
-                any -> stages.values().stream()
+                _ -> stages.values().stream()
                         .flatMap(List::stream)
                         .filter(factory -> factory.applies.test(route))
                         .map(Step::new)

@@ -123,8 +123,9 @@ public final class FormerRouteTable implements FormerRoutes {
     @Override
     public @Nullable Former match(RequestHead head, InstantSource clock) {
         long nowMillis = clock.millis();
-        int found =
-                isRecent(entries.get(0).getValue(), nowMillis) ? table.match(head, new RouteMatch()) : RouteTable.NONE;
+        int found = isRecent(entries.getFirst().getValue(), nowMillis)
+                ? table.match(head, new RouteMatch())
+                : RouteTable.NONE;
         return found >= 0 && isRecent(entries.get(found).getValue(), nowMillis)
                 ? entries.get(found).getValue()
                 : null;

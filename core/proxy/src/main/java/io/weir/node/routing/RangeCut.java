@@ -43,7 +43,7 @@ final class RangeCut {
             to.end();
             return null;
         }
-        ByteRanges.Part part = ranges.parts().get(0);
+        ByteRanges.Part part = ranges.parts().getFirst();
         lines.set("Content-Range", "bytes " + part.start() + "-" + (part.end() - 1) + "/" + length);
         to.head(206, lines.set("Content-Length", String.valueOf(part.length())).bytes());
         return new RangeCut(part.start(), part.length());

@@ -232,7 +232,7 @@ final class RouteCompiler {
     /** Records the access restrictions of the next route. */
     private void guard(RouteDescription route, Action action) {
         List<String> policies = route.policyNames();
-        guarded.add(guardings.computeIfAbsent(new Guarding(policies, action, route.chosenUpstreams()), first -> {
+        guarded.add(guardings.computeIfAbsent(new Guarding(policies, action, route.chosenUpstreams()), _ -> {
             GuardedRoute made = guarded(chain.guards(policies), chain.opens(policies), route, action)
                     .withCustomers(route, hasPortal);
             return guardedAlike.computeIfAbsent(made, same -> same);
@@ -538,7 +538,7 @@ final class RouteCompiler {
 
     private WeightedTargets targets(Action action) {
         return action instanceof Action.Forward forward
-                ? targets.computeIfAbsent(action, same -> weighted(forward))
+                ? targets.computeIfAbsent(action, _ -> weighted(forward))
                 : WeightedTargets.NONE;
     }
 

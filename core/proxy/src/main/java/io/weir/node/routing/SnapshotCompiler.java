@@ -110,7 +110,7 @@ public final class SnapshotCompiler {
                                 new EndpointStatus.EndpointStatuses(),
                                 HostResolver.NONE,
                                 ports.certificates(),
-                                (upstream, endpoint) -> null,
+                                (_, _) -> null,
                                 ports.secrets(),
                                 ports.files(),
                                 ports.workers(),

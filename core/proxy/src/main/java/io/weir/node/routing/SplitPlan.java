@@ -52,7 +52,7 @@ final class SplitPlan {
                 .filter(Action.Forward.class::isInstance)
                 .flatMap(action -> ((Action.Forward) action).targets().stream())
                 .toList();
-        return targets.isEmpty() ? branches.get(0).route().action() : new Action.Forward(targets);
+        return targets.isEmpty() ? branches.getFirst().route().action() : new Action.Forward(targets);
     }
 
     static @Nullable SplitPlan[] byPlan(Collection<SplitPlan> splits, int plans) {

@@ -116,7 +116,7 @@ final class BalancingPickerTest {
 
     private String pickFor(UpstreamPlan upstream, int address, long excluded) {
         byte[] client = {10, 0, 0, (byte) address};
-        EndpointPlan endpoint = picker.pickFor(upstream, client, one -> 0, excluded, random.nextInt());
+        EndpointPlan endpoint = picker.pickFor(upstream, client, _ -> 0, excluded, random.nextInt());
         return endpoint == null ? "nobody" : endpoint.id();
     }
 
@@ -273,7 +273,7 @@ final class BalancingPickerTest {
     void aSlowStartRaisesTheShareOfAnEndpoint(Balance.Kind kind) {
         Duration time = Duration.ofSeconds(100);
         Optional<RequestKey> key =
-                Optional.of(new RequestKey(RequestKey.Kind.HEADER, "X-Key")).filter(one -> kind == Balance.Kind.HASH);
+                Optional.of(new RequestKey(RequestKey.Kind.HEADER, "X-Key")).filter(_ -> kind == Balance.Kind.HASH);
         UpstreamPlan upstream = TestUpstream.weights(1, 1, 1)
                 .balance(new Balance(kind, key, 0, time))
                 .plan();
@@ -351,7 +351,7 @@ final class BalancingPickerTest {
     }
 
     private String pick(UpstreamPlan upstream, TestExchange exchange, long excluded) {
-        EndpointPlan picked = picker.pick(upstream, exchange, status -> 0, excluded, random.nextInt());
+        EndpointPlan picked = picker.pick(upstream, exchange, _ -> 0, excluded, random.nextInt());
         return picked == null ? "nobody" : picked.id();
     }
 

@@ -49,12 +49,12 @@ final class BalancingSimulation {
     BalancingSimulation(Balance balance, List<Server> servers) {
         this.servers = servers;
         workerFreeAt = new long[servers.size()][WORKERS];
-        int[] weights = servers.stream().mapToInt(server -> 1).toArray();
+        int[] weights = servers.stream().mapToInt(_ -> 1).toArray();
         nodes = IntStream.range(0, NODES)
                 .mapToObj(i -> new Node(
                         TestUpstream.weights(weights).balance(balance).plan(),
                         new BalancingPicker(new NoCookies(), "", i, scheduler::now),
-                        new LoopCounters(ejected -> {})))
+                        new LoopCounters(_ -> {})))
                 .toList();
     }
 

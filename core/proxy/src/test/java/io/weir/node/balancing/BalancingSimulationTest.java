@@ -48,7 +48,7 @@ final class BalancingSimulationTest {
 
         BalancingSimulation over(List<Server> servers) {
             Optional<RequestKey> key =
-                    Optional.of(new RequestKey(RequestKey.Kind.ADDRESS, "")).filter(one -> kind == Balance.Kind.HASH);
+                    Optional.of(new RequestKey(RequestKey.Kind.ADDRESS, "")).filter(_ -> kind == Balance.Kind.HASH);
             return new BalancingSimulation(new Balance(kind, key, maxLoad, Duration.ZERO), servers);
         }
 

@@ -235,7 +235,7 @@ final class BackendTlsConnectionsTest {
         CompletableFuture<Void> changed = new CompletableFuture<>();
         try (TestBackend backend = TestBackend.secure(
                         SERVER,
-                        connection -> connection.answerAll(request -> {
+                        connection -> connection.answerAll(_ -> {
                             changed.join();
                             return TestBackend.ok("ok");
                         }));
@@ -359,7 +359,7 @@ final class BackendTlsConnectionsTest {
                 new TestCertificates().put("us", CA.leaf("gateway-1").client().issue());
         try (TestBackend backend = TestBackend.secure(
                                 SERVER,
-                                connection -> connection.answerAll(request -> {
+                                connection -> connection.answerAll(_ -> {
                                     seen.add(peer((SSLSocket) connection.socket()));
                                     return TestBackend.ok("ok");
                                 }))
@@ -388,7 +388,7 @@ final class BackendTlsConnectionsTest {
             return ((X509Certificate) socket.getSession().getPeerCertificates()[0])
                     .getSubjectX500Principal()
                     .getName();
-        } catch (javax.net.ssl.SSLPeerUnverifiedException e) {
+        } catch (javax.net.ssl.SSLPeerUnverifiedException _) {
             return "nobody";
         }
     }

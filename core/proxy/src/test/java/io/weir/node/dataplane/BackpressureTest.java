@@ -53,7 +53,7 @@ final class BackpressureTest {
             assertThat(client.head().status()).isEqualTo(200);
             assertThat(client.skip(SIZE)).isEqualTo(SIZE);
             Await.until(() -> "recorded", () -> gateway.ended().size() == 1);
-            assertThat(gateway.ended().get(0).bytesOut()).isEqualTo(SIZE);
+            assertThat(gateway.ended().getFirst().bytesOut()).isEqualTo(SIZE);
         }
     }
 

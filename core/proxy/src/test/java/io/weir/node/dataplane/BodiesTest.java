@@ -32,7 +32,7 @@ final class BodiesTest {
 
     private static void withResponse(
             Transport transport, String response, java.util.function.Consumer<WireClient> test) {
-        try (TestBackend backend = TestBackend.answering(request -> response);
+        try (TestBackend backend = TestBackend.answering(_ -> response);
                 TestGateway gateway =
                         TestGateway.start(transport, Documents.to(backend).toString());
                 WireClient client = gateway.client()) {

@@ -59,7 +59,7 @@ final class CloseConnectionsTest {
 
     @Test
     void aWaitingRequestIsRetriedOnAnotherEndpoint() {
-        try (TestBackend silent = TestBackend.answering(request -> "");
+        try (TestBackend silent = TestBackend.answering(_ -> "");
                 TestBackend other = TestBackend.saying("other");
                 TestGateway gateway = TestGateway.single(
                         Documents.to(silent, other).upstream("balance: first").toString());

@@ -71,7 +71,7 @@ final class CpuOverloadTest {
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.request();
                     responds.await();
-                    connection.write(TestBackend.ok("ok")).answerAll(request -> TestBackend.ok("ok"));
+                    connection.write(TestBackend.ok("ok")).answerAll(_ -> TestBackend.ok("ok"));
                 });
                 TestGateway gateway = gateway(Transport.AUTO, 100, Documents.to(backend));
                 WireClient begun = gateway.client().send(GET);

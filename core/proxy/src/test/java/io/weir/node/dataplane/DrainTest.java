@@ -146,7 +146,7 @@ final class DrainTest {
                     connection.request();
                     connection.write("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\n");
                     until.await();
-                    connection.write("last").answerAll(request -> TestBackend.ok("next"));
+                    connection.write("last").answerAll(_ -> TestBackend.ok("next"));
                 });
                 TestGateway gateway = TestGateway.single(Documents.to(backend).toString());
                 WireClient busy = gateway.client().send(GET)) {

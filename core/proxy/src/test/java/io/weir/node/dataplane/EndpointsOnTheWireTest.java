@@ -62,7 +62,7 @@ final class EndpointsOnTheWireTest {
 
     private static List<String> bodies(WireClient client, int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> client.send(POST).answer().body())
+                .mapToObj(_ -> client.send(POST).answer().body())
                 .toList();
     }
 
@@ -98,11 +98,9 @@ final class EndpointsOnTheWireTest {
         List<Address> addresses = Stream.of("127.0.0.2", "127.0.0.3", "127.0.0.4")
                 .map(Address::of)
                 .toList();
-        try (TestBackend backend = TestBackend.at("127.0.0.3", Ports.lasting(1).get(0));
+        try (TestBackend backend = TestBackend.at("127.0.0.3", Ports.lasting(1).getFirst());
                 TestGateway gateway = TestGateway.resolving(
-                        new Snapshots(),
-                        name -> addresses,
-                        with("retry: { attempts: 0 }", "app.test:" + backend.port()));
+                        new Snapshots(), _ -> addresses, with("retry: { attempts: 0 }", "app.test:" + backend.port()));
                 WireClient client = gateway.client()) {
             assertThat(bodies(client, 6)).containsOnly("127.0.0.3");
         }
@@ -137,11 +135,11 @@ final class EndpointsOnTheWireTest {
     void aSessionStaysWhenItsNameGetsMoreAddressesOrFewer() {
         List<Address> addresses = new CopyOnWriteArrayList<>(List.of(Address.of("127.0.0.2")));
         Snapshots snapshots = new Snapshots();
-        try (TestBackend first = TestBackend.at("127.0.0.2", Ports.lasting(1).get(0));
+        try (TestBackend first = TestBackend.at("127.0.0.2", Ports.lasting(1).getFirst());
                 TestBackend second = TestBackend.at("127.0.0.3", first.port());
                 TestGateway gateway = TestGateway.resolving(
                         snapshots,
-                        name -> List.copyOf(addresses),
+                        _ -> List.copyOf(addresses),
                         with("sticky: { cookie: s }", "app.test:" + first.port()));
                 WireClient client = gateway.client()) {
             String cookie = cookie(client.get("/"));
@@ -150,7 +148,7 @@ final class EndpointsOnTheWireTest {
             for (int i = 0; i < 4; i++) {
                 assertThat(client.get("/", cookie).body()).isEqualTo("127.0.0.2");
             }
-            addresses.remove(0);
+            addresses.removeFirst();
             snapshots.refreshEndpoints();
             assertThat(client.get(
                                     "/",
@@ -171,7 +169,7 @@ final class EndpointsOnTheWireTest {
                 TestBackend c = TestBackend.saying("c");
                 TestGateway gateway = TestGateway.resolving(
                         new Snapshots(),
-                        name -> List.of(
+                        _ -> List.of(
                                 new Address("127.0.0.1", a.port(), 30, 5),
                                 new Address("127.0.0.1", b.port(), 10, 5),
                                 new Address("127.0.0.1", c.port(), 0, 6)),
@@ -185,7 +183,7 @@ final class EndpointsOnTheWireTest {
     @EveryTransport
     void localhostReachesABackendOnIpv6Alone(Transport transport) throws IOException {
         Assumptions.assumeTrue(NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null, "needs IPv6");
-        try (TestBackend backend = TestBackend.at("::1", Ports.lasting(1).get(0));
+        try (TestBackend backend = TestBackend.at("::1", Ports.lasting(1).getFirst());
                 TestGateway gateway =
                         TestGateway.start(transport, with("retry: { attempts: 0 }", "localhost:" + backend.port()));
                 WireClient client = gateway.client()) {
@@ -328,9 +326,9 @@ final class EndpointsOnTheWireTest {
                 .contains("`host: api.example`");
         GatewayConfig named = ConfigReader.read(with("tls: {}, host: other.example:8443", "api.example:443"), "t")
                 .orThrow();
-        Upstream upstream = named.upstreams().get(0);
+        Upstream upstream = named.upstreams().getFirst();
         assertThat(Warnings.of(named)).isEmpty();
-        assertThat(upstream.serverName(upstream.endpoints().get(0))).isEqualTo("other.example");
+        assertThat(upstream.serverName(upstream.endpoints().getFirst())).isEqualTo("other.example");
     }
 
     @ParameterizedTest
@@ -356,10 +354,10 @@ final class EndpointsOnTheWireTest {
         AtomicReference<String> container = new AtomicReference<>("127.0.0.2");
         Snapshots snapshots = new Snapshots();
         try (TestBackend recreated =
-                        TestBackend.at("127.0.0.3", Ports.lasting(1).get(0));
+                        TestBackend.at("127.0.0.3", Ports.lasting(1).getFirst());
                 TestGateway gateway = TestGateway.resolving(
                         snapshots,
-                        name -> List.of(Address.of(Objects.requireNonNull(container.get()))),
+                        _ -> List.of(Address.of(Objects.requireNonNull(container.get()))),
                         Files.readString(Repository.path("examples/compose-site/weir.yaml"))
                                 .replace("0.0.0.0:8080", "127.0.0.1:0")
                                 .replace("site:80", "site:" + recreated.port()));
@@ -377,8 +375,8 @@ final class EndpointsOnTheWireTest {
     @Test
     void leastRequestCountsTheRequestsOfAllEventLoops() {
         List<WireClient> clients = new ArrayList<>();
-        try (TestBackend a = TestBackend.answering(request -> "");
-                TestBackend b = TestBackend.answering(request -> "");
+        try (TestBackend a = TestBackend.answering(_ -> "");
+                TestBackend b = TestBackend.answering(_ -> "");
                 TestGateway gateway = TestGateway.start(
                         Transport.AUTO,
                         4,

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(NoLeaks.class)
 @Tag("wire")
 final class FieldsTest {
-    private final TestBackend backend = TestBackend.answering(request -> WireMessage.lines(
+    private final TestBackend backend = TestBackend.answering(_ -> WireMessage.lines(
             "HTTP/1.1 200 OK",
             "Content-Length: 0",
             "Server: apache",
@@ -124,7 +124,7 @@ final class FieldsTest {
             assertThat(id.equals(sent)).isEqualTo(kept);
             assertThat(backend.request().values("X-Request-Id")).containsExactly(id);
             Await.until(() -> "recorded", () -> !gateway.ended().isEmpty());
-            assertThat(gateway.ended().get(0).requestId()).isEqualTo(id);
+            assertThat(gateway.ended().getFirst().requestId()).isEqualTo(id);
             if (!kept) {
                 assertThat(id).matches("[0-9a-f]{32}");
             }

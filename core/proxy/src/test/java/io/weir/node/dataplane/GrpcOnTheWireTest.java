@@ -130,7 +130,7 @@ final class GrpcOnTheWireTest {
     void aBackendsErrorArrivesAsItIs(Status.Code code) {
         String text = "because of ä and 100%";
         try (GrpcBackend backend =
-                        new GrpcBackend(any -> GrpcBackend.fail(code.toStatus().withDescription(text)));
+                        new GrpcBackend(_ -> GrpcBackend.fail(code.toStatus().withDescription(text)));
                 TestGateway gateway = TestGateway.start(to(backend.address()).toString())) {
             ManagedChannel channel = channel(gateway);
             try {
@@ -164,7 +164,7 @@ final class GrpcOnTheWireTest {
     @Test
     void whatIsUnavailableIsTriedElsewhereIfThatIsConfigured() {
         AtomicInteger failed = new AtomicInteger();
-        try (GrpcBackend bad = new GrpcBackend(any -> {
+        try (GrpcBackend bad = new GrpcBackend(_ -> {
                     failed.incrementAndGet();
                     return GrpcBackend.fail(Status.UNAVAILABLE);
                 });
@@ -190,7 +190,7 @@ final class GrpcOnTheWireTest {
         "86400000, UNAVAILABLE, nobody waits for a day"
     })
     void aBackendMaySayWhenACallMayComeAgain(String pushback, Status.Code expected, String reason) {
-        try (GrpcBackend bad = new GrpcBackend(any -> {
+        try (GrpcBackend bad = new GrpcBackend(_ -> {
                     Metadata trailers = new Metadata();
                     trailers.put(PUSHBACK, pushback);
                     throw Status.UNAVAILABLE.asRuntimeException(trailers);
@@ -296,7 +296,7 @@ final class GrpcOnTheWireTest {
                 assertThat(ClientCalls.blockingUnaryCall(telling, UNARY, options(), ""))
                         .as("an empty message")
                         .isEmpty();
-                for (Metadata seen : List.of(backend.heads().get(0), heads.get(), trailers.get())) {
+                for (Metadata seen : List.of(backend.heads().getFirst(), heads.get(), trailers.get())) {
                     assertThat(seen.get(GrpcBackend.TEXT)).isEqualTo("as it is");
                     assertThat(seen.get(GrpcBackend.BYTES)).isEqualTo(bytes);
                 }

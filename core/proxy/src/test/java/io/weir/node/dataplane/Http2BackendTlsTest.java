@@ -62,7 +62,7 @@ final class Http2BackendTlsTest {
                     if (socket.getApplicationProtocol().equals("h2")) {
                         frames.play(connection);
                     } else {
-                        connection.answerAll(request -> TestBackend.ok("HTTP/1.1"));
+                        connection.answerAll(_ -> TestBackend.ok("HTTP/1.1"));
                     }
                 })
                 .agreeing(protocols);

@@ -190,14 +190,14 @@ final class Http2FlowTest {
             Thread sender = new Thread(() -> sendAll(slow));
             sender.start();
             large.await();
-            wires.get(0).windowUpdate(0, 10_000_000);
+            wires.getFirst().windowUpdate(0, 10_000_000);
             for (int i = 0; i < 50; i++) {
                 client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nhello");
                 assertThat(client.answer().body()).isEqualTo("ok");
             }
             assertThat(taken.get()).isLessThanOrEqualTo(65_535);
             assertThat(gateway.inFlight()).isEqualTo(1);
-            wires.get(0).headers(1, true, ":status", "413");
+            wires.getFirst().headers(1, true, ":status", "413");
             assertThat(slow.answer().status()).isEqualTo(413);
             slow.reset();
             sender.join();

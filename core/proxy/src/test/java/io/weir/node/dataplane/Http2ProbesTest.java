@@ -127,7 +127,7 @@ final class Http2ProbesTest {
 
     @Test
     void whatDoesNotSpeakHttp2IsUnhealthy() {
-        assertThat(probe(connection -> connection.answerAll(request -> TestBackend.ok("")), CALL)
+        assertThat(probe(connection -> connection.answerAll(_ -> TestBackend.ok("")), CALL)
                         .healthy())
                 .isFalse();
         assertThat(probe(
@@ -178,7 +178,7 @@ final class Http2ProbesTest {
                 seen.add("HTTP/2");
                 frames.play(connection);
             } else {
-                connection.answerAll(request -> {
+                connection.answerAll(_ -> {
                     seen.add("HTTP/1.1");
                     return TestBackend.ok("");
                 });

@@ -161,7 +161,7 @@ final class Http2RefusalsTest {
                     () -> "another connection",
                     () -> client.send(post("/", "b")).answer().status() == 200 && backend.accepted() == 2);
             assertThat(backend.open()).isEqualTo(2);
-            FrameBackend.Request request = held.get(0);
+            FrameBackend.Request request = held.getFirst();
             answer(request);
             assertThat(slow.answer().body()).isEqualTo("late");
             Await.until(() -> "it is closed", () -> backend.open() == 1);
@@ -269,7 +269,7 @@ final class Http2RefusalsTest {
             Await.until(() -> "a connection", () -> wires.size() == 1);
             two.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
             Await.until(() -> "two wait", () -> gateway.inFlight() == 2);
-            settings(wires.get(0), 1);
+            settings(wires.getFirst(), 1);
             assertThat(one.answer().body()).isEqualTo("ok");
             assertThat(two.answer().body()).isEqualTo("ok");
             assertThat(backend.accepted()).isEqualTo(1);
@@ -286,7 +286,7 @@ final class Http2RefusalsTest {
 
     @Test
     void anEndpointThatGoesOnAllowingNoneIsOverloaded() {
-        FrameBackend frames = FrameBackend.answering(request -> {}, FrameWire.MAX_CONCURRENT_STREAMS, 0);
+        FrameBackend frames = FrameBackend.answering(_ -> {}, FrameWire.MAX_CONCURRENT_STREAMS, 0);
         try (TestBackend backend = TestBackend.playing(frames::play);
                 TestGateway gateway = gateway(", timeouts: { connect: 1s }", backend);
                 WireClient client = gateway.client()) {
@@ -302,7 +302,7 @@ final class Http2RefusalsTest {
                 TestGateway gateway = gateway("", holding.backend)) {
             List<WireClient> clients = new ArrayList<>(clients(gateway, 3));
             holding.awaitHeld(3);
-            settings(holding.held.get(0).wire(), 3);
+            settings(holding.held.getFirst().wire(), 3);
             // The gateway acknowledges settings before it acts on what comes later.
             holding.answerAll();
             clients.forEach(client -> assertThat(client.answer().body()).isEqualTo("late"));

@@ -73,7 +73,7 @@ public final class LateLoop implements LoadShedder.Clock {
             List<WaitingList.Entry> slow = new ArrayList<>();
             while (slow.size() < 100) {
                 slow.add(new SlowRequest());
-                shedder.addRequest(slow.get(slow.size() - 1), Importance.CRITICAL);
+                shedder.addRequest(slow.getLast(), Importance.CRITICAL);
             }
             while (!shedder.isShedding()) {
                 pass(MAX_LAG / 5);

@@ -155,7 +155,7 @@ final class MirrorTest {
     @Test
     void copiesGrpcCalls() {
         List<String> copies = new CopyOnWriteArrayList<>();
-        try (GrpcBackend main = new GrpcBackend(text -> "main");
+        try (GrpcBackend main = new GrpcBackend(_ -> "main");
                 GrpcBackend shadow = new GrpcBackend(text -> String.valueOf(copies.add(text)));
                 TestGateway gateway = gateway(
                         at(main.address()) + ", protocol: h2", at(shadow.address()) + ", protocol: h2", "share: 100%");
@@ -204,7 +204,7 @@ final class MirrorTest {
                 TestBackend shadow = TestBackend.saying("shadow");
                 TestGateway gateway = TestGateway.start(
                         ports -> FakePorts.with(
-                                ports, ref -> "s3cret".getBytes(StandardCharsets.US_ASCII), ports.workers()),
+                                ports, _ -> "s3cret".getBytes(StandardCharsets.US_ASCII), ports.workers()),
                         config(at(main.address()), at(shadow.address()), "share: 100%")
                                 .replace("X-Edit: a", "X-Edit: a, X-Api-Key: text, X-Pass: { from: 'env:KEY' }"));
                 WireClient client = gateway.client()) {

@@ -290,7 +290,7 @@ final class PairingsTest {
             }
             FrameClient.Response response = client.answer(stream);
             if (one.path.equals("/early")) {
-                assertThat(response.heads().get(0).field(":status")).contains("103");
+                assertThat(response.heads().getFirst().field(":status")).contains("103");
             }
             List<String> trailers = new ArrayList<>();
             if (response.heads().size() > 1 && trailing(response).isPresent()) {
@@ -309,7 +309,7 @@ final class PairingsTest {
     }
 
     private static Optional<Frame> trailing(FrameClient.Response response) {
-        Frame last = response.heads().get(response.heads().size() - 1);
+        Frame last = response.heads().getLast();
         return last.field(":status").isEmpty() ? Optional.of(last) : Optional.empty();
     }
 

@@ -107,8 +107,7 @@ final class PersistenceTest {
 
     @Test
     void aResponseWithoutContentLosesItsLength() {
-        try (TestBackend careless =
-                        TestBackend.answering(request -> "HTTP/1.1 204 No Content\r\nContent-Length: 2\r\n\r\n");
+        try (TestBackend careless = TestBackend.answering(_ -> "HTTP/1.1 204 No Content\r\nContent-Length: 2\r\n\r\n");
                 TestGateway gateway = TestGateway.start(Documents.to(careless).toString());
                 WireClient client = gateway.client()) {
             WireMessage response = client.get("/");

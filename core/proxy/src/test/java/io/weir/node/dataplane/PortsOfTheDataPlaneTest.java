@@ -72,9 +72,7 @@ final class PortsOfTheDataPlaneTest {
     @CsvSource({"200, true", "204, true", "301, false", "404, false", "500, false"})
     void theStatusDecides(int status, boolean healthy) {
         Probes.Result result = probe(
-                Transport.AUTO,
-                connection -> connection.answerAll(request -> "HTTP/1.1 " + status + " X\r\n\r\n"),
-                PAGE);
+                Transport.AUTO, connection -> connection.answerAll(_ -> "HTTP/1.1 " + status + " X\r\n\r\n"), PAGE);
         assertThat(result).isEqualTo(new Probes.Result(healthy, healthy ? "" : "status " + status));
     }
 
@@ -159,7 +157,7 @@ final class PortsOfTheDataPlaneTest {
 
     @Test
     void aResponseOfTheApplicationIsNoFailureOfTheEndpoint() {
-        try (TestBackend backend = TestBackend.answering(request -> "HTTP/1.1 500 Oops\r\nContent-Length: 0\r\n\r\n");
+        try (TestBackend backend = TestBackend.answering(_ -> "HTTP/1.1 500 Oops\r\nContent-Length: 0\r\n\r\n");
                 TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
             assertThat(client.get("/").status()).isEqualTo(500);

@@ -55,7 +55,7 @@ final class ProbesOnTheWireTest {
                                 .current()
                                 .document()
                                 .upstreams()
-                                .get(0)
+                                .getFirst()
                                 .health()
                                 .active()
                                 .orElseThrow(),

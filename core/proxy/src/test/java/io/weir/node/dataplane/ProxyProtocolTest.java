@@ -226,7 +226,7 @@ final class ProxyProtocolTest {
                 assertThat(received.join()).isEqualTo(expected);
                 client.socket().close();
                 Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-                assertThat(gateway.endedTcp().get(0).client()).isEqualTo("192.0.2.7");
+                assertThat(gateway.endedTcp().getFirst().client()).isEqualTo("192.0.2.7");
             }
         }
     }

@@ -74,7 +74,7 @@ final class ReleasedMemoryTest {
             }
             Await.until(() -> "nothing holds the answer", () -> {
                 System.gc();
-                return given.get(0).refersTo(null);
+                return given.getFirst().refersTo(null);
             });
         }
     }
@@ -88,8 +88,7 @@ final class ReleasedMemoryTest {
 
     @Test
     void poolsOfFormerEndpointsAreReleased() {
-        try (TestBackend backend =
-                        TestBackend.answering(request -> "HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n");
+        try (TestBackend backend = TestBackend.answering(_ -> "HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n");
                 TestGateway gateway = TestGateway.single(Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
             WeakReference<EndpointPlan> first = new WeakReference<>(gateway.endpoint("backend", 0));
@@ -99,7 +98,7 @@ final class ReleasedMemoryTest {
             }
 
             Await.until(() -> "the first endpoint is collected", () -> {
-                gateway.snapshots().forgetRemoved(consumer -> false, () -> {});
+                gateway.snapshots().forgetRemoved(_ -> false, () -> {});
                 System.gc();
                 return first.get() == null;
             });

@@ -83,7 +83,7 @@ final class ResponseChainTest {
 
     @Test
     void whatIsSaidFirstIsNearestToTheClient() {
-        try (TestBackend backend = TestBackend.answering(request -> CHUNKED + "2\r\nhi\r\n0\r\nX-Sum: 1\r\n\r\n");
+        try (TestBackend backend = TestBackend.answering(_ -> CHUNKED + "2\r\nhi\r\n0\r\nX-Sum: 1\r\n\r\n");
                 TestGateway gateway = gateway(backend, () -> new Brackets("a"), () -> new Brackets("b"));
                 WireClient client = gateway.client()) {
             for (int i = 0; i < 2; i++) {
@@ -130,7 +130,7 @@ final class ResponseChainTest {
                 others.execute(() -> later.execute(() -> super.onEnd(trailers, to)));
             }
         };
-        try (TestBackend backend = TestBackend.answering(request -> CHUNKED + "2\r\nhi\r\n0\r\n\r\n");
+        try (TestBackend backend = TestBackend.answering(_ -> CHUNKED + "2\r\nhi\r\n0\r\n\r\n");
                 TestGateway gateway = gateway(backend, slow, () -> new Brackets("b"), slow);
                 WireClient client = gateway.client()) {
             for (int i = 0; i < 3; i++) {
@@ -193,7 +193,7 @@ final class ResponseChainTest {
                 to.abort();
             }
         };
-        try (TestBackend backend = TestBackend.answering(request -> CHUNKED + "2\r\nhi\r\n0\r\n\r\n")) {
+        try (TestBackend backend = TestBackend.answering(_ -> CHUNKED + "2\r\nhi\r\n0\r\n\r\n")) {
             try (TestGateway gateway = gateway(backend, () -> new Brackets("a"), failing);
                     WireClient client = gateway.client()) {
                 WireMessage response = client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n")
@@ -261,7 +261,7 @@ final class ResponseChainTest {
             };
         };
         AtomicInteger asked = new AtomicInteger();
-        Function<WireMessage, String> busyOnce = request ->
+        Function<WireMessage, String> busyOnce = _ ->
                 asked.incrementAndGet() == 1 ? "HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n" : TestBackend.ok("hi");
         try (TestBackend one = TestBackend.answering(busyOnce);
                 TestBackend other = TestBackend.answering(busyOnce);
@@ -353,7 +353,7 @@ final class ResponseChainTest {
     void aSlowClientOfHttp2HoldsThemToo() {
         AtomicLong made = new AtomicLong();
         AtomicInteger over = new AtomicInteger();
-        try (TestBackend backend = TestBackend.answering(request -> TestBackend.ok("x".repeat(100_000)));
+        try (TestBackend backend = TestBackend.answering(_ -> TestBackend.ok("x".repeat(100_000)));
                 TestGateway gateway = gateway(backend, () -> new Swelling(made, over))) {
             try (FrameClient client = FrameClient.plain(gateway.address("public"))) {
                 int stream = client.get("/");

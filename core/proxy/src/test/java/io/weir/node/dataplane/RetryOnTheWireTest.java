@@ -129,7 +129,7 @@ final class RetryOnTheWireTest {
             assertThat(one.requests()).hasSize(1);
             assertThat(other.requests()).hasSize(1);
             Await.until(() -> "recorded", () -> !gateway.ended().isEmpty());
-            assertThat(gateway.ended().get(0).retries()).isEqualTo(1);
+            assertThat(gateway.ended().getFirst().retries()).isEqualTo(1);
         }
     }
 
@@ -156,7 +156,7 @@ final class RetryOnTheWireTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aStatusIsRetriedIfItIsConfigured(boolean configured) {
-        try (TestBackend busy = TestBackend.answering(request -> BUSY);
+        try (TestBackend busy = TestBackend.answering(_ -> BUSY);
                 TestBackend good = TestBackend.saying("ok");
                 TestGateway gateway = TestGateway.single(Documents.to(busy, good)
                         .upstream(configured ? "retry: { on: [connect-failure, 503] }" : "retry: { attempts: 2 }")
@@ -173,7 +173,7 @@ final class RetryOnTheWireTest {
 
     @Test
     void aResponseThatCannotBeRetriedAnywhereIsPassedOn() {
-        try (TestBackend busy = TestBackend.answering(request -> BUSY);
+        try (TestBackend busy = TestBackend.answering(_ -> BUSY);
                 TestGateway gateway = TestGateway.single(
                         Documents.to(busy).upstream("retry: { on: [503] }").toString());
                 WireClient client = gateway.client()) {
@@ -188,8 +188,8 @@ final class RetryOnTheWireTest {
 
     @Test
     void theLastOfSeveralSuchAnswersIsPassedOn() {
-        try (TestBackend one = TestBackend.answering(request -> BUSY);
-                TestBackend other = TestBackend.answering(request -> BUSY);
+        try (TestBackend one = TestBackend.answering(_ -> BUSY);
+                TestBackend other = TestBackend.answering(_ -> BUSY);
                 TestGateway gateway = TestGateway.single(Documents.to(one, other)
                         .upstream("retry: { on: [503] }")
                         .toString());
@@ -204,7 +204,7 @@ final class RetryOnTheWireTest {
     @Test
     void aStatusOnAKeptConnectionDoesNotMakeAnEarlierResetLookStale() {
         try (TestBackend bad = resetting();
-                TestBackend busy = TestBackend.answering(request -> BUSY);
+                TestBackend busy = TestBackend.answering(_ -> BUSY);
                 TestGateway gateway = TestGateway.single(Documents.to(bad, busy)
                         .upstream("balance: first, retry: { on: [reset, 503] }")
                         .toString());
@@ -263,7 +263,7 @@ final class RetryOnTheWireTest {
             Await.until(() -> "all are open", () -> backend.requests().size() == count);
             allOpen.complete(null);
             clients.forEach(WireClient::answer);
-            assertThat(clients.get(0).get("/").body()).isEqualTo("ok");
+            assertThat(clients.getFirst().get("/").body()).isEqualTo("ok");
         } finally {
             allOpen.complete(null);
             clients.forEach(WireClient::close);
@@ -290,7 +290,7 @@ final class RetryOnTheWireTest {
     void retriesStayWithinTheirBudget() {
         int clients = 12;
         try (TestBackend slow = TestBackend.playing(TestBackend.Connection::waitForTheEnd);
-                TestBackend bad = TestBackend.answering(request -> "HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n");
+                TestBackend bad = TestBackend.answering(_ -> "HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n");
                 TestGateway gateway = TestGateway.single(Documents.to(bad, slow)
                         .upstream("retry: { attempts: 1, on: [503], budget: 0% }")
                         .toString())) {
@@ -315,7 +315,7 @@ final class RetryOnTheWireTest {
     void aRetryWhoseResponseHasBegunLeavesTheBudget() {
         AtomicInteger asked = new AtomicInteger();
         List<WireClient> streams = new ArrayList<>();
-        try (TestBackend backend = TestBackend.answering(request -> asked.getAndIncrement() % 2 == 0
+        try (TestBackend backend = TestBackend.answering(_ -> asked.getAndIncrement() % 2 == 0
                         ? BUSY
                         : "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\ndata: 1\n\n");
                 TestGateway gateway = TestGateway.single(Documents.to(backend)
@@ -349,10 +349,10 @@ final class RetryOnTheWireTest {
 
     @Test
     void aPostIsNotRepeatedAfterAStatus() {
-        try (TestBackend one = TestBackend.answering(
-                        request -> "HTTP/1.1 429 Too Many Requests\r\nContent-Length: 0\r\n\r\n");
-                TestBackend other = TestBackend.answering(
-                        request -> "HTTP/1.1 429 Too Many Requests\r\nContent-Length: 0\r\n\r\n");
+        try (TestBackend one =
+                        TestBackend.answering(_ -> "HTTP/1.1 429 Too Many Requests\r\nContent-Length: 0\r\n\r\n");
+                TestBackend other =
+                        TestBackend.answering(_ -> "HTTP/1.1 429 Too Many Requests\r\nContent-Length: 0\r\n\r\n");
                 TestGateway gateway = TestGateway.start(Documents.to(one, other)
                         .upstream("retry: { attempts: 1, on: [429, grpc-unavailable] }")
                         .toString());

@@ -134,7 +134,7 @@ final class StagingTest {
     }
 
     private static int freePort() {
-        return Ports.lasting(1).get(0);
+        return Ports.lasting(1).getFirst();
     }
 
     @EveryTransport

@@ -60,7 +60,7 @@ final class TcpOnTheWireTest {
     private static EndedTcp ended(TestGateway gateway) {
         Await.until(() -> "one has ended", () -> gateway.endedTcp().size() == 1 && gateway.connections() == 0);
         assertThat(gateway.inFlight()).isZero();
-        return gateway.endedTcp().get(0);
+        return gateway.endedTcp().getFirst();
     }
 
     @EveryTransport
@@ -351,7 +351,7 @@ final class TcpOnTheWireTest {
 
     private static EndedTcp ended1(TestGateway gateway) {
         Await.until(() -> "one has ended", () -> gateway.endedTcp().size() == 1);
-        return gateway.endedTcp().get(0);
+        return gateway.endedTcp().getFirst();
     }
 
     @Test

@@ -95,7 +95,7 @@ final class TcpTlsTest {
             assertThat(toB.bytes(text.length())).isEqualTo(text);
             toA.socket().close();
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-            EndedTcp ended = gateway.endedTcp().get(0);
+            EndedTcp ended = gateway.endedTcp().getFirst();
             assertThat(ended.serverName()).isEqualTo("a.org");
             assertThat(ended.upstream()).isEqualTo("a");
             assertThat(gateway.handshakes()).as("none of its own").isEmpty();
@@ -132,8 +132,8 @@ final class TcpTlsTest {
                     .isInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining("unrecognized_name");
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.NO_UPSTREAM);
-            assertThat(gateway.endedTcp().get(0).serverName()).isEqualTo("c.org");
+            assertThat(gateway.endedTcp().getFirst().end()).isEqualTo(TcpCloseReason.NO_UPSTREAM);
+            assertThat(gateway.endedTcp().getFirst().serverName()).isEqualTo("c.org");
             assertThat(a.accepted() + b.accepted()).isZero();
         }
     }
@@ -192,7 +192,7 @@ final class TcpTlsTest {
                 TestGateway gateway = TestGateway.start(byName(a, b, ""));
                 WireClient client = gateway.client().send(start)) {
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-            assertThat(gateway.endedTcp().get(0).end())
+            assertThat(gateway.endedTcp().getFirst().end())
                     .as(reason)
                     .isIn(TcpCloseReason.NO_UPSTREAM, TcpCloseReason.BAD_START);
             assertThat(client.socket().isConnected()).isTrue();
@@ -209,7 +209,7 @@ final class TcpTlsTest {
                 WireClient client = gateway.client().send("\u0016")) {
             assertThat(client.isAtItsEnd()).isTrue();
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.BAD_START);
+            assertThat(gateway.endedTcp().getFirst().end()).isEqualTo(TcpCloseReason.BAD_START);
         }
     }
 
@@ -241,8 +241,10 @@ final class TcpTlsTest {
             assertThat(client.bytes(text.length())).isEqualTo(text);
             client.socket().close();
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.CLOSED);
-            assertThat(gateway.endedTcp().get(0).bytesIn()).as("in plain text").isEqualTo(text.length());
+            assertThat(gateway.endedTcp().getFirst().end()).isEqualTo(TcpCloseReason.CLOSED);
+            assertThat(gateway.endedTcp().getFirst().bytesIn())
+                    .as("in plain text")
+                    .isEqualTo(text.length());
             assertThat(gateway.handshakes()).containsExactly(TlsHandshakeOutcome.FULL);
         }
     }
@@ -291,7 +293,7 @@ final class TcpTlsTest {
             left.countDown();
 
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.CLOSED);
+            assertThat(gateway.endedTcp().getFirst().end()).isEqualTo(TcpCloseReason.CLOSED);
             assertThat(received.join()).isEqualTo("one line");
         }
     }
@@ -321,7 +323,7 @@ final class TcpTlsTest {
             client.socket().close();
 
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.CLOSED);
+            assertThat(gateway.endedTcp().getFirst().end()).isEqualTo(TcpCloseReason.CLOSED);
         }
     }
 
@@ -374,8 +376,8 @@ final class TcpTlsTest {
             assertThat(client.toTheEnd()).isEqualTo("all of it");
             client.socket().close();
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-            assertThat(gateway.endedTcp().get(0).serverName()).isEqualTo("a.org");
-            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.CLOSED);
+            assertThat(gateway.endedTcp().getFirst().serverName()).isEqualTo("a.org");
+            assertThat(gateway.endedTcp().getFirst().end()).isEqualTo(TcpCloseReason.CLOSED);
         }
     }
 
@@ -408,7 +410,7 @@ final class TcpTlsTest {
                                         ? null
                                         : issuer.leaf("device-7").client().issue()),
                         "a.org",
-                        wishes -> {})) {
+                        _ -> {})) {
             String texts = field(0x21, "TLSv1.3") + (name.isEmpty() ? "" : field(0x22, name));
             assertThat(client.toTheEnd())
                     .endsWith(field(2, "a.org")
@@ -446,7 +448,7 @@ final class TcpTlsTest {
             client.socket().shutdownOutput();
             assertThat(client.isAtItsEnd()).isTrue();
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.CLOSED);
+            assertThat(gateway.endedTcp().getFirst().end()).isEqualTo(TcpCloseReason.CLOSED);
             assertThat(gateway.backendHandshakes()).containsExactly(TlsHandshakeOutcome.FULL);
         }
     }
@@ -462,7 +464,7 @@ final class TcpTlsTest {
                 WireClient client = gateway.client()) {
             assertThat(client.isAtItsEnd()).isTrue();
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.CONNECT_FAILED);
+            assertThat(gateway.endedTcp().getFirst().end()).isEqualTo(TcpCloseReason.CONNECT_FAILED);
             assertThat(gateway.backendHandshakes()).containsExactly(TlsHandshakeOutcome.FAILED);
         }
     }

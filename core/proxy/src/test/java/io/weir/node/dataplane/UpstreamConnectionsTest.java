@@ -32,7 +32,7 @@ public final class UpstreamConnectionsTest {
     @Test
     void aConnectionIsClosedBeforeTheAnnouncedTimeout() {
         try (TestBackend backend = TestBackend.answering(
-                        request -> "HTTP/1.1 204 No Content\r\nKeep-Alive: timeout=1, max=100\r\n\r\n");
+                        _ -> "HTTP/1.1 204 No Content\r\nKeep-Alive: timeout=1, max=100\r\n\r\n");
                 TestGateway gateway = TestGateway.single(
                         Documents.to(backend).upstream("timeouts: { idle: 1h }").toString());
                 WireClient client = gateway.client()) {
@@ -44,7 +44,7 @@ public final class UpstreamConnectionsTest {
     @EveryTransport
     void postsReuseAConnection(Transport transport) {
         try (TestBackend backend =
-                        TestBackend.answering(request -> "HTTP/1.1 204 No Content\r\nKeep-Alive: timeout=600\r\n\r\n");
+                        TestBackend.answering(_ -> "HTTP/1.1 204 No Content\r\nKeep-Alive: timeout=600\r\n\r\n");
                 TestGateway gateway =
                         TestGateway.start(transport, Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
@@ -65,7 +65,7 @@ public final class UpstreamConnectionsTest {
                     close.acquire();
                 });
                 TestGateway gateway = TestGateway.filtering(
-                        exchange -> {
+                        _ -> {
                             if (backend.open() == 1) {
                                 close.release();
                                 Await.until(() -> "closed", () -> backend.open() == 0);
@@ -186,7 +186,7 @@ public final class UpstreamConnectionsTest {
         AtomicBoolean failed = new AtomicBoolean();
         return TestBackend.playing(connection -> {
             if (failed.getAndSet(true)) {
-                connection.answerAll(request -> TestBackend.ok("ok"));
+                connection.answerAll(_ -> TestBackend.ok("ok"));
             }
             connection.request();
             failure.play(connection);
@@ -209,7 +209,7 @@ public final class UpstreamConnectionsTest {
 
     @Test
     void aPostWaitsForABackendThatRestarts() {
-        int port = Ports.lasting(1).get(0);
+        int port = Ports.lasting(1).getFirst();
         try (TestGateway gateway = TestGateway.single(Documents.toAddresses("127.0.0.1:" + port)
                         .upstream("retry: { attempts: 10, backoff: 50ms, max-backoff: 5s }")
                         .toString());

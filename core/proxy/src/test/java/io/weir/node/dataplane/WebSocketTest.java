@@ -93,7 +93,7 @@ final class WebSocketTest {
             socket.sendClose(1000, "bye").get(Await.SECONDS, TimeUnit.SECONDS);
             assertThat(said.closed.get(Await.SECONDS, TimeUnit.SECONDS)).isEqualTo(1000);
             allIsOver(gateway, backend);
-            EndedExchange ended = gateway.ended().get(0);
+            EndedExchange ended = gateway.ended().getFirst();
             assertThat(ended.status()).isEqualTo(101);
             assertThat(ended.problem()).isNull();
             assertThat(ended.bytesIn()).isGreaterThan(5);

@@ -78,7 +78,7 @@ final class WebSocketToHttp2Test {
                 () -> "all is over: " + gateway.tunnels() + " tunnels, " + gateway.ended(),
                 () -> gateway.tunnels() == 0 && gateway.ended().size() == 1);
         assertThat(gateway.inFlight()).isZero();
-        assertThat(gateway.ended().get(0).status()).isEqualTo(101);
+        assertThat(gateway.ended().getFirst().status()).isEqualTo(101);
     }
 
     @Test
@@ -149,7 +149,7 @@ final class WebSocketToHttp2Test {
 
     @Test
     void aBackendThatDoesNotWantOneAnswersAsToAnyRequest() {
-        try (TestBackend backend = backend((wire, frame) -> {}, ":status", "403", "content-length", "0");
+        try (TestBackend backend = backend((_, _) -> {}, ":status", "403", "content-length", "0");
                 TestGateway gateway = TestGateway.single(document(backend).toString());
                 WireClient client = gateway.client()) {
             assertThat(client.send(OPEN).head().status()).isEqualTo(403);
@@ -168,7 +168,7 @@ final class WebSocketToHttp2Test {
             client.reset();
             Await.until(
                     () -> "reset with CANCEL",
-                    () -> resets.size() == 1 && resets.get(0).endsWith(":8"));
+                    () -> resets.size() == 1 && resets.getFirst().endsWith(":8"));
             String hello = Frames.maskedText("still here");
             other.send(hello);
             assertThat(other.bytes(hello.length())).isEqualTo(hello);

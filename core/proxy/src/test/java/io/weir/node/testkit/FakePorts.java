@@ -34,13 +34,13 @@ import org.jspecify.annotations.Nullable;
 /** A control plane that says yes at once. */
 public final class FakePorts {
     /** Admits everything. */
-    public static final Limiters NO_LIMITS = policy -> new Same(Limiter.Admission.ADMITTED);
+    public static final Limiters NO_LIMITS = _ -> new Same(Limiter.Admission.ADMITTED);
 
     /** Denies everything, without asking anybody. */
-    public static final Limiters NOTHING_LEFT = policy -> new Same(Limiter.Admission.DENIED);
+    public static final Limiters NOTHING_LEFT = _ -> new Same(Limiter.Admission.DENIED);
 
     /** Never comes to a decision. */
-    public static final Limiters NO_OWNER = policy -> new Same(Limiter.Admission.WAIT);
+    public static final Limiters NO_OWNER = _ -> new Same(Limiter.Admission.WAIT);
 
     /** Cookies that anybody could make: {@code upstream~host~port}. */
     public static final CookieSigner PLAIN_COOKIES = new CookieSigner() {
@@ -74,7 +74,7 @@ public final class FakePorts {
 
     /** No certificates, nothing revoked, nobody to call; what workers do is done at once. */
     public static CompilerPorts compiler(EndpointStatuses statuses, Limiters limiters, HostResolver resolver) {
-        return compiler(statuses, limiters, resolver, Certificates.NONE, (upstream, endpoint) -> null);
+        return compiler(statuses, limiters, resolver, Certificates.NONE, (_, _) -> null);
     }
 
     public static CompilerPorts compiler(
@@ -97,7 +97,7 @@ public final class FakePorts {
                         .with(UnservedFiles.class, UNSERVED)
                         .with(Spending.class, Spending.NONE)
                         .with(NetworkCounts.class, NetworkCounts.ALWAYS)
-                        .with(Thresholds.class, use -> {})
+                        .with(Thresholds.class, _ -> {})
                         .with(Limiters.class, limiters)
                         .with(
                                 DataSources.class,

@@ -24,7 +24,7 @@ final class FilteredRouting implements Routing {
     @Override
     public @Nullable RoutePlan match(RequestHead head, RouteMatch match) {
         RoutePlan plan = routing.match(head, match);
-        return plan == null ? null : plans.computeIfAbsent(plan.name(), name -> with(plan));
+        return plan == null ? null : plans.computeIfAbsent(plan.name(), _ -> with(plan));
     }
 
     private RoutePlan with(RoutePlan plan) {

@@ -133,7 +133,7 @@ public final class FrameBackend {
     }
 
     public Request request() {
-        return requests.get(requests.size() - 1);
+        return requests.getLast();
     }
 
     /** Streams that were reset by the gateway, as {@code stream:error}. */

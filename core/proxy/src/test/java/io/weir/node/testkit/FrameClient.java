@@ -57,7 +57,7 @@ public final class FrameClient extends FramePeer {
         }
 
         public Frame trailers() {
-            Frame last = heads.get(heads.size() - 1);
+            Frame last = heads.getLast();
             if (heads.size() < 2 || last.field(":status").isPresent()) {
                 throw new IllegalStateException("no trailers: " + heads);
             }
@@ -196,7 +196,7 @@ public final class FrameClient extends FramePeer {
 
     /** What came on a stream so far. */
     public Response soFar(int stream) {
-        return responses.computeIfAbsent(stream, any -> new Response());
+        return responses.computeIfAbsent(stream, _ -> new Response());
     }
 
     /** Reads until the stream has ended in whatever way, and opens windows meanwhile. */
@@ -247,7 +247,7 @@ public final class FrameClient extends FramePeer {
 
     @Override
     public FramePeer data(int stream, boolean end, String text) {
-        windows.merge(stream, DEFAULT_WINDOW - text.length(), (before, fresh) -> before - text.length());
+        windows.merge(stream, DEFAULT_WINDOW - text.length(), (before, _) -> before - text.length());
         return super.data(stream, end, text);
     }
 
@@ -301,8 +301,7 @@ public final class FrameClient extends FramePeer {
             case Frame.RST_STREAM -> Objects.requireNonNull(response).reset = frame;
             case Frame.GOAWAY -> goAway = frame;
             case Frame.WINDOW_UPDATE ->
-                windows.merge(
-                        frame.stream(), DEFAULT_WINDOW + frame.first(), (before, fresh) -> before + frame.first());
+                windows.merge(frame.stream(), DEFAULT_WINDOW + frame.first(), (before, _) -> before + frame.first());
             default -> {}
         }
         if (response != null) {

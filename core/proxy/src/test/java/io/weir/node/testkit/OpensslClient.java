@@ -25,9 +25,9 @@ public record OpensslClient(int exit, String output) {
         TestKind.PROCESS.requireTag();
         try {
             return new ProcessBuilder("openssl", "version").start().waitFor() == 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }
@@ -75,7 +75,7 @@ public record OpensslClient(int exit, String output) {
             if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

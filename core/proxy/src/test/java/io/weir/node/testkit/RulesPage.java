@@ -56,7 +56,7 @@ public record RulesPage(Path file) {
     }
 
     private static List<Path> sources() {
-        try (Stream<Path> folders = Files.find(Repository.path(""), 4, (path, any) -> path.endsWith("src/test"))) {
+        try (Stream<Path> folders = Files.find(Repository.path(""), 4, (path, _) -> path.endsWith("src/test"))) {
             List<Path> tests = new ArrayList<>();
             for (Path folder : folders.toList()) {
                 try (Stream<Path> files = Files.walk(folder)) {

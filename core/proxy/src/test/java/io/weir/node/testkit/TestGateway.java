@@ -63,7 +63,7 @@ public final class TestGateway implements AutoCloseable {
 
     private final EndpointStatuses statuses = new EndpointStatuses();
     private final Snapshots snapshots;
-    private volatile Consumer<ExchangeRecord> observer = exchange -> {};
+    private volatile Consumer<ExchangeRecord> observer = _ -> {};
     private volatile Runnable upstreamOpened = () -> {};
     private final List<EndedExchange> ended = new CopyOnWriteArrayList<>();
     private final List<Integer> backgroundStatuses = new CopyOnWriteArrayList<>();
@@ -191,7 +191,7 @@ public final class TestGateway implements AutoCloseable {
                         new PeriodicWork()),
                 snapshots,
                 new EndpointPickers(FakePorts.PLAIN_COOKIES, "here"),
-                recorders == null ? loop -> new Recording() : recorders,
+                recorders == null ? _ -> new Recording() : recorders,
                 tls);
     }
 

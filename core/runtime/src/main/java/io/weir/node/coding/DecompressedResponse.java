@@ -89,7 +89,7 @@ public final class DecompressedResponse implements ResponseTranslation {
             byte[] piece = known.next();
             to.body(piece);
             return piece.length > 0;
-        } catch (ContentCodingException | ContentDecoder.TooLarge e) {
+        } catch (ContentCodingException | ContentDecoder.TooLarge _) {
             to.abort();
             return false;
         }
@@ -103,7 +103,7 @@ public final class DecompressedResponse implements ResponseTranslation {
                 known.finish();
             }
             to.end(trailers);
-        } catch (ContentCodingException e) {
+        } catch (ContentCodingException _) {
             to.abort();
         }
     }

@@ -57,7 +57,7 @@ final class AddressListParser {
         try (InputStream raw = new BufferedInputStream(Files.newInputStream(file));
                 InputStream plain = isGzip(peek(raw)) ? new BufferedInputStream(new GZIPInputStream(raw)) : raw) {
             readLines(new InputStreamReader(plain, NamedFiles.charset(peek(plain))));
-        } catch (EOFException | ZipException e) {
+        } catch (EOFException | ZipException _) {
             throw new StagingException(name + ": its gzip data is truncated or damaged");
         } catch (HeapGuard.HeapFullException e) {
             throw new StagingException(name + ": " + e.reason());

@@ -153,7 +153,7 @@ final class DownloadedList extends AddressList {
 
     @Override
     public CompletionStage<SourceCopies.Offer> offer() {
-        return attempt.thenApply(ended ->
+        return attempt.thenApply(_ ->
                 new SourceCopies.Offer(status.date().toEpochMilli(), notBefore.toEpochMilli(), sha256, conditions));
     }
 
@@ -176,7 +176,7 @@ final class DownloadedList extends AddressList {
                         partial)
                 .thenApply(offered -> offered.filter(isNewer.or(offer -> offer.notBeforeMillis() > now.toEpochMilli())))
                 .thenCompose(offer -> offer.isPresent()
-                        ? CompletableFuture.<Result>completedFuture(any -> use(offer.get(), isNewer.test(offer.get())))
+                        ? CompletableFuture.<Result>completedFuture(_ -> use(offer.get(), isNewer.test(offer.get())))
                         : download(url, rest(timeout, begun), 0).<Result>thenApply(reply -> then -> use(reply, then)));
     }
 
@@ -211,7 +211,7 @@ final class DownloadedList extends AddressList {
                                     .withFields(headers),
                             out)
                     .toCompletableFuture()
-                    .whenComplete((reply, failure) -> close(out))
+                    .whenComplete((_, _) -> close(out))
                     .thenCompose(reply -> REDIRECTS.contains(reply.status()) && redirects < MAX_REDIRECTS
                             ? download(target(from, reply), timeout, redirects + 1)
                             : CompletableFuture.completedFuture(reply));

@@ -32,7 +32,7 @@ final class FileList extends AddressList {
         this.path = path;
         this.copy = copy;
 
-        file = new FileSource(path, status, (same, replaces) -> load());
+        file = new FileSource(path, status, (_, _) -> load());
     }
 
     private Runnable load() throws IOException {
@@ -41,7 +41,7 @@ final class FileList extends AddressList {
             AddressSet read = new AddressListParser(status.name(), true).read(partial.orElse(path));
             return () -> {
                 use(read, clock.instant());
-                keep(partial.filter(any -> read.size() > 0));
+                keep(partial.filter(_ -> read.size() > 0));
             };
         } catch (AddressListParser.BlankException e) {
             if (isBundled()) {
@@ -64,7 +64,7 @@ final class FileList extends AddressList {
         try (InputStream in = Files.newInputStream(path)) {
             PrivateFiles.copy(in, partial);
             return Optional.of(partial);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -113,7 +113,7 @@ final class FileList extends AddressList {
                             ? Files.mismatch(path, copy)
                             : -1;
             return mismatch >= 0 && mismatch < Files.size(copy);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // reading the file reports it
         }
     }
@@ -122,7 +122,7 @@ final class FileList extends AddressList {
         try {
             resume(new AddressListParser(status.name(), true).read(copy), clock.instant());
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -116,7 +116,7 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
     }
 
     private static HttpRequest overHttp1(HttpRequest request) {
-        return HttpRequest.newBuilder(request, (name, value) -> true)
+        return HttpRequest.newBuilder(request, (_, _) -> true)
                 .version(HttpClient.Version.HTTP_1_1)
                 .build();
     }
@@ -150,10 +150,10 @@ public final class OutboundCalls implements HttpCalls, HttpCalls.Downloads {
             if (failure == null) {
                 return new Reply(response.statusCode(), fields(response.headers()), response.body());
             }
-            Throwable reason = body.handle((bytes, own) -> own).getNow(null);
+            Throwable reason = body.handle((_, own) -> own).getNow(null);
             throw new CompletionException(reason instanceof ResponseTooLarge ? reason : Failures.unwrap(failure));
         });
-        clockOf(call).orTimeout(reply, call.timeout()).whenComplete((done, failure) -> {
+        clockOf(call).orTimeout(reply, call.timeout()).whenComplete((_, failure) -> {
             if (failure instanceof TimeoutException) {
                 exchange.cancel(true);
             }

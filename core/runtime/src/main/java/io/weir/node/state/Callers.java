@@ -14,5 +14,5 @@ import java.util.function.Function;
  */
 public record Callers(
         Function<List<String>, HeaderName[]> identityHeaders, Function<String, Optional<Consumer>> configured) {
-    public static final Callers NONE = new Callers(policies -> new HeaderName[0], name -> Optional.empty());
+    public static final Callers NONE = new Callers(_ -> new HeaderName[0], _ -> Optional.empty());
 }

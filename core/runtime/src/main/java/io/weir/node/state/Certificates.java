@@ -58,7 +58,7 @@ public interface Certificates {
         }
 
         public X509Certificate leaf() {
-            return chain.get(0);
+            return chain.getFirst();
         }
 
         @Override

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 /** A policy module that needs more of the node than plugins get. */
 public interface CoreModule extends PolicyModule {
     /** What a factory returns if this route needs no filter from it. */
-    Filter NO_FILTER = exchange -> Filter.Outcome.CONTINUE;
+    Filter NO_FILTER = _ -> Filter.Outcome.CONTINUE;
 
     @Override
     default List<PolicyKind<?>> kinds() {
@@ -177,7 +177,7 @@ public interface CoreModule extends PolicyModule {
             return policy.requestKeys().contains(RequestKey.ROUTE)
                     ? factory.apply(keyReaders(policy))
                     : shared.computeIfAbsent(
-                            policy.name() + claimSuffix(policy), any -> factory.apply(keyReaders(policy)));
+                            policy.name() + claimSuffix(policy), _ -> factory.apply(keyReaders(policy)));
         }
     }
 }

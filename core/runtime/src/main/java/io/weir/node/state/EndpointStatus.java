@@ -172,8 +172,7 @@ public final class EndpointStatus {
         SlowStart ramp = slowStart;
         return ramp == null
                 ? 100
-                : (int) Math.max(
-                        MIN_SHARE_PERCENT, Math.min(100, 100.0 * (now - ramp.startNanos) / ramp.durationNanos));
+                : (int) Math.clamp(100.0 * (now - ramp.startNanos) / ramp.durationNanos, MIN_SHARE_PERCENT, 100);
     }
 
     /** The reasons for its health status, as text. */

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** The addresses of the names of endpoints ({@code Endpoint.dnsName}). Thread-safe. */
 public interface HostResolver {
-    HostResolver NONE = name -> List.of();
+    HostResolver NONE = _ -> List.of();
 
     /** The last known addresses, the oldest first. Does not block. */
     List<Address> addresses(String name);

@@ -80,7 +80,7 @@ public final class InUse {
                 && endpoints
                         .computeIfAbsent(
                                 upstream,
-                                any -> Stream.of(plan.endpoints())
+                                _ -> Stream.of(plan.endpoints())
                                         .flatMap(one ->
                                                 Stream.of(one.id(), one.origin().name()))
                                         .collect(Collectors.toSet()))

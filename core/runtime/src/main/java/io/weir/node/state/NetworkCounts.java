@@ -55,7 +55,7 @@ public final class NetworkCounts {
 
         public static Former parse(String text) {
             List<String> lines = List.of(text.split("\n", -1));
-            return new Former(Long.parseLong(lines.get(0)), Set.copyOf(lines.subList(1, lines.size())));
+            return new Former(Long.parseLong(lines.getFirst()), Set.copyOf(lines.subList(1, lines.size())));
         }
 
         public String text() {

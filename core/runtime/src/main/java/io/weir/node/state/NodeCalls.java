@@ -71,9 +71,9 @@ public interface NodeCalls {
             }
             CompletionStage<R> reply = CompletableFuture.failedFuture(new IOException("no core node is known"));
             for (String core : cores()) {
-                reply = reply.exceptionallyCompose(failure -> call(core, topic, request, CORE_TIMEOUT));
+                reply = reply.exceptionallyCompose(_ -> call(core, topic, request, CORE_TIMEOUT));
             }
-            return reply.exceptionallyCompose(failure -> handler.apply(request));
+            return reply.exceptionallyCompose(_ -> handler.apply(request));
         };
     }
 
@@ -129,7 +129,7 @@ public interface NodeCalls {
                                 .thenAccept(reply -> replies.put(node, reply))
                                 .toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new))
-                .handle((done, failure) -> new Replies<>(
+                .handle((_, _) -> new Replies<>(
                         replies,
                         nodes.stream()
                                 .filter(node -> !replies.containsKey(node))

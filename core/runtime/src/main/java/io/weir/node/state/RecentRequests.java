@@ -73,6 +73,6 @@ public interface RecentRequests {
 
     /** All that are kept, the oldest first. */
     default List<Request> all() {
-        return after(Cursor.START, request -> true, Integer.MAX_VALUE).requests();
+        return after(Cursor.START, _ -> true, Integer.MAX_VALUE).requests();
     }
 }

@@ -155,7 +155,8 @@ public final class RequestTrace {
             return true;
         }
         boolean attemptFailed = attemptCount > 0
-                && (attempts.get(0).status >= 500 || !attempts.get(0).error.isEmpty());
+                && (attempts.getFirst().status >= 500
+                        || !attempts.getFirst().error.isEmpty());
         for (int i = 0; i < calls.size(); i++) {
             for (CallContext.Span span : calls.get(i).spans()) {
                 attemptFailed |= span.status >= 500 || span.status == 0 && span.endNanos != 0;

@@ -25,6 +25,6 @@ public record RouteLimit(Policy policy, Stage stage, Predicate<FilterContext> ma
     }
 
     public RouteLimit(Policy policy, Stage stage, Supplier<Filter> filter) {
-        this(policy, stage, exchange -> true, filter);
+        this(policy, stage, _ -> true, filter);
     }
 }

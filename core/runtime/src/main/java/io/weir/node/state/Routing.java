@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the plan for a request: the compiled route table and error pages. Thread-safe. */
 public interface Routing {
-    Routing NONE = (head, match) -> null;
+    Routing NONE = (_, _) -> null;
 
     /**
      * The most specific route, or null. {@code match} is per-connection scratch space that receives the path parameters

@@ -93,7 +93,7 @@ public final class Snapshots {
 
     /** Takes up the addresses that names have now. */
     public void refreshEndpoints() {
-        refreshEndpoints(upstream -> true);
+        refreshEndpoints(_ -> true);
     }
 
     /** The same, if only some upstreams can have changed. */

@@ -81,7 +81,7 @@ public final class SourceCopies {
                 READ,
                 range -> CompletableFuture.supplyAsync(
                         () -> sources.apply(range.id)
-                                .map(known -> new Bytes(read(folder.resolve(range.id), range.offset)))
+                                .map(_ -> new Bytes(read(folder.resolve(range.id), range.offset)))
                                 .orElseThrow(),
                         blocking));
     }
@@ -134,7 +134,7 @@ public final class SourceCopies {
                                 .call(node, OFFER, id, timeout)
                                 .thenCompose(offer -> needed.test(offer)
                                         ? copy(own, node, new Range(id, 0), into)
-                                                .thenApply(done -> Optional.of(offer))
+                                                .thenApply(_ -> Optional.of(offer))
                                         : CompletableFuture.completedFuture(Optional.of(offer))))
                 .handleAsync((offer, failure) -> failure == null ? offer : Optional.<Offer>empty(), own.blocking)
                 .toCompletableFuture();

@@ -2,7 +2,7 @@ package io.weir.node.state;
 
 /** Counts money and tokens by consumer and model, for reports. Any thread; takes no lock. */
 public interface Spending {
-    Spending NONE = (consumer, model, spend) -> {};
+    Spending NONE = (_, _, _) -> {};
 
     /** Calls of MCP tools are counted under this prefix and their name. */
     String TOOL = "tool:";

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  */
 public interface TicketKeys {
     /** No shared keys; each node uses its own. */
-    TicketKeys NODE_LOCAL = listener -> {};
+    TicketKeys NODE_LOCAL = _ -> {};
 
     /** {@code listener} is given the keys now, if there are any, and again whenever they are rotated, on any thread. */
     void onKeys(Consumer<List<TicketKey>> listener);

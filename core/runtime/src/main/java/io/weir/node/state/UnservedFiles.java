@@ -139,15 +139,18 @@ public final class UnservedFiles {
         RecordValues.forEach(config, value -> {
             try {
                 switch (value) {
-case SecretRef secret when secret.kind() == SecretRef.Kind.FILE -> paths.add(folder.resolve(secret.name()));
-case SecretRef secret when Bundle.isResolved(secret.name()) -> paths.add(folder.resolve(Bundle.path(secret.name())));
-case Credential.Basic basic -> basic.users()
-                            .flatMap(ValueParsers::secretRef)
-                            .ifPresent(users -> paths.add(folder.resolve(users.name())));
-case PrivateFolder kept -> paths.add(dataDir.resolve(kept.path()));
-default -> {}
-}
-            } catch (InvalidPathException e) {
+                    case SecretRef secret
+                    when secret.kind() == SecretRef.Kind.FILE -> paths.add(folder.resolve(secret.name()));
+                    case SecretRef secret
+                    when Bundle.isResolved(secret.name()) -> paths.add(folder.resolve(Bundle.path(secret.name())));
+                    case Credential.Basic basic ->
+                        basic.users()
+                                .flatMap(ValueParsers::secretRef)
+                                .ifPresent(users -> paths.add(folder.resolve(users.name())));
+                    case PrivateFolder kept -> paths.add(dataDir.resolve(kept.path()));
+                    default -> {}
+                }
+            } catch (InvalidPathException _) {
                 // No file has such a name.
             }
         });

@@ -28,7 +28,7 @@ public final class UpstreamPlan {
     private volatile EndpointPlan[] endpoints;
 
     public UpstreamPlan(int id, String name, Upstream model, EndpointPlan[] endpoints) {
-        this(id, name, model, () -> endpoints, exchange -> Filter.Outcome.CONTINUE, null);
+        this(id, name, model, () -> endpoints, _ -> Filter.Outcome.CONTINUE, null);
     }
 
     /** @param source returns the same array until the endpoints change */

@@ -34,7 +34,7 @@ public final class DnsSockets implements IoClientFactory {
 
     @Override
     public UdpIoClient createOrGetUdpClient() {
-        return (local, server, query, data, maxBytes, timeout) -> {
+        return (_, server, query, data, maxBytes, timeout) -> {
             try {
                 return CompletableFuture.completedFuture(withQuestion(overUdp(server, data, maxBytes, timeout), query));
             } catch (IOException e) {
@@ -45,7 +45,7 @@ public final class DnsSockets implements IoClientFactory {
 
     @Override
     public TcpIoClient createOrGetTcpClient() {
-        return (local, server, query, data, timeout) -> {
+        return (_, server, _, data, timeout) -> {
             try {
                 return CompletableFuture.completedFuture(overTcp(server, data, timeout));
             } catch (IOException e) {

@@ -42,11 +42,14 @@ public final class Failures {
 
     private static Optional<String> ofNetwork(Throwable cause) {
         return switch (cause) {
-case CertificateException _ -> Optional.of("the server's certificate is not trusted, or is for another name");
-case SSLException _ -> Optional.of("the TLS handshake failed");
-case UnknownHostException _, UnresolvedAddressException _ -> Optional.of("the server's name cannot be resolved");
-case TimeoutException _, SocketTimeoutException _, HttpTimeoutException _ -> Optional.of("the server did not respond in time");
-default -> cause instanceof ConnectException ? Optional.of("the connection failed") : Optional.empty();
-};
-}
+            case CertificateException _ ->
+                Optional.of("the server's certificate is not trusted, or is for another name");
+            case SSLException _ -> Optional.of("the TLS handshake failed");
+            case UnknownHostException _, UnresolvedAddressException _ ->
+                Optional.of("the server's name cannot be resolved");
+            case TimeoutException _, SocketTimeoutException _, HttpTimeoutException _ ->
+                Optional.of("the server did not respond in time");
+            default -> cause instanceof ConnectException ? Optional.of("the connection failed") : Optional.empty();
+        };
+    }
 }

@@ -39,7 +39,7 @@ record FileEnd(FileStamp stamp, long checksum) {
         try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
             in.seek(end - last.length);
             in.readFully(last);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return UNREADABLE;
         }
         CRC32 checksum = new CRC32();

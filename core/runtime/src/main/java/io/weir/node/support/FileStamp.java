@@ -36,7 +36,7 @@ public record FileStamp(String identity, long bytes, FileTime modified, FileTime
                     (Long) Objects.requireNonNull(found.get("size")),
                     modified,
                     (FileTime) found.getOrDefault("ctime", modified));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return MISSING;
         }
     }
@@ -62,7 +62,7 @@ public record FileStamp(String identity, long bytes, FileTime modified, FileTime
                         times.add(folder.statusChanged.toInstant());
                     }
                 }
-            } catch (IOException | UnsupportedOperationException e) {
+            } catch (IOException | UnsupportedOperationException _) {
                 return Instant.MAX; // it may be changing right now
             }
         }

@@ -16,7 +16,7 @@ public final class Folders {
     public static List<Path> list(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.sorted().toList();
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return List.of();
         }
     }
@@ -37,7 +37,7 @@ public final class Folders {
             return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
                     ? list(path).stream().mapToLong(Folders::bytes).sum()
                     : Files.size(path);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return 0;
         }
     }

@@ -55,7 +55,7 @@ public interface NodeClock extends InstantSource {
     private <T> CompletableFuture<T> atDeadline(CompletableFuture<T> future, Duration after, Runnable task) {
         if (!future.isDone()) {
             Runnable cancel = onDeadline(after, task);
-            future.whenComplete((result, failure) -> cancel.run());
+            future.whenComplete((_, _) -> cancel.run());
         }
         return future;
     }

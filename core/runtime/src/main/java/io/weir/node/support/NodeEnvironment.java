@@ -22,7 +22,7 @@ public record NodeEnvironment(NodeClock clock, Map<String, String> variables, In
     }
 
     public NodeEnvironment(NodeClock clock, Map<String, String> variables, IntConsumer halt) {
-        this(clock, variables, halt, (clusterPort, peerPort) -> peerPort);
+        this(clock, variables, halt, (_, peerPort) -> peerPort);
     }
 
     public static NodeEnvironment ofProcess() {

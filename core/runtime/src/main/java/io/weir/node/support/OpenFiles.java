@@ -10,7 +10,7 @@ public final class OpenFiles {
     public static long count(UnixOperatingSystemMXBean system) {
         try {
             return system.getOpenFileDescriptorCount();
-        } catch (InternalError e) {
+        } catch (InternalError _) {
             return system.getMaxFileDescriptorCount();
         }
     }

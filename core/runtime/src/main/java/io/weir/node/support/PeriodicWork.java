@@ -48,7 +48,7 @@ public final class PeriodicWork {
     }
 
     public Timer of(String name) {
-        return byName.computeIfAbsent(name, any -> new Timer());
+        return byName.computeIfAbsent(name, _ -> new Timer());
     }
 
     /** The intervals of the timers that are running now, by name. */

@@ -29,7 +29,7 @@ public record ProcessMemory(long machineBytes, int cores, long heapBytes, String
         try {
             Matcher kibibytes = ANONYMOUS.matcher(Files.readString(Path.of("/proc/" + pid + "/status")));
             return kibibytes.find() ? Long.parseLong(kibibytes.group(1)) << 10 : 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return 0;
         }
     }
@@ -43,8 +43,10 @@ public record ProcessMemory(long machineBytes, int cores, long heapBytes, String
     }
 
     public static ProcessMemory read() {
-        String collector =
-                ManagementFactory.getGarbageCollectorMXBeans().get(0).getName().split(" ", 2)[0];
+        String collector = ManagementFactory.getGarbageCollectorMXBeans()
+                .getFirst()
+                .getName()
+                .split(" ", 2)[0];
         return new ProcessMemory(
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize(),
                 Runtime.getRuntime().availableProcessors(),

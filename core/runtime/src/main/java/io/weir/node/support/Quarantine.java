@@ -60,7 +60,7 @@ public record Quarantine(Path dataDir) {
                     .lines()
                     .findFirst()
                     .orElse("");
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "the reason is not known";
         }
     }

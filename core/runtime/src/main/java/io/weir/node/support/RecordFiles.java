@@ -18,7 +18,6 @@ public final class RecordFiles {
     /** Damage can make compressed data expand a thousandfold. */
     private static final int MAX_CONTENT_BYTES = 32 << 20;
 
-
     private RecordFiles() {}
 
     public static byte[] encode(Record value) {
@@ -53,7 +52,7 @@ public final class RecordFiles {
         byte[] bytes = SealedFile.bytesOf(file);
         try {
             return Optional.of(decode(bytes, type));
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw new DamagedException(file + " is damaged");
         }
     }

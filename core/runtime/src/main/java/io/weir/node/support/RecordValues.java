@@ -19,7 +19,7 @@ public final class RecordValues {
             return Stream.of(type.getRecordComponents())
                     .filter(component -> !component.getType().isPrimitive() && component.getType() != String.class)
                     .map(RecordComponent::getAccessor)
-                    .filter(accessor -> Modifier.isPublic(type.getModifiers()))
+                    .filter(_ -> Modifier.isPublic(type.getModifiers()))
                     .toList();
         }
     };
@@ -33,12 +33,13 @@ public final class RecordValues {
         }
         visitor.accept(value);
         switch (value) {
-case Record _ -> ACCESSORS.get(value.getClass()).forEach(accessor -> forEach(read(accessor, value), visitor));
-case Collection<?> items -> items.forEach(item -> forEach(item, visitor));
-case Map<?, ?> map -> forEach(map.values(), visitor);
-case Optional<?> optional -> forEach(optional.orElse(null), visitor);
-default -> {}
-}
+            case Record _ ->
+                ACCESSORS.get(value.getClass()).forEach(accessor -> forEach(read(accessor, value), visitor));
+            case Collection<?> items -> items.forEach(item -> forEach(item, visitor));
+            case Map<?, ?> map -> forEach(map.values(), visitor);
+            case Optional<?> optional -> forEach(optional.orElse(null), visitor);
+            default -> {}
+        }
     }
 
     private static @Nullable Object read(Method accessor, Object record) {

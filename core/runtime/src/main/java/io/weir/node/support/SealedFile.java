@@ -71,7 +71,7 @@ public record SealedFile(Path path, Predicate<byte[]> isUnsealed) {
             return Optional.of(unseal(bytes, 0)
                     .or(() -> Optional.of(bytes).filter(isUnsealed))
                     .orElseThrow(() -> new DamagedException(path + " is damaged")));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         }
     }

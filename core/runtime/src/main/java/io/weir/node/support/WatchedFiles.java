@@ -73,7 +73,8 @@ public final class WatchedFiles {
 
     /** Adds the files for which this thread calls {@link #onRead} during {@code work}. */
     public <T> T recording(Supplier<T> work) {
-        try { T result = ScopedValue.where(RECORDING, this).call(work::get);
+        try {
+            T result = ScopedValue.where(RECORDING, this).call(work::get);
             used = reading;
             substituted = substitutes.keySet().stream()
                     .filter(used::containsKey)
@@ -83,7 +84,6 @@ public final class WatchedFiles {
         } finally {
             reading = new TreeMap<>();
             substitutes = Map.of();
-            
         }
     }
 
@@ -155,14 +155,17 @@ public final class WatchedFiles {
     }
 
     public static void onRead(Path file) {
-        if (RECORDING.isBound()) { RECORDING.get().add(file);
+        if (RECORDING.isBound()) {
+            RECORDING.get().add(file);
         }
     }
 
     /** As {@link #onRead}. A recording also keeps the contents, for {@link #withPreviousContents}. */
     public static <E extends Exception> byte[] read(Path file, Reader<E> reader) throws E {
-        if (!RECORDING.isBound()) { return reader.read(); }
-WatchedFiles recording = RECORDING.get();
+        if (!RECORDING.isBound()) {
+            return reader.read();
+        }
+        WatchedFiles recording = RECORDING.get();
         recording.add(file);
         Contents contents = recording.substitutes.get(file);
         if (contents == null) {
@@ -206,7 +209,7 @@ WatchedFiles recording = RECORDING.get();
         waiting.keySet().retainAll(changed);
         for (Path file : changed) {
             if (!Objects.equals(now.get(file), seen.get(file)) || !waiting.containsKey(file)) {
-                waiting.merge(file, new Waiting(polls, polls), (old, next) -> new Waiting(old.first, polls));
+                waiting.merge(file, new Waiting(polls, polls), (old, _) -> new Waiting(old.first, polls));
             }
         }
         boolean isQuiet = now.equals(seen);

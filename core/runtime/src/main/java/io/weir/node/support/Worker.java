@@ -54,7 +54,7 @@ public final class Worker {
         thread.shutdown();
         try {
             thread.awaitTermination(2, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -52,7 +52,7 @@ public final class RevocationLists {
                     .generateCRLs(new ByteArrayInputStream(NamedFiles.pem(pem)))) {
                 X509CRL list = (X509CRL) one;
                 requireSignature(list, anchors);
-                byIssuer.computeIfAbsent(list.getIssuerX500Principal(), any -> new ArrayList<>())
+                byIssuer.computeIfAbsent(list.getIssuerX500Principal(), _ -> new ArrayList<>())
                         .add(list);
             }
         } catch (CRLException | CertificateException e) {
@@ -77,7 +77,7 @@ public final class RevocationLists {
         try {
             list.verify(issuer.getPublicKey());
             return true;
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }

@@ -66,7 +66,7 @@ public record UsedCertificate(
         UsedCertificate cause = settings.stream()
                 .filter(one -> reason.startsWith(one.name))
                 .findFirst()
-                .orElse(settings.get(0));
+                .orElse(settings.getFirst());
         return settings.stream()
                 .map(one -> one.equals(cause) ? one.with(CertificateFault.notReplaced(reason)) : one)
                 .toList();

@@ -48,7 +48,7 @@ public final class UsedCertificates {
             CompletableFuture<?> before = last;
             last = reading;
             CompletableFuture<List<UsedCertificate>> result = reading;
-            before.whenComplete((done, failure) -> result.completeAsync(this::readSources, blocking));
+            before.whenComplete((_, _) -> result.completeAsync(this::readSources, blocking));
         }
         return reading;
     }

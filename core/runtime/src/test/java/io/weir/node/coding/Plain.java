@@ -43,7 +43,7 @@ public final class Plain {
             while (in.read(one) > 0) {
                 all.write(one[0]);
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // it ends here
         }
         return all.toString(StandardCharsets.ISO_8859_1);

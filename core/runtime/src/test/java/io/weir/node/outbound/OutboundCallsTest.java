@@ -38,7 +38,7 @@ class OutboundCallsTest {
     @Test
     void aCallIsSentAsItIsAndItsResponseComesBack() {
         try (TestBackend server = TestBackend.answering(
-                request -> "HTTP/1.1 201 Created\r\nX-A: 1\r\nx-a: 2\r\n" + "Content-Length: 5\r\n\r\nhello")) {
+                _ -> "HTTP/1.1 201 Created\r\nX-A: 1\r\nx-a: 2\r\n" + "Content-Length: 5\r\n\r\nhello")) {
             HttpCalls.Call call = new HttpCalls.Call(
                     "POST",
                     URI.create("http://" + server.address() + "/token?x=1"),
@@ -62,7 +62,7 @@ class OutboundCallsTest {
     @Test
     void aRedirectIsAResponseAndNotFollowed() {
         try (TestBackend server = TestBackend.answering(
-                request -> "HTTP/1.1 302 Found\r\nLocation: http://127.0.0.1:1/\r\nContent-Length: 0\r\n\r\n")) {
+                _ -> "HTTP/1.1 302 Found\r\nLocation: http://127.0.0.1:1/\r\nContent-Length: 0\r\n\r\n")) {
             HttpCalls.Reply reply =
                     calls.send(get(server, LONG, 10)).toCompletableFuture().join();
             assertThat(reply.status()).isEqualTo(302);
@@ -175,7 +175,7 @@ class OutboundCallsTest {
                             if (socket.getApplicationProtocol().equals("h2")) {
                                 skipToHeadersFrame(new DataInputStream(socket.getInputStream()));
                             } else {
-                                connection.answerAll(request -> TestBackend.ok("ok"));
+                                connection.answerAll(_ -> TestBackend.ok("ok"));
                             }
                         })
                 .agreeing("h2", "http/1.1")) {
@@ -262,7 +262,7 @@ class OutboundCallsTest {
         OutboundCalls named = withNames();
         try (TestBackend server = TestBackend.secure(
                 ca.trusting(ca.leaf("x").hosts("list_mirror").issue()),
-                connection -> connection.answerAll(request -> TestBackend.ok("ok")))) {
+                connection -> connection.answerAll(_ -> TestBackend.ok("ok")))) {
             BiFunction<String, TestCa, HttpCalls.Reply> get = (host, trusted) -> named.send(HttpCalls.Call.get(
                             URI.create("https://" + host + ":" + server.port()),
                             LONG,

@@ -76,7 +76,7 @@ final class EligibilityTest {
         "+--x, 1110, 1110",
     })
     void newEndpointsWaitWhileAnotherIsHealthy(String states, String picked, String sessions) {
-        int[] weights = states.chars().map(state -> 1).toArray();
+        int[] weights = states.chars().map(_ -> 1).toArray();
         UpstreamPlan plan = TestUpstream.weights(weights.clone()).probed().plan();
         for (int i = 0; i < weights.length; i++) {
             plan.endpoints()[i].status().setUsable("+n".indexOf(states.charAt(i)) >= 0);

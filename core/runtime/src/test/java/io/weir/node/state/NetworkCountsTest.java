@@ -29,7 +29,7 @@ class NetworkCountsTest {
         counts.know(NetworkCounts.Former.parse(NetworkCounts.Former.of(quota("old", "day"), update.toEpochMilli())
                 .text()));
 
-        assertThat(counts.of((Policy.RateLimit) quota(name, per).policies().get(0))
+        assertThat(counts.of((Policy.RateLimit) quota(name, per).policies().getFirst())
                         .getAsBoolean())
                 .isEqualTo(byNetwork);
     }

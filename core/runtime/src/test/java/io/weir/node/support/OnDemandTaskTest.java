@@ -34,7 +34,7 @@ class OnDemandTaskTest {
 
     private void runAll() {
         while (!scheduled.isEmpty()) {
-            scheduled.remove(0).task().run();
+            scheduled.removeFirst().task().run();
         }
     }
 

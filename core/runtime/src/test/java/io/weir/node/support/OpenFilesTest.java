@@ -10,9 +10,7 @@ class OpenFilesTest {
     @Test
     void reportsTheLimitWhenNoDescriptorIsLeftForCounting() {
         var exhausted = (UnixOperatingSystemMXBean) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {UnixOperatingSystemMXBean.class},
-                (self, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {UnixOperatingSystemMXBean.class}, (_, method, _) -> {
                     if (method.getName().equals("getMaxFileDescriptorCount")) {
                         return 400L;
                     }

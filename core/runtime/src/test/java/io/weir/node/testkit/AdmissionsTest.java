@@ -17,7 +17,7 @@ class AdmissionsTest {
 
     @Test
     void oneMoreThanTheBurstIsSeen() {
-        Admissions admissions = of(IntStream.range(0, 11).map(i -> 0));
+        Admissions admissions = of(IntStream.range(0, 11).map(_ -> 0));
         assertThat(admissions.worstExcess(10, 10)).isGreaterThan(0.9);
     }
 

@@ -59,7 +59,7 @@ public final class DamageTrials {
                         .isEqualTo(check.damage().isEmpty());
                 assertThat(exact || !kept.isEmpty()).as(trial + " is reported").isTrue();
                 if (!kept.isEmpty() && damage != Damage.DELETED) {
-                    assertThat(kept.get(0).resolve(dataDir.relativize(file)))
+                    assertThat(kept.getFirst().resolve(dataDir.relativize(file)))
                             .as(trial)
                             .hasBinaryContent(damaged.get(file));
                 }

@@ -27,6 +27,6 @@ public interface FakeServices {
     /** The state of policies, for one node. */
     static PolicyStates localStates() {
         Map<String, LocalState> states = new ConcurrentHashMap<>();
-        return policy -> states.computeIfAbsent(policy.name(), name -> new LocalState(InstantSource.system()));
+        return policy -> states.computeIfAbsent(policy.name(), _ -> new LocalState(InstantSource.system()));
     }
 }

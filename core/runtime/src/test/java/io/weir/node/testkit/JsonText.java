@@ -11,6 +11,6 @@ public final class JsonText {
     private JsonText() {}
 
     public static JsonNode json(String text) {
-            return JSON.readTree(text);
+        return JSON.readTree(text);
     }
 }

@@ -46,7 +46,7 @@ public final class Ports {
     /** Different free ports. */
     public static List<Integer> lasting(int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> next(LOWEST + RANGE - SPAN, LocalPorts::isFree))
+                .mapToObj(_ -> next(LOWEST + RANGE - SPAN, LocalPorts::isFree))
                 .toList();
     }
 

@@ -61,7 +61,7 @@ public final class TestBackend implements AutoCloseable {
         return new TestBackend(
                 new InetSocketAddress(ip, port),
                 ServerSocketFactory.getDefault(),
-                connection -> connection.answerAll(request -> ok(ip)));
+                connection -> connection.answerAll(_ -> ok(ip)));
     }
 
     public static TestBackend on(InetAddress address, Script script) {
@@ -75,7 +75,7 @@ public final class TestBackend implements AutoCloseable {
 
     /** Over TLS, answers every request with 200 and {@code body}. */
     public static TestBackend secure(SSLContext context, String body) {
-        return secure(context, connection -> connection.answerAll(request -> ok(body)));
+        return secure(context, connection -> connection.answerAll(_ -> ok(body)));
     }
 
     /** Clients have to show a certificate that the context trusts. Before the first connection. */
@@ -118,7 +118,7 @@ public final class TestBackend implements AutoCloseable {
 
     /** Answers every request with 200 and {@code body}. */
     public static TestBackend saying(String body) {
-        return answering(request -> ok(body));
+        return answering(_ -> ok(body));
     }
 
     /** A whole answer. */
@@ -159,7 +159,7 @@ public final class TestBackend implements AutoCloseable {
             script.play(new Connection(socket, number));
         } catch (IOException gone) {
             // The gateway has closed the connection: for a backend an end like any other.
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             open.remove(socket);
@@ -183,7 +183,7 @@ public final class TestBackend implements AutoCloseable {
 
     /** The last request. */
     public WireMessage request() {
-        return requests.get(requests.size() - 1);
+        return requests.getLast();
     }
 
     /** Connections so far. */
@@ -204,7 +204,7 @@ public final class TestBackend implements AutoCloseable {
             acceptor.join();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -23,7 +23,7 @@ public record TestCertificate(List<X509Certificate> chain, PrivateKey key) {
     }
 
     public X509Certificate leaf() {
-        return chain.get(0);
+        return chain.getFirst();
     }
 
     public String chainPem() {

@@ -42,7 +42,7 @@ public final class WireClient implements AutoCloseable {
      * @param host asked for by name (SNI), and verified
      */
     public static WireClient secure(InetSocketAddress address, SSLContext context, String host) {
-        return secure(address, context, host, parameters -> {});
+        return secure(address, context, host, _ -> {});
     }
 
     /** @param more further wishes: protocols, suites */
@@ -152,7 +152,7 @@ public final class WireClient implements AutoCloseable {
     public boolean isAtItsEnd() {
         try {
             return in.read() < 0;
-        } catch (java.net.SocketTimeoutException e) {
+        } catch (java.net.SocketTimeoutException _) {
             return false;
         } catch (IOException reset) {
             return true;

@@ -93,7 +93,7 @@ public final class AuthFilters {
         for (Policy policy : gateway.configuration().policies()) {
             if (policy instanceof Policy.Authenticate own) {
                 Credential.ApiKey.listsOf(own.requirement().credentials())
-                        .forEach(source -> lists.computeIfAbsent(own.name(), any -> new ArrayList<>())
+                        .forEach(source -> lists.computeIfAbsent(own.name(), _ -> new ArrayList<>())
                                 .add(authentication.keyList(own.name(), source, ports)));
             }
         }
@@ -128,7 +128,7 @@ public final class AuthFilters {
     Optional<Filter> dropIdentity(CoreRoute route) {
         return confined(route.policies())
                 .map(policy -> dropOwnIdentity.computeIfAbsent(
-                        policy.name(), name -> new StripIdentityHeadersFilter(identityFields(route.policies()))))
+                        policy.name(), _ -> new StripIdentityHeadersFilter(identityFields(route.policies()))))
                 .or(this::dropIdentity);
     }
 
@@ -184,7 +184,7 @@ public final class AuthFilters {
                 policy.rule().pathTests().map(route::pathReadings);
         return authorize.computeIfAbsent(
                 List.of(policy.name(), who.map(Policy::name).orElse(""), readings),
-                name -> new AuthorizeFilter(
+                _ -> new AuthorizeFilter(
                         decision,
                         who.map(this::authenticator),
                         identityFields(route.policies()),
@@ -194,7 +194,7 @@ public final class AuthFilters {
 
     private Function<FilterContext, Problem> denial(Policy.Authorize policy) {
         List<String> plans = Plan.admittedBy(policy.name());
-        return Plan.isAccess(policy.name()) ? new PlanDenial(plans, portals) : exchange -> AuthorizeFilter.FORBIDDEN;
+        return Plan.isAccess(policy.name()) ? new PlanDenial(plans, portals) : _ -> AuthorizeFilter.FORBIDDEN;
     }
 
     Optional<Filter> referer(CoreRoute route) {
@@ -208,7 +208,7 @@ public final class AuthFilters {
 
     AuthenticateFilter authenticator(Policy.Authenticate policy) {
         return authenticate.computeIfAbsent(
-                policy.name(), name -> AuthenticateFilter.of(policy, consumers, ports, authentication, issuers));
+                policy.name(), _ -> AuthenticateFilter.of(policy, consumers, ports, authentication, issuers));
     }
 
     /** The filter that strips credentials meant for other routes of these hosts. Shared by routes with the same policies. */

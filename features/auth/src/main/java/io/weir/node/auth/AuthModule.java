@@ -142,7 +142,7 @@ public final class AuthModule implements NodeModule {
 
     @Override
     public void addWarmUp(WarmUpParts parts) {
-        HttpCalls nobody = call -> CompletableFuture.failedFuture(new IOException("the warm-up calls no server"));
+        HttpCalls nobody = _ -> CompletableFuture.failedFuture(new IOException("the warm-up calls no server"));
         parts.provide(Revocations.class, ClusterRevocations.emptyIndex());
         parts.provide(StoredConsumers.class, StoredConsumers.NONE);
         parts.provide(FailedLoginLimiter.Memory.class, new FailedLoginLimiter.Memory());
@@ -153,7 +153,7 @@ public final class AuthModule implements NodeModule {
                         parts.secrets(),
                         Sealer.UNAVAILABLE,
                         parts.worker(),
-                        (name, forget, by) -> CompletableFuture.completedFuture(false),
+                        (_, _, _) -> CompletableFuture.completedFuture(false),
                         parts.clock()));
     }
 

@@ -311,12 +311,14 @@ public final class AuthenticateFilter implements Filter {
         if (found.size() > 1 && hasHiddenCustomer(found)) {
             return exchange.deny(GrantFilter.FORBIDDEN);
         }
-        return found.isEmpty() ? Outcome.CONTINUE : admit(exchange, found.size() == 1 ? found.get(0) : merged(found));
+        return found.isEmpty()
+                ? Outcome.CONTINUE
+                : admit(exchange, found.size() == 1 ? found.getFirst() : merged(found));
     }
 
     /** Plans and rules see only the first identity, so none of them has named a customer whose credential follows. */
     private static boolean hasHiddenCustomer(List<Identity> found) {
-        String first = found.get(0).consumer().name();
+        String first = found.getFirst().consumer().name();
         return found.stream()
                 .map(one -> one.consumer().name())
                 .anyMatch(name -> !name.equals(first) && io.weir.config.model.Consumer.hasSignedUp(name));
@@ -459,7 +461,7 @@ public final class AuthenticateFilter implements Filter {
 
     /** The first identity, with the scopes and claims of all. */
     private static Identity merged(List<Identity> all) {
-        Identity first = all.get(0);
+        Identity first = all.getFirst();
         Set<String> scopes = new LinkedHashSet<>();
         Map<String, Object> claims = new HashMap<>();
         for (Identity one : all) {

@@ -66,7 +66,7 @@ public final class AuthenticationState {
     KeyList keyList(String policy, SecretRef source, AuthPorts ports) {
         String text = ports.text(source);
         return keyLists.get(
-                List.of(policy, Sha256.hex(text)), any -> new KeyList(policy, source.toString(), text, revocations));
+                List.of(policy, Sha256.hex(text)), _ -> new KeyList(policy, source.toString(), text, revocations));
     }
 
     PasswordChecks passwords() {
@@ -89,7 +89,7 @@ public final class AuthenticationState {
     FailedLoginLimiter guesses(Optional<FailedLoginLimit> limit, String scope) {
         return limit.map(FailedLoginLimit::effective)
                 .map(terms -> guesses.get(
-                        Map.entry(terms, scope), any -> FailedLoginLimiter.of(terms, scope, limiters, counted)))
+                        Map.entry(terms, scope), _ -> FailedLoginLimiter.of(terms, scope, limiters, counted)))
                 .orElse(FailedLoginLimiter.NOT_COUNTED);
     }
 }

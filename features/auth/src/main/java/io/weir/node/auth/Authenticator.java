@@ -70,7 +70,7 @@ interface Authenticator {
 
     /** Strips the credential after another has decided the request. Override this if verification is costly. */
     default void strip(FilterContext exchange) {
-        authenticate(exchange, tooLate -> {});
+        authenticate(exchange, _ -> {});
     }
 
     /**

@@ -21,19 +21,18 @@ final class Authenticators {
 
     static Authenticator of(Credential credential, AuthenticatorContext parts) {
         return switch (credential) {
-case Credential.ApiKey key -> new ApiKeyAuthenticator(key, parts);
-case Credential.Basic basic -> new BasicAuthenticator(basic, parts);
-case Credential.Jwt jwt -> TokenAuthenticator.of(jwt, parts);
-case Credential.Introspection introspection -> TokenAuthenticator.of(introspection, parts);
-case Credential.Oidc oidc -> new OidcAuthenticator(oidc, parts);
-case Credential.ForwardAuth forward -> new ForwardAuthenticator(forward, parts);
-case Credential.Signature signature -> new SignatureAuthenticator(signature, parts);
-case Credential.Hmac hmac -> new HmacAuthenticator(hmac, parts);
-case Credential.Mtls mtls -> new MtlsAuthenticator(mtls, parts.consumers());
-case Credential.Anonymous anonymous -> new AnonymousAuthenticator(anonymous, parts.consumers());
-
-};
-}
+            case Credential.ApiKey key -> new ApiKeyAuthenticator(key, parts);
+            case Credential.Basic basic -> new BasicAuthenticator(basic, parts);
+            case Credential.Jwt jwt -> TokenAuthenticator.of(jwt, parts);
+            case Credential.Introspection introspection -> TokenAuthenticator.of(introspection, parts);
+            case Credential.Oidc oidc -> new OidcAuthenticator(oidc, parts);
+            case Credential.ForwardAuth forward -> new ForwardAuthenticator(forward, parts);
+            case Credential.Signature signature -> new SignatureAuthenticator(signature, parts);
+            case Credential.Hmac hmac -> new HmacAuthenticator(hmac, parts);
+            case Credential.Mtls mtls -> new MtlsAuthenticator(mtls, parts.consumers());
+            case Credential.Anonymous anonymous -> new AnonymousAuthenticator(anonymous, parts.consumers());
+        };
+    }
 
     /**
      * Authenticates by the client certificate that the listener verified. A certificate that matches several consumers
@@ -84,7 +83,7 @@ case Credential.Anonymous anonymous -> new AnonymousAuthenticator(anonymous, par
             if (tls == null || tls.clientChain().isEmpty()) {
                 return Result.ABSENT;
             }
-            X509Certificate certificate = tls.clientChain().get(0);
+            X509Certificate certificate = tls.clientChain().getFirst();
             Read read = seen.getIfPresent(certificate);
             if (read == null || read.version != index.stored().version()) {
                 read = read(certificate);

@@ -53,7 +53,7 @@ public final class AuthorizeFilter implements Filter {
      * @param hidden identity headers, which rules must not see
      */
     public AuthorizeFilter(AccessCondition decision, Optional<AuthenticateFilter> authenticate, HeaderName[] hidden) {
-        this(decision, authenticate, hidden, exchange -> FORBIDDEN, Optional.empty());
+        this(decision, authenticate, hidden, _ -> FORBIDDEN, Optional.empty());
     }
 
     /**
@@ -240,7 +240,7 @@ public final class AuthorizeFilter implements Filter {
             ClientTls tls = exchange.tls();
             return tls == null || tls.clientChain().isEmpty()
                     ? null
-                    : tls.clientChain().get(0);
+                    : tls.clientChain().getFirst();
         }
 
         @Override

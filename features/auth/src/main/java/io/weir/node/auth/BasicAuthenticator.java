@@ -253,7 +253,7 @@ final class BasicAuthenticator implements Authenticator {
         CompletableFuture<Boolean> check(String username, String hashText, PasswordHash hash, byte[] password) {
             CheckKey question = question(username, hashText, password);
             return results.get(
-                    question, (asked, pool) -> CompletableFuture.supplyAsync(() -> matches(hash, password), workers));
+                    question, (_, _) -> CompletableFuture.supplyAsync(() -> matches(hash, password), workers));
         }
 
         private static boolean matches(PasswordHash hash, byte[] password) {

@@ -78,7 +78,7 @@ public final class ClientSecrets {
             }
         }
         // Counted for the address only, as API keys are. A count for the name would let anyone block a client.
-        byte[] guess = secrets.get(0);
+        byte[] guess = secrets.getFirst();
         long pause = guesses.charge(
                 exchange,
                 new FailedLogin("", 0, guess.length),

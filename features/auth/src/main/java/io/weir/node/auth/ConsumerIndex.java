@@ -193,7 +193,7 @@ public final class ConsumerIndex {
 
     /** Until the caller is revoked, or, if it is a consumer, disabled, deleted or removed from one of its groups. */
     CredentialLifetime lifetime(ConsumerPlan caller) {
-        return lifetime(caller, holder -> true);
+        return lifetime(caller, _ -> true);
     }
 
     CredentialLifetime lifetime(ConsumerPlan caller, Predicate<Consumer> hasCredential) {
@@ -207,7 +207,7 @@ public final class ConsumerIndex {
             implements CredentialLifetime {
         @Override
         public boolean isRevoked() {
-            return isRevoked(any -> Optional.empty());
+            return isRevoked(_ -> Optional.empty());
         }
 
         @Override

@@ -92,7 +92,7 @@ final class FailedLoginLimiter {
                     Policy.Cost.ONE,
                     false));
         }
-        return new FailedLoginLimiter(made, memory.byLimit.get(Map.entry(terms, scope), any -> new Counted()));
+        return new FailedLoginLimiter(made, memory.byLimit.get(Map.entry(terms, scope), _ -> new Counted()));
     }
 
     /** Receives the result of an asynchronous charge. */

@@ -141,7 +141,7 @@ final class ForwardAuthenticator implements Authenticator {
         if (Failures.unwrap(failure) instanceof HttpCalls.ResponseTooLarge large) {
             return decided(exchange, large.head());
         }
-        return undecided(Failures.ofCall(failure, cause -> Optional.empty()));
+        return undecided(Failures.ofCall(failure, _ -> Optional.empty()));
     }
 
     private Result undecided(String reason) {
@@ -236,7 +236,7 @@ final class ForwardAuthenticator implements Authenticator {
 
     private static @Nullable String first(HttpCalls.Reply reply, String name) {
         List<String> values = reply.fields().getOrDefault(lower(name), List.of());
-        return values.isEmpty() ? null : values.get(0);
+        return values.isEmpty() ? null : values.getFirst();
     }
 
     private static String lower(String name) {
@@ -293,7 +293,7 @@ final class ForwardAuthenticator implements Authenticator {
             }
             List<String> via = CoreContext.of(exchange).via();
             // A copy of the client's header has the entries of earlier passes.
-            fields.merge("Via", String.join(", ", via), (sent, all) -> sent + ", " + via.get(0));
+            fields.merge("Via", String.join(", ", via), (sent, _) -> sent + ", " + via.getFirst());
             // Set last, so that client headers cannot override them.
             fields.keySet().removeIf(name -> name.regionMatches(true, 0, "X-Forwarded-", 0, 12));
             String query = head.text(head.queryStart(), head.queryEnd());

@@ -128,18 +128,23 @@ public final class IdentityHeaders {
 
         private static String text(Part part, Identity identity) {
             return switch (part) {
-case Part.Text plain -> plain.text();
-case Part.Claim claim -> claim(Claims.at(identity.claims(), claim.name()));
-case Part.Metadata field -> claim(identity.consumer().metadata().get(field.name()));
-case Part.Known known -> switch (known.source()) {
-                case NAME -> HeaderValueEncoder.value(identity.consumer().name());
-                case GROUPS -> HeaderValueEncoder.list(identity.consumer().groups());
-                case PLAN -> HeaderValueEncoder.value(identity.consumer().plan());
-                case EXTERNAL_ID -> HeaderValueEncoder.value(identity.consumer().externalId());
-                case SCOPE -> HeaderValueEncoder.value(String.join(" ", identity.scopes()));
+                case Part.Text plain -> plain.text();
+                case Part.Claim claim -> claim(Claims.at(identity.claims(), claim.name()));
+                case Part.Metadata field -> claim(identity.consumer().metadata().get(field.name()));
+                case Part.Known known ->
+                    switch (known.source()) {
+                        case NAME ->
+                            HeaderValueEncoder.value(identity.consumer().name());
+                        case GROUPS ->
+                            HeaderValueEncoder.list(identity.consumer().groups());
+                        case PLAN ->
+                            HeaderValueEncoder.value(identity.consumer().plan());
+                        case EXTERNAL_ID ->
+                            HeaderValueEncoder.value(identity.consumer().externalId());
+                        case SCOPE -> HeaderValueEncoder.value(String.join(" ", identity.scopes()));
+                    };
             };
-};
-}
+        }
 
         /** Nested objects are not rendered. */
         private static String claim(@Nullable Object value) {

@@ -1,6 +1,5 @@
 package io.weir.node.auth;
 
-import java.util.concurrent.CompletionStage;
 import static io.weir.node.support.Waits.await;
 
 import io.weir.config.model.Consumer;
@@ -32,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -92,10 +92,11 @@ public final class KeysResource implements AdminExtension {
                         name,
                         all.stream().map(Consumer::name),
                         "a name of GET /v1/config/consumers"));
-        CompletionStage<ClusterUsage.KeyUses> uses = usage.keys(name, MONTH).exceptionally(failure -> new ClusterUsage.KeyUses(Map.of(), List.of()));
-UsageReport month = await(usage.report(query(name, now, MONTH)));
-UsageReport day = await(usage.stored(query(name, now, Duration.ofDays(1))));
-return AdminResponses.ok(withLastUse(report(consumer, now, month, day), await(uses)));
+        CompletionStage<ClusterUsage.KeyUses> uses =
+                usage.keys(name, MONTH).exceptionally(_ -> new ClusterUsage.KeyUses(Map.of(), List.of()));
+        UsageReport month = await(usage.report(query(name, now, MONTH)));
+        UsageReport day = await(usage.stored(query(name, now, Duration.ofDays(1))));
+        return AdminResponses.ok(withLastUse(report(consumer, now, month, day), await(uses)));
     }
 
     /** From the daily counts alone, because the other tables are slow to search if there are many consumers. */

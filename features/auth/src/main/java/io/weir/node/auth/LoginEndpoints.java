@@ -231,15 +231,15 @@ final class LoginEndpoints {
 
     private Outcome arrived(FilterContext exchange, LoginResult ended) {
         return switch (ended) {
-case LoginResult.LoggedIn in -> {
-setSession(exchange, in.cookie());
-            yield redirect(exchange, 302, base(exchange) + in.returnTo());
-}
-case LoginResult.Late late -> begin(exchange, late.returnTo());
-case LoginResult.Failed failed -> fail(exchange, failed.returnTo());
-case LoginResult.Unknown _ -> deny(exchange, UNAVAILABLE);
-};
-}
+            case LoginResult.LoggedIn in -> {
+                setSession(exchange, in.cookie());
+                yield redirect(exchange, 302, base(exchange) + in.returnTo());
+            }
+            case LoginResult.Late late -> begin(exchange, late.returnTo());
+            case LoginResult.Failed failed -> fail(exchange, failed.returnTo());
+            case LoginResult.Unknown _ -> deny(exchange, UNAVAILABLE);
+        };
+    }
 
     private Outcome fail(FilterContext exchange, String returnTo) {
         exchange.log().denialReason(DenialReason.LOGIN_FAILED);

@@ -46,7 +46,7 @@ final class OidcAuthenticator implements Authenticator {
         stripping = parts.stripping();
         accessTokenHeader = policy.accessTokenHeader().map(HeaderName::of).orElse(null);
         identities = new TokenIdentities(
-                parts.consumers(), revocations, claims -> policy.issuer(), policy.mapping(), TokenIdentities.LOGIN);
+                parts.consumers(), revocations, _ -> policy.issuer(), policy.mapping(), TokenIdentities.LOGIN);
     }
 
     @Override

@@ -30,7 +30,7 @@ final class PlanDenial implements Function<FilterContext, Problem> {
         if (portals.isEmpty()) {
             return AuthorizeFilter.FORBIDDEN.withDetail(cause);
         }
-        PortalLink portal = PortalLink.ofCaller(portals, exchange).orElse(portals.get(0));
+        PortalLink portal = PortalLink.ofCaller(portals, exchange).orElse(portals.getFirst());
         List<String> offered = portal.plans().stream().filter(opening::contains).toList();
         String remedy =
                 " It is part of the " + (offered.size() == 1 ? "plan " : "plans ") + String.join(", ", offered) + ".";

@@ -51,7 +51,7 @@ final class SignatureAuthenticator implements Authenticator {
                 .map(component -> '"' + component + '"')
                 .collect(Collectors.joining(" ", "=(", ")"));
         String algorithm = policy.algorithms().size() == 1
-                ? ";alg=\"" + policy.algorithms().get(0).word() + '"'
+                ? ";alg=\"" + policy.algorithms().getFirst().word() + '"'
                 : "";
         String tag = policy.tag().map(text -> ";tag=\"" + text + '"').orElse("");
         return policy.label().orElse("sig") + components + ";created;keyid" + algorithm + tag;
@@ -101,7 +101,7 @@ final class SignatureAuthenticator implements Authenticator {
                 return one;
             }
         }
-        return found.get(0);
+        return found.getFirst();
     }
 
     private SignedRequestCheck.Claim claim(RequestHead head, SignatureInput input, byte[] base, SignedRequest request) {

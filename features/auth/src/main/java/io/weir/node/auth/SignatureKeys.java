@@ -66,7 +66,7 @@ final class SignatureKeys {
             for (SignatureKey key : consumer.signatureKeys()) {
                 if (accepted.contains(key.algorithm())) {
                     Key added = key(key, read(consumer, key, secrets), consumer);
-                    byId.computeIfAbsent(key.id(), id -> new ArrayList<>(1)).add(added);
+                    byId.computeIfAbsent(key.id(), _ -> new ArrayList<>(1)).add(added);
                     all.add(added);
                 }
             }
@@ -109,12 +109,12 @@ final class SignatureKeys {
         Consumer stored = consumers.stored().find(value).orElse(null);
         if (stored == null) {
             List<Key> configured = byId.getOrDefault(id, List.of());
-            return configured.isEmpty() || consumers.isReplaced(configured.get(0).known) ? List.of() : configured;
+            return configured.isEmpty() || consumers.isReplaced(configured.getFirst().known) ? List.of() : configured;
         }
 
         List<Key> keys = stored.signatureKeys().stream()
                 .filter(key -> key.id().equals(id) && accepted.contains(key.algorithm()))
-                .map(key -> key(key, parsed.get(key, absent -> read(stored, key, secrets)), stored))
+                .map(key -> key(key, parsed.get(key, _ -> read(stored, key, secrets)), stored))
                 .toList();
         storedDecoy = keys.isEmpty() ? storedDecoy : keys;
         return keys;

@@ -122,7 +122,7 @@ public final class StripOtherCredentialsFilter implements Filter {
                     policies.stream().filter(authenticate::contains).toList();
             all.addAll(asked);
             for (String host : hosts.isEmpty() ? List.of(EVERY_HOST) : hosts) {
-                byHost.computeIfAbsent(host.toLowerCase(Locale.ROOT), any -> new LinkedHashSet<>())
+                byHost.computeIfAbsent(host.toLowerCase(Locale.ROOT), _ -> new LinkedHashSet<>())
                         .addAll(asked);
             }
         }

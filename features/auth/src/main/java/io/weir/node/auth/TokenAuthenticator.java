@@ -65,7 +65,7 @@ public final class TokenAuthenticator implements Authenticator, CoreContext.Acce
         return new TokenAuthenticator(
                 CredentialLocation.ofToken(policy.from(), parts.stripping()),
                 parts.ports().providers().validator(policy),
-                new TokenIdentities(parts.consumers(), revocations, claims -> issuer, policy.mapping(), INTROSPECTION)
+                new TokenIdentities(parts.consumers(), revocations, _ -> issuer, policy.mapping(), INTROSPECTION)
                         .withDefaultIssuer(
                                 parts.severalServers() || policy.mapping().isPerIssuer()
                                         ? policy.issuerOrServer()

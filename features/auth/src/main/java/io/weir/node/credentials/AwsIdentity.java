@@ -57,7 +57,7 @@ final class AwsIdentity {
         AwsIdentity of(BackendCredentials.AwsRole role, Executor workers, NodeClock clock) {
             return byRole.computeIfAbsent(
                     role,
-                    any -> new AwsIdentity(
+                    _ -> new AwsIdentity(
                             "the role of the " + EnumNames.of(role),
                             () -> provider(role)::resolveCredentials,
                             workers,

@@ -193,7 +193,7 @@ final class AwsSigner implements UpstreamCredentials {
         }
         signer.sign(signing.build()).request().forEachHeader((name, values) -> {
             if (SIGNATURE.contains(lower(name))) {
-                headers.add(new Header(name, values.get(0)));
+                headers.add(new Header(name, values.getFirst()));
             }
         });
         return new Head(head.method(), target.encoded(), headers);

@@ -29,26 +29,28 @@ public final class CredentialsCompiler {
         BackendCredentials model = upstream.credentials().orElseThrow();
         try {
             return switch (model) {
-case BackendCredentials.Fixed fixed -> new FixedHeader(
-                        fixed, fixed.value().prefix() + line(fixed.value().from(), secrets));
-case BackendCredentials.OAuth2 oauth2 -> {
-TokenClient client = new TokenClient(oauth2, secrets, gateway.service(HttpCalls.class));
-                SharedTokens shared = gateway.service(SharedTokens.class);
-                yield oauth2.isOfCaller()
-                        ? new ExchangedTokens(client, shared.workers, shared.clock)
-                        : new BearerToken(shared.of(oauth2), client);
-}
-case BackendCredentials.Aws aws -> new AwsSigner(
-                    aws,
-                    aws.key().isPresent()
-                            ? AwsIdentity.of(aws.key().get(), secrets, gateway.clock())
-                            : gateway.lasting(AwsIdentity.Roles.class, AwsIdentity.Roles::new)
-                                    .of(
-                                            aws.role().orElseThrow(),
-                                            gateway.service(SharedTokens.class).workers,
-                                            gateway.clock()));
-};
-} catch (IOException | StagingException e) {
+                case BackendCredentials.Fixed fixed ->
+                    new FixedHeader(
+                            fixed, fixed.value().prefix() + line(fixed.value().from(), secrets));
+                case BackendCredentials.OAuth2 oauth2 -> {
+                    TokenClient client = new TokenClient(oauth2, secrets, gateway.service(HttpCalls.class));
+                    SharedTokens shared = gateway.service(SharedTokens.class);
+                    yield oauth2.isOfCaller()
+                            ? new ExchangedTokens(client, shared.workers, shared.clock)
+                            : new BearerToken(shared.of(oauth2), client);
+                }
+                case BackendCredentials.Aws aws ->
+                    new AwsSigner(
+                            aws,
+                            aws.key().isPresent()
+                                    ? AwsIdentity.of(aws.key().get(), secrets, gateway.clock())
+                                    : gateway.lasting(AwsIdentity.Roles.class, AwsIdentity.Roles::new)
+                                            .of(
+                                                    aws.role().orElseThrow(),
+                                                    gateway.service(SharedTokens.class).workers,
+                                                    gateway.clock()));
+            };
+        } catch (IOException | StagingException e) {
             throw new StagingException("upstream " + upstream.name() + ": credentials: " + e.getMessage());
         }
     }

@@ -36,7 +36,7 @@ public final class CredentialsModule implements NodeModule {
                         node.clock(),
                         (task, delay) -> node.clock().onDeadline(delay, task),
                         node.blocking()));
-        node.snapshots().onRemoval(inUse -> {
+        node.snapshots().onRemoval(_ -> {
             if (Members.of(system).leads()) {
                 tokens.retain(node.snapshots().current());
             }

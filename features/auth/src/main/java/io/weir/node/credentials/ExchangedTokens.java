@@ -71,7 +71,7 @@ final class ExchangedTokens implements UpstreamCredentials {
         OfCaller known = tokens.getIfPresent(id);
         OfCaller token = known != null && !known.isOver()
                 ? known
-                : tokens.asMap().compute(id, (any, old) -> old != null && !old.isOver() ? old : new OfCaller(subject));
+                : tokens.asMap().compute(id, (_, old) -> old != null && !old.isOver() ? old : new OfCaller(subject));
         exchange.attach(new Held(this, token));
         return token;
     }

@@ -227,7 +227,7 @@ final class SharedToken {
                     .replace(Map.of(id, before), Map.of(id, text))
                     .thenCompose(written -> written
                             ? CompletableFuture.completedStage(true)
-                            : cluster.entries.catchUp().thenApply(current -> false))
+                            : cluster.entries.catchUp().thenApply(_ -> false))
                     .whenComplete((written, failure) -> won.complete(failure == null ? written : null));
             if (urgent) {
                 won.thenRun(cluster.scheduler.schedule(() -> won.complete(null), LOG_WAIT));

@@ -1,6 +1,5 @@
 package io.weir.node.credentials;
 
-import io.weir.protocol.json.DataFormat;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.BackendCredentials;
@@ -9,6 +8,7 @@ import io.weir.node.credentials.decide.TokenState;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.state.Snapshot;
 import io.weir.node.support.OnDemandTask;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Base64;
@@ -35,7 +35,6 @@ public final class SharedTokens {
     /** A token is kept as long as a revision refers to it, live or staged. */
     private final Cache<String, SharedToken> tokens =
             Caffeine.newBuilder().weakValues().build();
-
 
     /** @param follow starts the entries with a listener for the ids that change */
     public SharedTokens(
@@ -107,7 +106,7 @@ public final class SharedTokens {
                     ? null
                     : sealer.open(SET, id, Base64.getDecoder().decode(text));
             return json == null ? Optional.empty() : Optional.of(DataFormat.JSON.read(json, TokenState.class));
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException _) {
             return Optional.empty();
         }
     }

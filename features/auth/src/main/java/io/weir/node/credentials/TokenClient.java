@@ -137,7 +137,7 @@ final class TokenClient {
                 }
                 return token(reply);
             });
-        } catch (JOSEException e) {
+        } catch (JOSEException _) {
             return CompletableFuture.failedStage(failed("was not called, because the assertion cannot be signed"));
         }
     }
@@ -178,7 +178,7 @@ final class TokenClient {
         settings.audience().ifPresent(audience -> builder.customParameter("audience", audience));
         HTTPRequest request = builder.build().toHTTPRequest();
         Map<String, String> headers = new HashMap<>(Map.of("Accept", "application/json"));
-        request.getHeaderMap().forEach((name, values) -> headers.put(name, values.get(0)));
+        request.getHeaderMap().forEach((name, values) -> headers.put(name, values.getFirst()));
         return new HttpCalls.Call(
                         "POST",
                         url(),
@@ -253,19 +253,19 @@ final class TokenClient {
     private static JSONObject json(byte[] body) {
         try {
             return JSONObjectUtils.parse(new String(body, StandardCharsets.UTF_8));
-        } catch (ParseException e) {
+        } catch (ParseException _) {
             return new JSONObject();
         }
     }
 
     private static String describe(Throwable failure) {
         return switch (failure) {
-case TimeoutException _, HttpTimeoutException _ -> "did not respond in time";
-case ConnectException _ -> "cannot be reached";
-case SSLException _ -> "failed in the TLS handshake: " + failure.getMessage();
-default -> "sent no complete response of up to 256 KiB";
-};
-}
+            case TimeoutException _, HttpTimeoutException _ -> "did not respond in time";
+            case ConnectException _ -> "cannot be reached";
+            case SSLException _ -> "failed in the TLS handshake: " + failure.getMessage();
+            default -> "sent no complete response of up to 256 KiB";
+        };
+    }
 
     private CompletionException failed(String what) {
         return new CompletionException(new IOException(url() + " " + what));

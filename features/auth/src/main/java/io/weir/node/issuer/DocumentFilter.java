@@ -1,7 +1,5 @@
 package io.weir.node.issuer;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Route.Match;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -10,6 +8,8 @@ import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Serves a public document of a token endpoint: its metadata or its key set. */
 final class DocumentFilter implements Filter {

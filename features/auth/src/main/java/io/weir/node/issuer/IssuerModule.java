@@ -86,7 +86,7 @@ public final class IssuerModule implements NodeModule {
         documents.add(
                 "keys",
                 DocumentFilter::keySetPath,
-                (endpoint, match) -> DocumentFilter.keySet(endpoint, store.of(endpoint)));
+                (endpoint, _) -> DocumentFilter.keySet(endpoint, store.of(endpoint)));
     }
 
     /** Adds documents for the clients that can reach the endpoint, whatever headers and methods its route requires. */
@@ -112,7 +112,7 @@ public final class IssuerModule implements NodeModule {
             call.allowQuery();
             return AdminResponses.ok(signingKeys(admin));
         };
-        admin.add((routes, ports, system) ->
+        admin.add((routes, _, _) ->
                 routes.add("GET", "/v1/signing-keys", AdminRole.VIEWER, "the signing keys of token endpoints", list));
     }
 

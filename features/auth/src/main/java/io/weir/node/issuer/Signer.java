@@ -130,7 +130,7 @@ final class Signer {
         claims.put("iss", endpoint.issuer());
         claims.put("sub", Consumer.nameOf(subject.consumer));
         claims.put("client_id", Consumer.nameOf(subject.consumer));
-        claims.put("aud", subject.audience.size() == 1 ? subject.audience.get(0) : subject.audience);
+        claims.put("aud", subject.audience.size() == 1 ? subject.audience.getFirst() : subject.audience);
         claims.put("iat", now);
         claims.put("exp", end);
         claims.put("jti", id);

@@ -1,6 +1,5 @@
 package io.weir.node.issuer;
 
-import io.weir.protocol.json.DataFormat;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.TokenIssuer;
@@ -13,6 +12,7 @@ import io.weir.node.support.Failures;
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.admin.SigningKeysReport;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
@@ -93,7 +93,6 @@ public final class SigningKeys implements OwnIssuer {
         }
     }
 
-
     private SigningKeys(Store store, RecordId id) {
         this.store = store;
         this.id = id;
@@ -114,7 +113,7 @@ public final class SigningKeys implements OwnIssuer {
     @Override
     public BiPredicate<String, String> issuedFor(Map<String, Object> claims) {
         Signer current = signer;
-        return current == null ? (consumerId, sha256) -> false : current.issuedFor(claims);
+        return current == null ? (_, _) -> false : current.issuedFor(claims);
     }
 
     /** Creates no key. */
@@ -158,7 +157,7 @@ public final class SigningKeys implements OwnIssuer {
     CompletableFuture<Optional<Signer>> current(Terms terms) {
         Signer current = signer;
         if (current == null) {
-            return update(terms).thenApply(done -> Optional.ofNullable(signer));
+            return update(terms).thenApply(_ -> Optional.ofNullable(signer));
         }
         KeyRing ring = current.ring;
         if (!isPaused()
@@ -181,8 +180,8 @@ public final class SigningKeys implements OwnIssuer {
             return Objects.requireNonNull(update.get());
         }
         fetch().thenComposeAsync(before -> write(before, terms), store.workers)
-                .thenCompose(written -> fetch())
-                .whenComplete((done, failure) -> {
+                .thenCompose(_ -> fetch())
+                .whenComplete((_, failure) -> {
                     if (!isPaused()) {
                         pausedUntilNanos = store.nanos.getAsLong() + PAUSE_NANOS;
                         if (failure != null) {
@@ -257,7 +256,7 @@ public final class SigningKeys implements OwnIssuer {
     private static KeyRing parse(byte[] json) {
         try {
             return DataFormat.JSON.read(json, KeyRing.class);
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw new IllegalStateException("this version does not support its format");
         }
     }

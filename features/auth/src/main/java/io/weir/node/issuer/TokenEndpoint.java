@@ -77,7 +77,7 @@ public record TokenEndpoint(
     private static Optional<String> issuer(String text) {
         return ServerUrls.secure(text)
                 .filter(url -> url.getRawPath().matches("(/(?!\\.\\.?(/|$))[\\w.~-]+){0,20}/?"))
-                .map(url -> text);
+                .map(_ -> text);
     }
 
     /** Its tokens pass wherever their issuer and one of their audiences is accepted. */

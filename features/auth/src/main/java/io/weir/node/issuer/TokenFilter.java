@@ -1,7 +1,5 @@
 package io.weir.node.issuer;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.node.auth.ClientSecrets;
 import io.weir.node.issuer.decide.TokenRequest;
 import io.weir.node.issuer.decide.TokenRequest.Rejection;
@@ -18,6 +16,8 @@ import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Issues access tokens for client credentials (RFC 6749 §4.4). */
 final class TokenFilter implements Filter {

@@ -125,7 +125,7 @@ class AccessAgreementTest {
                 : form == 2
                         ? "{not: " + rule(random, depth - 1) + "}"
                         : IntStream.range(0, 2 + random.nextInt(2))
-                                .mapToObj(i -> rule(random, depth - 1))
+                                .mapToObj(_ -> rule(random, depth - 1))
                                 .collect(Collectors.joining(", ", form == 3 ? "{all-of: [" : "{any-of: [", "]}"));
     }
 
@@ -154,7 +154,7 @@ class AccessAgreementTest {
 
     private static Set<Request> analysed(GatewayConfig config) {
         Access access = new Access(config, true);
-        List<Grant> grants = access.grants(access.routes().get(0));
+        List<Grant> grants = access.grants(access.routes().getFirst());
         return REQUESTS.stream()
                 .filter(request -> request.caller().left(grants).stream()
                         .anyMatch(grant -> grant.conditions().stream()

@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
 /** Nothing is revoked, no consumer is stored, and no identity provider replies. */
 public final class AuthFakes implements FakeServices, FakeNode.Feature {
     /** Ends no session. */
-    public static final SessionRevoker NO_ENDS = (name, forget, by) -> CompletableFuture.completedFuture(false);
+    public static final SessionRevoker NO_ENDS = (_, _, _) -> CompletableFuture.completedFuture(false);
 
     @Override
     public NodeServices addTo(NodeServices services) {

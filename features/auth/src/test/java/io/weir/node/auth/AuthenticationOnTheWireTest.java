@@ -268,7 +268,7 @@ final class AuthenticationOnTheWireTest {
     }
 
     private static String seen(TestBackend backend) {
-        WireMessage request = backend.requests().get(0);
+        WireMessage request = backend.requests().getFirst();
         return request.start() + "\r\n" + String.join("\r\n", request.fields()) + "\r\n";
     }
 

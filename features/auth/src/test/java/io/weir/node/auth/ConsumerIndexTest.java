@@ -36,6 +36,6 @@ class ConsumerIndexTest {
     private static Consumer consumer(String name, String key) {
         String text =
                 "weir: 1\nconsumers: [{ name: %s, api-keys: [{ sha256: '%s' }] }]".formatted(name, Sha256.hex(key));
-        return ConfigReader.read(text, "test.yaml").orThrow().consumers().get(0);
+        return ConfigReader.read(text, "test.yaml").orThrow().consumers().getFirst();
     }
 }

@@ -87,7 +87,7 @@ class ConsumerScopeTest {
                 TestGateway gateway = TestGateway.start(
                         AuthFakes.asking(
                                 server,
-                                any -> ("ann:" + hash + "\nboss:" + hash).getBytes(StandardCharsets.UTF_8),
+                                _ -> ("ann:" + hash + "\nboss:" + hash).getBytes(StandardCharsets.UTF_8),
                                 Revocations.NONE,
                                 Runnable::run),
                         Documents.to(backend)

@@ -110,7 +110,7 @@ class CredentialsOnOtherRoutesTest {
             String host = "http://127.0.0.1:" + gateway.address("public").getPort();
             assertThat(browser.visit(host + "/shop").statusCode()).isEqualTo(200);
             backend.request();
-            String session = browser.cookies().get(0).value();
+            String session = browser.cookies().getFirst().value();
             String state = "weir-session-AbC_-123=" + session;
             String sent =
                     "Cookie: a=1; weir-session=" + session + "; " + state + "; weir-session-settings=dark; b=2\r\n";

@@ -49,7 +49,7 @@ class DecidersOnTheWireTest {
         return TestGateway.start(
                 AuthFakes.asking(
                         new OutboundCalls(new TestClock()),
-                        ref -> (TestIssuer.SECRET + "\n").getBytes(StandardCharsets.UTF_8),
+                        _ -> (TestIssuer.SECRET + "\n").getBytes(StandardCharsets.UTF_8),
                         revocations,
                         workers),
                 Documents.to(backend)
@@ -226,7 +226,7 @@ class DecidersOnTheWireTest {
     @Test
     void theDeciderIsToldOfTheRequestAndTellsTheBackend() {
         try (TestBackend decider =
-                        TestBackend.answering(request -> answer(200, "X-User: ann", "X-Roles: a, b", "X-Other: x"));
+                        TestBackend.answering(_ -> answer(200, "X-User: ann", "X-Roles: a, b", "X-Other: x"));
                 TestGateway gateway =
                         gateway(decider(decider, ", copy-response-headers: [X-Roles], consumer-header: X-User"));
                 WireClient client = gateway.client()) {
@@ -287,8 +287,8 @@ class DecidersOnTheWireTest {
         "304, 503, it says nothing about a request that had no condition",
     })
     void whatTheDeciderAnswersIsAnswered(int says, int status, String reason) {
-        try (TestBackend decider = TestBackend.answering(request ->
-                        answer(says, "Location: /login", "Set-Cookie: a=b", "Set-Cookie: c=d", "X-Inner: x"));
+        try (TestBackend decider = TestBackend.answering(
+                        _ -> answer(says, "Location: /login", "Set-Cookie: a=b", "Set-Cookie: c=d", "X-Inner: x"));
                 TestGateway gateway = gateway(decider(decider, ""));
                 WireClient client = gateway.client()) {
             WireMessage response = client.get("/");
@@ -303,7 +303,7 @@ class DecidersOnTheWireTest {
                 assertThat(response.problem()).isEqualTo("authentication-unavailable");
             }
             Await.until(() -> "the request is logged", () -> !gateway.ended().isEmpty());
-            assertThat(gateway.ended().get(0).denialReason() == DenialReason.FORWARD_AUTH)
+            assertThat(gateway.ended().getFirst().denialReason() == DenialReason.FORWARD_AUTH)
                     .isEqualTo(says == 401 || says == 403);
         }
     }
@@ -318,7 +318,7 @@ class DecidersOnTheWireTest {
     })
     void theServerAndTheBackendGetOnlyTheirOwnCredentials(
             String copied, String returned, String askedWith, String forwardedWith, String authorization) {
-        try (TestBackend decider = TestBackend.answering(request -> answer(200, "Cookie: s=server"));
+        try (TestBackend decider = TestBackend.answering(_ -> answer(200, "Cookie: s=server"));
                 TestGateway gateway = gateway(decider(
                         decider,
                         ", copy-request-headers: ['" + copied + "'], copy-response-headers: [" + returned + "]"));
@@ -376,7 +376,7 @@ class DecidersOnTheWireTest {
     @Test
     void callsCarryTheRequestIdAndTheClientsTrace() {
         String parent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
-        try (TestBackend decider = TestBackend.answering(request -> answer(200));
+        try (TestBackend decider = TestBackend.answering(_ -> answer(200));
                 TestGateway gateway = gateway(decider(decider, ""));
                 WireClient client = gateway.client()) {
             client.get("/", "traceparent: " + parent + "\r\ntracestate: a=1\r\nX-Request-Id: r1\r\n");
@@ -413,7 +413,7 @@ class DecidersOnTheWireTest {
     void headersOfTheDeciderReachTheBackendCompleteAndUnchanged() {
         String name = "J\u00c3\u00b6rg"; // the bytes of UTF-8
         try (TestBackend decider = TestBackend.answering(
-                        request -> answer(200, "X-User: " + name, "X-Roles: a%20b", "X-Roles: " + name));
+                        _ -> answer(200, "X-User: " + name, "X-Roles: a%20b", "X-Roles: " + name));
                 TestGateway gateway =
                         gateway(decider(decider, ", copy-response-headers: [X-Roles], consumer-header: X-User"));
                 WireClient client = gateway.client()) {
@@ -426,7 +426,7 @@ class DecidersOnTheWireTest {
     @Test
     void aResponseWithALargeBodyCountsByItsStatus() {
         AtomicInteger status = new AtomicInteger(401);
-        try (TestBackend decider = TestBackend.answering(request -> "HTTP/1.1 " + status
+        try (TestBackend decider = TestBackend.answering(_ -> "HTTP/1.1 " + status
                         + " X\r\nWWW-Authenticate: Basic\r\nX-User: ann\r\nContent-Length: 70000\r\n\r\n"
                         + "x".repeat(70_000));
                 TestGateway gateway = gateway(decider(decider, ", when-down: allow, consumer-header: X-User"));
@@ -475,7 +475,7 @@ class DecidersOnTheWireTest {
     @Test
     void aDenialKeepsItsContentEncoding() {
         try (TestBackend decider = TestBackend.answering(
-                        request -> "HTTP/1.1 403 No\r\nContent-Encoding: br\r\nContent-Length: 1\r\n\r\n;");
+                        _ -> "HTTP/1.1 403 No\r\nContent-Encoding: br\r\nContent-Length: 1\r\n\r\n;");
                 TestGateway gateway = gateway(decider(decider, ""));
                 WireClient client = gateway.client()) {
             assertThat(client.get("/").field("Content-Encoding")).contains("br");

@@ -28,7 +28,7 @@ final class ForwardAuthLoopTest {
     void aServerThatIsTheProtectedRouteItselfIsAskedTenTimes(String copied) {
         OutboundCalls calls = new OutboundCalls(new TestClock());
         try (TestGateway gateway = TestGateway.start(
-                        AuthFakes.asking(calls, ref -> new byte[0], Revocations.NONE, Runnable::run),
+                        AuthFakes.asking(calls, _ -> new byte[0], Revocations.NONE, Runnable::run),
                         DOCUMENT.formatted(1, copied));
                 WireClient client = gateway.client()) {
             gateway.change(DOCUMENT.formatted(gateway.address("public").getPort(), copied));

@@ -41,8 +41,8 @@ final class ForwardAuthenticatorTest {
             task.run();
         };
         CompilerPorts ports = AuthFakes.asking(
-                        call -> CompletableFuture.completedFuture(new HttpCalls.Reply(204, Map.of(), new byte[0])),
-                        ref -> trust,
+                        _ -> CompletableFuture.completedFuture(new HttpCalls.Reply(204, Map.of(), new byte[0])),
+                        _ -> trust,
                         Revocations.NONE,
                         workers)
                 .apply(FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE));

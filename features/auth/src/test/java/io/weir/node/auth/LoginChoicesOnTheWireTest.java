@@ -69,7 +69,7 @@ class LoginChoicesOnTheWireTest {
         return TestGateway.start(
                 AuthFakes.asking(
                         new OutboundCalls(new TestClock()),
-                        ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
+                        _ -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
                         new SwitchedRevocations(),
                         workers),
                 document);
@@ -104,7 +104,7 @@ class LoginChoicesOnTheWireTest {
 
     @Test
     void aLoginBeforeADeciderBeginsWithoutAskingIt() {
-        try (TestBackend decider = TestBackend.answering(any -> "HTTP/1.1 401 No\r\nContent-Length: 0\r\n\r\n");
+        try (TestBackend decider = TestBackend.answering(_ -> "HTTP/1.1 401 No\r\nContent-Length: 0\r\n\r\n");
                 TestGateway gateway = gateway(
                         "any-of: [OIDC, { forward-auth: { url: \"http://" + decider.address() + "/\", timeout: 1m } }]",
                         "")) {

@@ -21,7 +21,7 @@ class LoginWarningsTest {
                 + "routes:\n  - { " + String.join(" }\n  - { ", routes) + " }\n";
         ParseResult result = ConfigReader.read(text, "w.yaml");
         List<String> lines = ConfigChecker.lines(result, "w.yaml");
-        assertThat(lines.get(0)).startsWith("w.yaml: valid");
+        assertThat(lines.getFirst()).startsWith("w.yaml: valid");
         return lines.subList(1, lines.size());
     }
 

@@ -67,7 +67,7 @@ class LoginsOnTheWireTest {
         return TestGateway.start(
                 AuthFakes.asking(
                         new OutboundCalls(new TestClock()),
-                        ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
+                        _ -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
                         revocations,
                         workers),
                 document(more));
@@ -365,7 +365,7 @@ class LoginsOnTheWireTest {
         try (TestGateway gateway = TestGateway.start(
                         AuthFakes.asking(
                                 new OutboundCalls(new TestClock()),
-                                ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
+                                _ -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
                                 revocations,
                                 workers),
                         document);
@@ -398,7 +398,7 @@ class LoginsOnTheWireTest {
     @Test
     void withoutASecretOfTheClusterSuchADocumentIsRefused() {
         UnaryOperator<CompilerPorts> ports = AuthFakes.asking(
-                new OutboundCalls(new TestClock()), ref -> new byte[] {'s'}, Sealer.UNAVAILABLE, revocations, workers);
+                new OutboundCalls(new TestClock()), _ -> new byte[] {'s'}, Sealer.UNAVAILABLE, revocations, workers);
         assertThatThrownBy(() -> TestGateway.start(ports, document("")).close())
                 .isInstanceOf(StagingException.class)
                 .hasMessageContaining("weir.cluster.secret-file");

@@ -66,7 +66,7 @@ final class MtlsAuthenticatorTest {
     }
 
     private static String who(Authenticator authenticator) {
-        Result result = authenticator.authenticate(TestExchange.of("GET /").showing(CERTIFICATE.leaf()), later -> {});
+        Result result = authenticator.authenticate(TestExchange.of("GET /").showing(CERTIFICATE.leaf()), _ -> {});
         return result instanceof Result.ValidCredential known
                 ? known.identity().consumer().name()
                 : "nobody";
@@ -76,23 +76,23 @@ final class MtlsAuthenticatorTest {
     void aCertificateThatIsSeveralConsumersIsNobodys() {
         Authenticator authenticator =
                 authenticator("san-dns", consumer("a", "billing.example.com"), consumer("b", "shared.example.com"));
-        assertThat(authenticator.authenticate(TestExchange.of("GET /").showing(CERTIFICATE.leaf()), later -> {}))
+        assertThat(authenticator.authenticate(TestExchange.of("GET /").showing(CERTIFICATE.leaf()), _ -> {}))
                 .isEqualTo(Result.WRONG);
     }
 
     @Test
     void aConsumersOwnNameIsACommonNameWhereThatIsAskedFor() {
         Result result = authenticator("subject-cn", consumer("billing", "other"))
-                .authenticate(TestExchange.of("GET /").showing(CERTIFICATE.leaf()), later -> {});
+                .authenticate(TestExchange.of("GET /").showing(CERTIFICATE.leaf()), _ -> {});
         assertThat(result).isInstanceOf(Result.ValidCredential.class);
     }
 
     @Test
     void whoShowsNoCertificateHasNoCredential() {
         Authenticator authenticator = authenticator("san-dns", consumer("a", "billing.example.com"));
-        assertThat(authenticator.authenticate(TestExchange.of("GET /"), later -> {}))
+        assertThat(authenticator.authenticate(TestExchange.of("GET /"), _ -> {}))
                 .isEqualTo(Result.ABSENT);
-        assertThat(authenticator.authenticate(TestExchange.of("GET /").showing(), later -> {}))
+        assertThat(authenticator.authenticate(TestExchange.of("GET /").showing(), _ -> {}))
                 .isEqualTo(Result.ABSENT);
     }
 
@@ -101,7 +101,7 @@ final class MtlsAuthenticatorTest {
         TestCertificate ended =
                 TestCa.root("clients").leaf("billing").expired().client().issue();
         Authenticator authenticator = authenticator("subject-cn", consumer("billing", "other"));
-        assertThat(authenticator.authenticate(TestExchange.of("GET /").showing(ended.leaf()), later -> {}))
+        assertThat(authenticator.authenticate(TestExchange.of("GET /").showing(ended.leaf()), _ -> {}))
                 .isEqualTo(Result.WRONG);
     }
 
@@ -130,7 +130,7 @@ final class MtlsAuthenticatorTest {
 
     private static String fingerprint() {
         String hex = ClientCertificateNames.of(Credential.By.FINGERPRINT, CERTIFICATE.leaf())
-                .get(0);
+                .getFirst();
         return String.join(":", hex.toUpperCase(Locale.ROOT).split("(?<=\\G..)"));
     }
 }

@@ -80,7 +80,7 @@ final class RefusedCredentialsOnTheWireTest {
 
     @Test
     void aPasswordThatNobodyHasTimeForIsAnsweredSo() {
-        Executor busy = task -> {
+        Executor busy = _ -> {
             throw new RejectedExecutionException("full");
         };
         try (TestBackend backend = TestBackend.saying("ok");

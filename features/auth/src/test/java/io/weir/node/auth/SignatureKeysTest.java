@@ -45,7 +45,7 @@ final class SignatureKeysTest {
 
     private SignatureKeys keys(Consumer... consumers) {
         CompilerPorts ports = AuthFakes.asking(
-                        call -> CompletableFuture.failedFuture(new IOException("nobody")),
+                        _ -> CompletableFuture.failedFuture(new IOException("nobody")),
                         ref -> switch (ref.name()) {
                             case "ONE" -> ONE.material();
                             case "TWO" -> TWO.material();

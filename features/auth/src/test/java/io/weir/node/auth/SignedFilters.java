@@ -32,7 +32,7 @@ final class SignedFilters {
     /** Lets in whoever signs with {@link #SIGNER}, by a signature or by an HMAC. */
     static AuthenticateFilter of(Limiters limiters) {
         CompilerPorts ports = AuthFakes.asking(
-                        call -> CompletableFuture.failedFuture(new IOException("nobody")),
+                        _ -> CompletableFuture.failedFuture(new IOException("nobody")),
                         Signers::material,
                         Revocations.NONE,
                         Runnable::run)

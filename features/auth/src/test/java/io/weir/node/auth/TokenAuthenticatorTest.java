@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TokenAuthenticatorTest {
     private static final TestKey KEY = TestKey.of("ES256", "k");
-    private static final Secrets KEYS = ref ->
+    private static final Secrets KEYS = _ ->
             JSONObjectUtils.toJSONString(Map.of("keys", List.of(KEY.jwk()))).getBytes(StandardCharsets.UTF_8);
     private static final List<Consumer> CONSUMERS = List.of(
             new Consumer(
@@ -62,7 +62,7 @@ class TokenAuthenticatorTest {
 
     private static TokenAuthenticator authenticator(ClaimMapping mapping) {
         CompilerPorts ports = AuthFakes.asking(
-                        call -> CompletableFuture.failedFuture(new IOException("nobody")),
+                        _ -> CompletableFuture.failedFuture(new IOException("nobody")),
                         KEYS,
                         Revocations.NONE,
                         Runnable::run)
@@ -176,7 +176,7 @@ class TokenAuthenticatorTest {
         claims.put("padding", "x".repeat(500));
         TestExchange exchange = bearing(KEY.sign(claims));
         assertThat(examine(authenticator, exchange)).isInstanceOf(Result.ValidCredential.class);
-        Authenticator.AuthCallback nobody = later -> {};
+        Authenticator.AuthCallback nobody = _ -> {};
         Await.until(
                 () -> "it keeps its result",
                 () -> authenticator

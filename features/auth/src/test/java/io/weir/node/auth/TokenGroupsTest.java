@@ -87,7 +87,7 @@ final class TokenGroupsTest {
         claims.put(claim, value == null || !Character.isDigit(value.charAt(0)) ? value : Long.valueOf(value));
         assertThat(get("/gold", "alice", claims)).isEqualTo(401);
         Await.until(() -> "no exchange has ended", () -> !gateway.ended().isEmpty());
-        assertThat(gateway.ended().get(0).denialReason()).isEqualTo(reason);
+        assertThat(gateway.ended().getFirst().denialReason()).isEqualTo(reason);
     }
 
     private int get(String path, String subject, Map<String, Object> further) {

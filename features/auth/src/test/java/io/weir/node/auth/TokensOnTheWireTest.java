@@ -251,7 +251,7 @@ class TokensOnTheWireTest {
         try (TestGateway gateway = TestGateway.start(
                         AuthFakes.asking(
                                 new OutboundCalls(new TestClock()),
-                                ref -> Objects.requireNonNull(file.get()),
+                                _ -> Objects.requireNonNull(file.get()),
                                 revocations,
                                 workers),
                         document);

@@ -65,7 +65,7 @@ final class BackendCredentialsTest {
     private final AtomicLong now = new AtomicLong(1_800_000_000_000L);
     private final FakeTokenLog log = new FakeTokenLog();
     private final SharedTokens tokens = new SharedTokens(
-            log::follow, Secret.of(1), () -> Instant.ofEpochMilli(now.get()), (task, delay) -> () -> {}, Runnable::run);
+            log::follow, Secret.of(1), () -> Instant.ofEpochMilli(now.get()), (_, _) -> () -> {}, Runnable::run);
     private volatile String secret = "s3cret-";
     private volatile int status = 200;
     private volatile String reply = "{\"access_token\":\"token-N\",\"token_type\":\"bearer\",\"expires_in\":100}";
@@ -155,8 +155,8 @@ final class BackendCredentialsTest {
             assertThat(backend.requests())
                     .flatMap(request -> request.values("Authorization"))
                     .containsExactly("Bearer token-1", "Bearer token-2");
-            assertThat(calls.get(0).fields()).containsEntry("Authorization", "Basic d2VpcjpzM2NyZXQtQQ==");
-            assertThat(new String(calls.get(0).body(), StandardCharsets.UTF_8).split("&"))
+            assertThat(calls.getFirst().fields()).containsEntry("Authorization", "Basic d2VpcjpzM2NyZXQtQQ==");
+            assertThat(new String(calls.getFirst().body(), StandardCharsets.UTF_8).split("&"))
                     .containsExactlyInAnyOrder(
                             "grant_type=client_credentials", "scope=a+b", "audience=api", "resource=urn%3Ar");
         }
@@ -294,7 +294,7 @@ final class BackendCredentialsTest {
             GatewayConfig config = ConfigReader.read(exchanging(backend, "any-of: [{ KEY }]"), "test.yaml")
                     .orThrow();
             Access access = new Access(config, false);
-            assertThat(access.grants(access.routes().get(0))).isEmpty();
+            assertThat(access.grants(access.routes().getFirst())).isEmpty();
             assertThat(Warnings.of(config)).anyMatch(line -> line.contains("every request gets 403"));
         }
     }
@@ -416,7 +416,7 @@ final class BackendCredentialsTest {
                                     + "Authorization: mine\r\nX-Amz-Date: 1\r\nX-Amz-Security-Token: mine\r\nX-Amz-Acl: public-read\r\nX-Amz-Tagging: a=b\r\n\r\n")
                     .answer();
 
-            WireMessage sent = heads.get(0);
+            WireMessage sent = heads.getFirst();
             assertThat(sent.target()).isEqualTo("/b/a%20b%2Bc/d%3D%C3%A9?z=1%202&tagging&a=%2F");
             assertThat(sent.values("Host")).containsExactly(backend.address());
             assertThat(sent.values("X-Amz-Acl")).containsExactly("private");

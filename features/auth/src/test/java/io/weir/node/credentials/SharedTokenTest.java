@@ -93,7 +93,7 @@ final class SharedTokenTest {
     private CompletableFuture<String> request(SharedToken node) {
         CompletionStage<?> pending = node.prepare(this::fetch);
         return (pending == null ? CompletableFuture.completedFuture(null) : pending.toCompletableFuture())
-                .thenApply(done -> Optional.ofNullable(node.value()).orElse("503"));
+                .thenApply(_ -> Optional.ofNullable(node.value()).orElse("503"));
     }
 
     private List<String> requestEverywhere() {
@@ -169,7 +169,7 @@ final class SharedTokenTest {
             pass(1);
         }
         assertThat(fetches).isBetween(12, 16); // 12 by age alone
-        assertThat(nodes.get(0).failure().orElseThrow().text()).contains("401");
+        assertThat(nodes.getFirst().failure().orElseThrow().text()).contains("401");
     }
 
     @Test
@@ -209,8 +209,8 @@ final class SharedTokenTest {
     @ParameterizedTest
     @EnumSource(names = {"ISOLATED", "SILENT"})
     void nodeWithoutTheLogFetchesForItself(Link link) {
-        log.copies.get(0).link = link;
-        CompletableFuture<String> request = request(nodes.get(0));
+        log.copies.getFirst().link = link;
+        CompletableFuture<String> request = request(nodes.getFirst());
         pass(0);
         pass(2);
         assertThat(request).isCompletedWithValue("token-1");

@@ -59,7 +59,7 @@ class BackChannelLogoutTest {
         return TestGateway.start(
                 AuthFakes.asking(
                         new OutboundCalls(new TestClock()),
-                        ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
+                        _ -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
                         revocations,
                         workers),
                 Documents.to(to)
@@ -163,7 +163,8 @@ class BackChannelLogoutTest {
                     .firstValue("Location")
                     .orElseThrow();
             browser.step(callback);
-            String cookie = "Cookie: weir-session=" + browser.cookies().get(0).value();
+            String cookie =
+                    "Cookie: weir-session=" + browser.cookies().getFirst().value();
             assertThat(client.send(WebSocketTest.handshake(cookie) + "\r\n")
                             .head()
                             .status())

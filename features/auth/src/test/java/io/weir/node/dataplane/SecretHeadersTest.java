@@ -43,7 +43,7 @@ public final class SecretHeadersTest {
     private TestGateway gateway(Documents document) {
         return TestGateway.start(
                 AuthFakes.asking(
-                        call -> new CompletableFuture<>(),
+                        _ -> new CompletableFuture<>(),
                         ref -> {
                             if (!ref.name().equals("key")) {
                                 throw new IOException(ref + " does not exist");
@@ -56,10 +56,9 @@ public final class SecretHeadersTest {
     }
 
     private static <T> T unused(Class<T> port) {
-        return port.cast(
-                Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, (proxy, method, arguments) -> {
-                    throw new AssertionError(method);
-                }));
+        return port.cast(Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, (_, method, _) -> {
+            throw new AssertionError(method);
+        }));
     }
 
     public static ExplainReport explain(TestGateway gateway) {
@@ -72,7 +71,7 @@ public final class SecretHeadersTest {
                         unused(LimitQuery.class),
                         unused(RecentRequests.class),
                         new LocalCalls("one"),
-                        config -> gateway.snapshots().current())
+                        _ -> gateway.snapshots().current())
                 .explain(new ExplainService.Request("public", "GET", "a", path, List.of(), "", "127.0.0.1", ""))
                 .toCompletableFuture()
                 .join();
@@ -137,7 +136,7 @@ public final class SecretHeadersTest {
                                         .current()
                                         .document()
                                         .upstreams()
-                                        .get(0)
+                                        .getFirst()
                                         .health()
                                         .active()
                                         .orElseThrow(),

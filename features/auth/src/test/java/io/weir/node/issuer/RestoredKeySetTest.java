@@ -17,7 +17,7 @@ class RestoredKeySetTest {
         RestoredAccess access = new RestoredAccess(
                 model(live),
                 model(next),
-                new RestoredAccess.Revoked(name -> false, hash -> hash.startsWith("0f"), id -> false),
+                new RestoredAccess.Revoked(_ -> false, hash -> hash.startsWith("0f"), _ -> false),
                 Instant.parse("2027-01-01T00:00:00Z"));
         if (access.mayBeIn(earlier)) {
             access.compareWith(model(earlier));

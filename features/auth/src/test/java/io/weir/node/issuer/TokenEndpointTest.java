@@ -1,10 +1,8 @@
 package io.weir.node.issuer;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.JsonNode;
 import com.nimbusds.jose.crypto.RSASSAVerifier;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jwt.SignedJWT;
@@ -26,6 +24,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.json.DataFormat;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -38,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
 
 @Tag("wire")
 @ExtendWith(RsaKeys.ForProduct.class)
@@ -58,7 +58,7 @@ class TokenEndpointTest {
                     : TestBackend.ok(request.field("X-Who").orElse(""))));
     private final SwitchedRevocations revocations = new SwitchedRevocations();
     private final List<TestConsumers> tables = new CopyOnWriteArrayList<>(List.of(new TestConsumers()));
-    private final StoredConsumers stored = new StoredConsumers(() -> tables.get(0), tables::size);
+    private final StoredConsumers stored = new StoredConsumers(() -> tables.getFirst(), tables::size);
     private final TestGateway gateway = start(VAULT, FakePorts.NO_LIMITS);
 
     @AfterEach
@@ -128,7 +128,7 @@ class TokenEndpointTest {
     }
 
     private static JsonNode json(WireMessage response) {
-            return DataFormat.JSON.mapper().readTree(response.body());
+        return DataFormat.JSON.mapper().readTree(response.body());
     }
 
     private static String error(WireMessage response) {
@@ -158,7 +158,7 @@ class TokenEndpointTest {
         table.with(ConfigReader.read(configuration("", consumer), "test.yaml")
                 .orThrow()
                 .consumers()
-                .get(0));
+                .getFirst());
         tables.add(0, table);
     }
 

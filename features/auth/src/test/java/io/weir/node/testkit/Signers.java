@@ -55,7 +55,7 @@ public final class Signers implements AutoCloseable {
 
     private UnaryOperator<CompilerPorts> ports() {
         return AuthFakes.asking(
-                call -> CompletableFuture.failedFuture(new IOException("nobody")),
+                _ -> CompletableFuture.failedFuture(new IOException("nobody")),
                 Signers::material,
                 Revocations.NONE,
                 workers);

@@ -99,6 +99,6 @@ public final class TestBrowser {
 
     /** Puts another value in a cookie's place. */
     public void replace(String name, String value) {
-        cookies.computeIfPresent(name, (same, old) -> new Cookie(name, value, old.path, old.marks));
+        cookies.computeIfPresent(name, (_, old) -> new Cookie(name, value, old.path, old.marks));
     }
 }

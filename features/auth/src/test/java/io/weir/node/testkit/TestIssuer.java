@@ -98,7 +98,7 @@ public final class TestIssuer implements AutoCloseable {
 
     /** How often a path was asked for. */
     public int asked(String path) {
-        return asked.computeIfAbsent(path, any -> new AtomicInteger()).get();
+        return asked.computeIfAbsent(path, _ -> new AtomicInteger()).get();
     }
 
     /** Of the last request for the path. */
@@ -159,7 +159,7 @@ public final class TestIssuer implements AutoCloseable {
         try (exchange) {
             String path = exchange.getRequestURI().getPath();
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            asked.computeIfAbsent(path, any -> new AtomicInteger()).incrementAndGet();
+            asked.computeIfAbsent(path, _ -> new AtomicInteger()).incrementAndGet();
             requestIds.put(path, String.valueOf(exchange.getRequestHeaders().getFirst("X-Request-Id")));
             switch (mood) {
                 case ERROR_500 -> send(exchange, 500, "{}");
@@ -170,7 +170,7 @@ public final class TestIssuer implements AutoCloseable {
                 }
                 case WELL -> send(exchange, path, body);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

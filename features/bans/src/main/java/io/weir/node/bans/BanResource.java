@@ -82,7 +82,8 @@ final class BanResource implements AdminExtension {
                         "bans an address, a network or a consumer on all nodes",
                         call -> {
                             call.allowQuery();
-                            JsonBody body = JsonBody.read(call, system, "address", "consumer", "policy", "for", "reason");
+                            JsonBody body =
+                                    JsonBody.read(call, system, "address", "consumer", "policy", "for", "reason");
                             return add(call, body);
                         })
                 .add("DELETE", PATH, AdminRole.OPERATOR, "lifts bans on all nodes", this::lift);
@@ -252,32 +253,32 @@ final class BanResource implements AdminExtension {
             throw AdminException.badRequest(
                     "address", "It is not clear which bans to lift.", "one of address, consumer and all=true");
         }
-        await(bans.store().catchUp().exceptionally(failure -> {
+        await(bans.store().catchUp().exceptionally(_ -> {
             throw AdminException.notStored();
         }));
-        
-                    // A rollback would bring back the bans of a deleted policy.
-                    Stream<Ban> all = call.query("policy").isPresent() ? ofPolicies(call) : bans.unexpired();
-                    Map<Boolean, List<Ban>> within = select(call, all).stream()
-                            .collect(Collectors.partitioningBy(ban -> address.isEmpty()
-                                    || address.get().covers(ban.key().network().orElseThrow())));
-                    List<Ban> lifted = within.getOrDefault(true, List.of());
-                    List<String> wider = within.getOrDefault(false, List.of()).stream()
-                            .map(ban -> "The policy " + ban.key().policy() + " still bans the whole network "
-                                    + ban.key().value() + ".")
-                            .toList();
-                    if (lifted.isEmpty()) {
-                        throw AdminException.notFound(
-                                address.isPresent() ? "address" : call.flag("all") ? "all" : "consumer",
-                                ("There is no such ban. " + String.join(" ", wider)).strip(),
-                                "a ban of GET " + PATH);
-                    }
-                    call.attempt()
-                            .changed(lifted.stream()
-                                    .map(ban -> "lifted the ban of " + client(ban, keys) + " in "
-                                            + ban.key().policy())
-                                    .toList());
-                    return write(BanWriter.removalsOf(lifted), lifted, wider);
+
+        // A rollback would bring back the bans of a deleted policy.
+        Stream<Ban> all = call.query("policy").isPresent() ? ofPolicies(call) : bans.unexpired();
+        Map<Boolean, List<Ban>> within = select(call, all).stream()
+                .collect(Collectors.partitioningBy(ban -> address.isEmpty()
+                        || address.get().covers(ban.key().network().orElseThrow())));
+        List<Ban> lifted = within.getOrDefault(true, List.of());
+        List<String> wider = within.getOrDefault(false, List.of()).stream()
+                .map(ban -> "The policy " + ban.key().policy() + " still bans the whole network "
+                        + ban.key().value() + ".")
+                .toList();
+        if (lifted.isEmpty()) {
+            throw AdminException.notFound(
+                    address.isPresent() ? "address" : call.flag("all") ? "all" : "consumer",
+                    ("There is no such ban. " + String.join(" ", wider)).strip(),
+                    "a ban of GET " + PATH);
+        }
+        call.attempt()
+                .changed(lifted.stream()
+                        .map(ban -> "lifted the ban of " + client(ban, keys) + " in "
+                                + ban.key().policy())
+                        .toList());
+        return write(BanWriter.removalsOf(lifted), lifted, wider);
     }
 
     private HttpResponse write(Map<String, String> changes, List<Ban> changed, List<String> warnings) {

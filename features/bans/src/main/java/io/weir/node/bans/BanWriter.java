@@ -136,7 +136,7 @@ final class BanWriter {
                 || !counts.add(id, terms, strikes.count(), strikes.routes(), time, clock.millis())) {
             return;
         }
-        Writes writes = writesByPolicy.computeIfAbsent(strikes.key().policy(), policy -> new Writes());
+        Writes writes = writesByPolicy.computeIfAbsent(strikes.key().policy(), _ -> new Writes());
         if (writes.pending.size() >= MAX_PENDING) {
             postpone("too many are due at once");
             return;
@@ -193,7 +193,7 @@ final class BanWriter {
         evicting = true;
         store.replace(Map.of(), removalsOf(evicted))
                 .whenCompleteAsync(
-                        (done, failure) -> {
+                        (_, failure) -> {
                             evicting = false;
                             if (failure == null && !evicted.isEmpty()) {
                                 evictIfFull();
@@ -203,7 +203,7 @@ final class BanWriter {
     }
 
     static Map<String, String> removalsOf(List<Ban> bans) {
-        return bans.stream().map(ban -> ban.key().id()).distinct().collect(Collectors.toMap(id -> id, id -> ""));
+        return bans.stream().map(ban -> ban.key().id()).distinct().collect(Collectors.toMap(id -> id, _ -> ""));
     }
 
     /** A key begins to count anew when it is banned, and when its ban is lifted. */

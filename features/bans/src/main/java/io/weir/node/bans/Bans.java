@@ -66,7 +66,7 @@ final class Bans {
     void changed(Map<String, String> changes) {
         changes.forEach((id, text) -> {
             table.set(id, text.isEmpty() ? null : read(text));
-            texts.compute(id, (any, former) -> text.isEmpty() ? null : text);
+            texts.compute(id, (_, _) -> text.isEmpty() ? null : text);
         });
         writer.onChanged(Set.copyOf(changes.keySet()));
     }

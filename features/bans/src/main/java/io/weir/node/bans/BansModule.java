@@ -62,8 +62,7 @@ public final class BansModule implements NodeModule {
         Map<String, BanFilter> made = new HashMap<>();
         Function<BanPolicy, BanFilter> filterOf = policy -> made.computeIfAbsent(
                 policy.name(),
-                name -> new BanFilter(
-                        policy, gateway.service(Bans.class), lists.open(policy.allow()), proxies, routes));
+                _ -> new BanFilter(policy, gateway.service(Bans.class), lists.open(policy.allow()), proxies, routes));
         filters.perPolicy(
                 Stage.MAINTENANCE, BanPolicy.class, policy -> policy.byConsumer() ? NO_FILTER : filterOf.apply(policy));
         filters.perPolicy(

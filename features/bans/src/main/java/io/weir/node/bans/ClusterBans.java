@@ -63,7 +63,7 @@ final class ClusterBans implements BanStore {
         return log.write(command, log.withElection(ClusterLog.TIMEOUT))
                 .thenCompose(position -> position.isEmpty()
                         ? CompletableFuture.completedFuture(false)
-                        : log.await(position.get(), ClusterLog.TIMEOUT).handle((applied, late) -> true));
+                        : log.await(position.get(), ClusterLog.TIMEOUT).handle((_, _) -> true));
     }
 
     @Override

@@ -76,9 +76,9 @@ final class RevisionBans {
             return CompletableFuture.completedFuture(describe(causedBy(rollback), "left", "; an admin can lift them"));
         }
         return bans.forgetStrikes(rollback.routes())
-                .thenCompose(forgotten -> bans.store().catchUp())
-                .thenCompose(current -> lift(causedBy(rollback)))
-                .exceptionally(failure -> notLifted(causedBy(rollback)));
+                .thenCompose(_ -> bans.store().catchUp())
+                .thenCompose(_ -> lift(causedBy(rollback)))
+                .exceptionally(_ -> notLifted(causedBy(rollback)));
     }
 
     /** Also those that have ended, so that the next ban of their clients is no repetition. */

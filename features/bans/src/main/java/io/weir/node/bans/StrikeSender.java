@@ -163,8 +163,7 @@ final class StrikeSender {
             calls.call(node, TOPIC, batch, TIMEOUT).whenComplete((counted, failure) -> {
                 lost.add(failure == null && counted ? 0 : count);
                 thread.schedule(
-                        () -> underWay.computeIfPresent(node, (any, open) -> open == 1 ? null : open - 1),
-                        Duration.ZERO);
+                        () -> underWay.computeIfPresent(node, (_, open) -> open == 1 ? null : open - 1), Duration.ZERO);
             });
         }
     }

@@ -47,7 +47,7 @@ class BanPolicyTest {
     private final SimulatedBans cluster = new SimulatedBans(1);
     private final Bans bans = cluster.start("node");
     private final TestGateway gateway = TestGateway.start(
-            ports -> FakePorts.with(ports, ref -> new byte[] {'s'}, ports.workers())
+            ports -> FakePorts.with(ports, _ -> new byte[] {'s'}, ports.workers())
                     .with(Bans.class, bans),
             document(PROXY, "on: []"));
 
@@ -193,7 +193,7 @@ class BanPolicyTest {
             })
     void aBackendsErrorCountsUnlessItIsAboutTheGateway(int status, String upstream, String route, boolean counts) {
         try (TestBackend backend =
-                TestBackend.answering(request -> "HTTP/1.1 " + status + " No\r\nContent-Length: 0\r\n\r\n")) {
+                TestBackend.answering(_ -> "HTTP/1.1 " + status + " No\r\nContent-Length: 0\r\n\r\n")) {
             gateway.change(document(GUARDED, "on: [4xx, 500]")
                     + "  - { name: app, match: { path: /app }, to: app, %s }\nupstreams: [{ name: app, endpoints: ['%s'], %s }]\n"
                             .formatted(route, backend.address(), upstream));
@@ -244,7 +244,7 @@ class BanPolicyTest {
                 .asString()
                 .contains("followed by 5 bans", "weir revert 2");
 
-        ConfigService.Revision manual = history.get(0);
+        ConfigService.Revision manual = history.getFirst();
         ConfigService.Revision ofController = new ConfigService.Revision(
                 "9",
                 9,

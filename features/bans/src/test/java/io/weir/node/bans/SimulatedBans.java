@@ -67,7 +67,7 @@ final class SimulatedBans {
         if (noticed) {
             dead.remove();
         } else {
-            dead.serve(StrikeSender.TOPIC, batch -> CompletableFuture.failedFuture(new IOException("no reply")));
+            dead.serve(StrikeSender.TOPIC, _ -> CompletableFuture.failedFuture(new IOException("no reply")));
         }
     }
 
@@ -111,7 +111,7 @@ final class SimulatedBans {
         }
 
         private void store(Map<String, String> changes) {
-            changes.forEach((id, text) -> log.compute(id, (any, former) -> text.isEmpty() ? null : text));
+            changes.forEach((id, text) -> log.compute(id, (_, _) -> text.isEmpty() ? null : text));
         }
 
         @Override

@@ -39,14 +39,14 @@ public final class CacheModule implements PolicyModule {
                 .about("Stores responses and serves them to later requests, on all nodes.")
                 .needsConsumer(CachePolicy::consumer)
                 .checkRoutes(CachePolicyReader::checkKey)
-                .uses((policy, uses) -> uses.at(Stage.CACHE).writes(Use.Part.RECIPIENT)));
+                .uses((_, uses) -> uses.at(Stage.CACHE).writes(Use.Part.RECIPIENT)));
     }
 
     @Override
     public void addFilters(Filters filters, Gateway gateway) {
         if (!(gateway.caches()
                 instanceof CacheStores stores)) { // a candidate for what-if, which must not touch the live stores
-            filters.perPolicy(Stage.CACHE, CachePolicy.class, policy -> exchange -> Filter.Outcome.CONTINUE);
+            filters.perPolicy(Stage.CACHE, CachePolicy.class, _ -> _ -> Filter.Outcome.CONTINUE);
             return;
         }
         if (gateway.configuration().policies().stream().noneMatch(CachePolicy.class::isInstance)) {
@@ -83,7 +83,7 @@ public final class CacheModule implements PolicyModule {
     /** Of a route with several upstreams, the request's own is in the discriminator, so that weights can change. */
     private static String digest(RouteRules rules) {
         String destination = forward(rules)
-                .map(to -> (to.targets().size() == 1 ? to.targets().get(0).upstream() : "") + to.host())
+                .map(to -> (to.targets().size() == 1 ? to.targets().getFirst().upstream() : "") + to.host())
                 .orElse("");
         // When the rules of a Kubernetes object move, their names stay. So a name does not say whose responses they
         // are.

@@ -242,7 +242,7 @@ final class CacheResponder {
                 case UNSATISFIABLE -> unsatisfiable(stored, whole);
                 case PARTS ->
                     ranges.parts().size() == 1
-                            ? one(stored, ranges.parts().get(0), whole)
+                            ? one(stored, ranges.parts().getFirst(), whole)
                             : several(stored, ranges.parts(), whole);
             };
         }

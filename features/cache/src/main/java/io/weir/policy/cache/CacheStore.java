@@ -160,13 +160,12 @@ final class CacheStore {
     /** Skipped after a concurrent invalidation of its URL. */
     private boolean promote(String key, CacheValue held, long before) {
         switch (held) {
-case CachedResponse stored -> {
-            authorities.add(stored.place().authority());
-            entries.putIfAbsent(key, stored);
+            case CachedResponse stored -> {
+                authorities.add(stored.place().authority());
+                entries.putIfAbsent(key, stored);
+            }
+            case Variants found -> entries.updateVariants(key, known -> known == null ? found : known);
         }
-case Variants found -> entries.updateVariants(key, known -> known == null ? found : known);
-
-}
         if (invalidations(key) == before) {
             return true;
         }

@@ -58,7 +58,7 @@ public final class CacheStores implements Caches {
     private @Nullable Set<String> configured;
 
     private boolean forgot;
-    private volatile Consumer<String> changes = url -> {};
+    private volatile Consumer<String> changes = _ -> {};
     private volatile boolean leaving;
     private volatile BooleanSupplier current = () -> true;
     private volatile BooleanSupplier alone = () -> true;

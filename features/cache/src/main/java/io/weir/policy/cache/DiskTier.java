@@ -171,7 +171,7 @@ final class DiskTier {
     }
 
     private void end(long hash) {
-        pending.computeIfPresent(hash, (any, count) -> count == 1 ? null : count - 1);
+        pending.computeIfPresent(hash, (_, count) -> count == 1 ? null : count - 1);
     }
 
     /** Queues a write. Any older disk copy is out of date immediately. */

@@ -193,7 +193,7 @@ final class DiskWriter implements Runnable {
         } catch (IOException e) {
             LOG.error("cache {}: delete {} before the node restarts, it may contain purged responses", name, folder, e);
         }
-        work.add(to -> {}); // wakes the thread
+        work.add(_ -> {}); // wakes the thread
     }
 
     boolean isOff() {

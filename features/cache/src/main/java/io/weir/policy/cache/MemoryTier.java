@@ -38,7 +38,7 @@ final class MemoryTier {
         decoded = new Decoded(max);
         slots = Caffeine.newBuilder()
                 .maximumWeight(max - max / LEFT_FREE)
-                .weigher((CacheSlot key, CacheSlot slot) -> slot.weight())
+                .weigher((CacheSlot _, CacheSlot slot) -> slot.weight())
                 .executor(Runnable::run)
                 .removalListener(this::removed)
                 .build();
@@ -70,7 +70,7 @@ final class MemoryTier {
         }
         CachedResponse known = decoded.find(entry);
         if (known == null) {
-            known = held(entry, any -> EntryBytes.isAt(entry.slab(), entry.at(), key) ? entry.decoded() : null);
+            known = held(entry, _ -> EntryBytes.isAt(entry.slab(), entry.at(), key) ? entry.decoded() : null);
             decoded.keep(known);
         }
         return known != null && known.key().equals(key) ? known : null;
@@ -130,7 +130,7 @@ final class MemoryTier {
     /** Updates the Vary index of a URL. */
     Variants updateVariants(String key, Function<@Nullable Variants, Variants> change) {
         VaryEntry[] result = new VaryEntry[1];
-        slots.asMap().compute(new CacheSlot(CacheSlot.hash(key)), (any, before) -> {
+        slots.asMap().compute(new CacheSlot(CacheSlot.hash(key)), (_, before) -> {
             VaryEntry known =
                     before instanceof VaryEntry signpost && signpost.key().equals(key) ? signpost : null;
             Variants now = change.apply(known == null ? null : known.variants());

@@ -58,7 +58,7 @@ public final class PeerCacheServer implements Filter {
         if (key == null) {
             return reply(exchange, question, 0);
         }
-        store.load(key, exchange.loop(), found -> exchange.resume(lookup(exchange, question, loads + 1)));
+        store.load(key, exchange.loop(), _ -> exchange.resume(lookup(exchange, question, loads + 1)));
         return Outcome.WAIT;
     }
 

@@ -82,7 +82,7 @@ final class PeerFetch implements PeerTransfer.TransferListener {
         PeerDirectory.Group circle = store.peering().circle();
         return isShared(store, asked, circle)
                 && !Rendezvous.cacheRanking(asked.ownerKey(), circle.members())
-                        .get(0)
+                        .getFirst()
                         .equals(circle.self());
     }
 

@@ -50,7 +50,7 @@ final class Variants implements CacheValue {
         }
         return names.isEmpty()
                 ? OptionalLong.empty()
-                : latest.computeIfAbsent(CacheSlot.hash(discriminator), any -> new Latest())
+                : latest.computeIfAbsent(CacheSlot.hash(discriminator), _ -> new Latest())
                         .add(CacheSlot.hash(key));
     }
 

@@ -225,7 +225,7 @@ final class CacheThroughDeathsTest {
         String begun = "HTTP/1.1 200 OK\r\nweir-peer: hit \r\nAge: 0\r\nCache-Control: max-age=60\r\nETag: \"e\"\r\n"
                 + "Content-Length: " + 2 * HALF.length() + "\r\n\r\n" + HALF;
         try (TestBackend backend =
-                        TestBackend.answering(request -> head("ETag: \"e\"\r\n", 2 * HALF.length()) + HALF + HALF);
+                        TestBackend.answering(_ -> head("ETag: \"e\"\r\n", 2 * HALF.length()) + HALF + HALF);
                 TestBackend owner = frozen(said.equals("nothing") ? "" : begun);
                 CacheCircle circle = circle(backend)) {
             List<CacheCircle.Node> ranking = circle.ranking("/a", "all");
@@ -255,7 +255,7 @@ final class CacheThroughDeathsTest {
             connection.write("56789");
             connection.waitForTheEnd();
         });
-        try (TestBackend backend = TestBackend.answering(request -> head("", 10) + "0123456789");
+        try (TestBackend backend = TestBackend.answering(_ -> head("", 10) + "0123456789");
                 owner;
                 CacheCircle circle = circle(backend)) {
             List<CacheCircle.Node> ranking = circle.ranking("/a", "all");
@@ -282,7 +282,7 @@ final class CacheThroughDeathsTest {
     void whatIsStaleIsRefreshedOnceForAllNodes() {
         CountDownLatch go = new CountDownLatch(1);
         AtomicInteger stale = new AtomicInteger(1);
-        TestBackend backend = TestBackend.playing(connection -> connection.answerAll(request -> {
+        TestBackend backend = TestBackend.playing(connection -> connection.answerAll(_ -> {
             boolean old = stale.get() == 1;
             if (!old) {
                 await(go);

@@ -84,7 +84,7 @@ public final class CacheCircle implements AutoCloseable {
             InetSocketAddress elsewhere = node.instead;
             return plans.computeIfAbsent(
                     member + elsewhere,
-                    any -> PeerPlan.of(
+                    _ -> PeerPlan.of(
                             member,
                             elsewhere == null ? node.door : elsewhere,
                             node.token,
@@ -109,7 +109,7 @@ public final class CacheCircle implements AutoCloseable {
 
     /** As many as there are names. */
     public CacheCircle(String document, String... names) {
-        this(document, name -> Optional.empty(), names);
+        this(document, _ -> Optional.empty(), names);
     }
 
     /** @param tls by node; empty: in plain text */

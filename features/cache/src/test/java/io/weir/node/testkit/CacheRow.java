@@ -53,7 +53,7 @@ public final class CacheRow {
         if (status.contains("fwd=stale; fwd-status=304") || status.contains("fwd=request; fwd-status=304")) {
             return "validated";
         }
-        WireMessage last = asked.get(asked.size() - 1);
+        WireMessage last = asked.getLast();
         boolean condition = last.field("If-None-Match").isPresent()
                 || last.field("If-Modified-Since").isPresent();
         return status.contains("fwd=stale") && condition && after.body().equals("body-2") ? "replaced" : "asked";

@@ -35,9 +35,9 @@ class BodyAccumulatorTest {
         }
         assertThat(read).hasSize(16);
 
-        read.get(0).leave();
+        read.getFirst().leave();
         assertThat(begins()).as("one of two has left").isFalse();
-        read.get(0).leave();
+        read.getFirst().leave();
         assertThat(begins()).as("both have left").isTrue();
         assertThat(begins()).as("nobody has read that one").isTrue();
     }

@@ -223,7 +223,7 @@ final class CacheFieldsTest {
 
         assertThat(script.asked()).hasSize(1);
         assertThat(stored.values("Age")).as(rule).hasSize(1);
-        assertThat(Integer.parseInt(stored.values("Age").get(0))).as(rule).isBetween(100, 1000);
+        assertThat(Integer.parseInt(stored.values("Age").getFirst())).as(rule).isBetween(100, 1000);
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -237,7 +237,7 @@ final class CacheFieldsTest {
         script.ask(field);
 
         String name = field.substring(0, field.indexOf(':'));
-        assertThat(script.asked().get(0).values(name)).as(rule).containsExactly(field.substring(name.length() + 2));
+        assertThat(script.asked().getFirst().values(name)).as(rule).containsExactly(field.substring(name.length() + 2));
     }
 
     @ParameterizedTest(name = "{0}: on a 304 {1}; {2}")
@@ -271,7 +271,7 @@ final class CacheFieldsTest {
     @Test
     void interimAnswersAreNotStored() {
         try (TestBackend backend = TestBackend.answering(
-                        request -> "HTTP/1.1 103 Early Hints\r\nLink: </a.css>\r\nCache-Control: max-age=600\r\n\r\n"
+                        _ -> "HTTP/1.1 103 Early Hints\r\nLink: </a.css>\r\nCache-Control: max-age=600\r\n\r\n"
                                 + "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: 2\r\n\r\nok");
                 TestGateway gateway = gateway(backend);
                 WireClient client = gateway.client()) {

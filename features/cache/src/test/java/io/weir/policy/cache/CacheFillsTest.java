@@ -89,7 +89,8 @@ final class CacheFillsTest {
             first.send(REQUEST);
             Await.until(() -> "the backend is asked", () -> backend.requests().size() == 2);
             second.send(REQUEST);
-            Await.until(() -> "the second waits", () -> stores.stats().get(0).coalesced() == 1);
+            Await.until(
+                    () -> "the second waits", () -> stores.stats().getFirst().coalesced() == 1);
             go.countDown();
 
             assertEquals("old", first.answer().body());
@@ -150,7 +151,7 @@ final class CacheFillsTest {
         "Forwarded: for=192.0.2.1;host=b.example, Forwarded: for=192.0.2.2;host=b.example, true"
     })
     void theUrlThatATrustedProxyReportsIsPartOfTheKey(String first, String second, boolean shared) {
-        try (TestBackend backend = TestBackend.answering(request -> head("", 0));
+        try (TestBackend backend = TestBackend.answering(_ -> head("", 0));
                 TestGateway gateway = TestGateway.start(
                         document(backend).replace("127.0.0.1:0", "127.0.0.1:0, trusted: [127.0.0.0/8]"));
                 WireClient client = gateway.client()) {
@@ -165,18 +166,18 @@ final class CacheFillsTest {
     @Test
     void aRemovedPolicyKeepsNoResponsesAndHasNoStatistics() {
         CacheStores stores = new CacheStores();
-        try (TestBackend backend = TestBackend.answering(request -> head("", 0));
+        try (TestBackend backend = TestBackend.answering(_ -> head("", 0));
                 TestGateway gateway = TestGateway.start(ports -> FakePorts.caching(ports, stores), document(backend));
                 WireClient client = gateway.client()) {
             client.get("/a");
             stores.forEach(store -> stores.live(List.of(store.policy())));
-            assertEquals(1, stores.stats().get(0).entries());
+            assertEquals(1, stores.stats().getFirst().entries());
 
             stores.live(List.of());
 
             assertEquals(List.of(), stores.stats());
             stores.forEach(store -> stores.live(List.of(store.policy())));
-            assertEquals(0, stores.stats().get(0).entries());
+            assertEquals(0, stores.stats().getFirst().entries());
         }
     }
 
@@ -296,7 +297,8 @@ final class CacheFillsTest {
                 clients.add(gateway.client()
                         .send("GET /a HTTP/1.1\r\nHost: example.com\r\nX-Kind: k" + i % 2 + "\r\n\r\n"));
             }
-            Await.until(() -> "all but one wait", () -> caches.stats().get(0).coalesced() == 19);
+            Await.until(
+                    () -> "all but one wait", () -> caches.stats().getFirst().coalesced() == 19);
             go.countDown();
             for (int i = 0; i < 20; i++) {
                 assertEquals("k" + i % 2, clients.get(i).answer().body());
@@ -311,7 +313,7 @@ final class CacheFillsTest {
     void whatIsNotToBeStoredIsGivenToNobodyWhoWaits() {
         CountDownLatch go = new CountDownLatch(1);
         AtomicInteger asked = new AtomicInteger();
-        TestBackend backend = TestBackend.playing(connection -> connection.answerAll(request -> {
+        TestBackend backend = TestBackend.playing(connection -> connection.answerAll(_ -> {
             String own = "own-" + asked.incrementAndGet();
             wait(go);
             return head("Cache-Control: no-store\r\n", own.length()) + own;
@@ -323,7 +325,7 @@ final class CacheFillsTest {
             for (int i = 0; i < 5; i++) {
                 clients.add(gateway.client().send(REQUEST));
             }
-            Await.until(() -> "four wait", () -> caches.stats().get(0).coalesced() == 4);
+            Await.until(() -> "four wait", () -> caches.stats().getFirst().coalesced() == 4);
             go.countDown();
             Set<String> bodies = new HashSet<>();
             for (WireClient client : clients) {
@@ -340,7 +342,7 @@ final class CacheFillsTest {
                 + "Content-Length: 3\r\n\r\nold";
         String failure = "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n";
         AtomicReference<String> next = new AtomicReference<>(stale);
-        TestBackend backend = TestBackend.answering(request -> next.get());
+        TestBackend backend = TestBackend.answering(_ -> next.get());
         CacheStores caches = new CacheStores();
         try (backend;
                 TestGateway gateway = TestGateway.start(ports -> FakePorts.caching(ports, caches), document(backend));
@@ -348,14 +350,14 @@ final class CacheFillsTest {
             client.send(REQUEST).answer();
             next.set(failure);
             assertEquals("old", client.send(REQUEST).answer().body());
-            assertEquals(1, caches.stats().get(0).stale());
-            assertEquals(1, caches.stats().get(0).misses());
+            assertEquals(1, caches.stats().getFirst().stale());
+            assertEquals(1, caches.stats().getFirst().misses());
 
             next.set(head("", 3) + "new");
             assertEquals("new", client.send(REQUEST).answer().body());
             Await.until(
                     () -> "the new response is a miss",
-                    () -> caches.stats().get(0).misses() == 2);
+                    () -> caches.stats().getFirst().misses() == 2);
         }
     }
 

@@ -226,7 +226,7 @@ final class CacheHostileTest {
             for (int i = 0; i < 600; i++) {
                 assertThat(client.get("/a", "X: " + i + "\r\n").body()).isEqualTo("" + i);
             }
-            assertThat(caches.stats().get(0).entries()).isLessThanOrEqualTo(256 + 3);
+            assertThat(caches.stats().getFirst().entries()).isLessThanOrEqualTo(256 + 3);
             int asked = backend.requests().size();
             client.get("/a", "X: 599\r\n");
             client.get("/a", "X: 400\r\n");
@@ -245,7 +245,7 @@ final class CacheHostileTest {
         for (int i = 0; i < 300; i++) {
             names.append(", X-").append(i);
         }
-        try (Scene scene = Scene.of("", request -> answer("Vary: " + names + "\r\n", "hello"))) {
+        try (Scene scene = Scene.of("", _ -> answer("Vary: " + names + "\r\n", "hello"))) {
             scene.client.get("/a");
             WireMessage second = scene.client.get("/a");
 
@@ -256,8 +256,7 @@ final class CacheHostileTest {
     @Test
     void answersThatDifferBySomethingElseEachTimeStayFew() {
         AtomicInteger number = new AtomicInteger();
-        Function<WireMessage, String> backend =
-                request -> answer("Vary: X-" + number.incrementAndGet() + "\r\n", "hello");
+        Function<WireMessage, String> backend = _ -> answer("Vary: X-" + number.incrementAndGet() + "\r\n", "hello");
         try (Scene scene = Scene.of("", backend)) {
             for (int i = 0; i < 100; i++) {
                 assertThat(scene.client
@@ -335,7 +334,7 @@ final class CacheHostileTest {
 
     @Test
     void partsWithoutEndAreNotMade() {
-        try (Scene scene = Scene.of("", request -> answer("", "0123456789".repeat(500)))) {
+        try (Scene scene = Scene.of("", _ -> answer("", "0123456789".repeat(500)))) {
             scene.client.get("/a");
             StringBuilder ranges = new StringBuilder("bytes=0-0");
             for (int i = 0; i < 700; i++) {
@@ -354,7 +353,7 @@ final class CacheHostileTest {
         for (int i = 0; i < 60; i++) {
             fields.append("X-").append(i).append(": ").append("v".repeat(100)).append("\r\n");
         }
-        try (Scene scene = Scene.of("", request -> answer(fields.toString(), "hello"))) {
+        try (Scene scene = Scene.of("", _ -> answer(fields.toString(), "hello"))) {
             scene.client.get("/a");
             WireMessage hit = scene.client.get("/a");
 
@@ -366,7 +365,7 @@ final class CacheHostileTest {
     /** What a browser was lured to ask for is as private as what it looks like it is not. */
     @Test
     void whatLooksLikeAFileIsStoredOnlyIfTheBackendSaysSo() {
-        Function<WireMessage, String> backend = request -> "HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\nsecret";
+        Function<WireMessage, String> backend = _ -> "HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\nsecret";
         try (Scene scene = Scene.of("", backend)) {
             scene.client.get("/account/x.css", "Cookie: session=1\r\n");
             scene.client.get("/account/x.css");

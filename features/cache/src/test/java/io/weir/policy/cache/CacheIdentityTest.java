@@ -97,7 +97,7 @@ final class CacheIdentityTest {
                 TestGateway gateway = TestGateway.start(
                         AuthFakes.asking(
                                 new OutboundCalls(new TestClock()),
-                                ref -> new byte[0],
+                                _ -> new byte[0],
                                 new SwitchedRevocations(),
                                 workers),
                         document(

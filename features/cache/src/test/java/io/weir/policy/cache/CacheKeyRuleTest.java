@@ -28,7 +28,7 @@ final class CacheKeyRuleTest {
     private static CacheKeyRule rule(String key) {
         String text = "weir: 1\npolicies: [{ name: cache, cache: { key: { " + key + " } } }]";
         return new CacheKeyRule((CachePolicy)
-                ConfigReader.read(text, "test.yaml").orThrow().policies().get(0));
+                ConfigReader.read(text, "test.yaml").orThrow().policies().getFirst());
     }
 
     /** Its rules read the parameter {@code read}. */

@@ -63,7 +63,7 @@ final class CacheOnDiskTest {
     }
 
     private static Caches.Disk disk(CacheStores caches) {
-        return caches.stats().get(0).disk();
+        return caches.stats().getFirst().disk();
     }
 
     private static void awaitEntries(CacheStores caches, int count) {

@@ -69,7 +69,7 @@ final class CacheOnTheWireTest {
 
     @Test
     void whatIsFreshIsAnsweredWithoutTheBackend() {
-        try (Scene scene = Scene.of(request -> answer("Cache-Control: max-age=60\r\nX-Own: 1\r\n", "hello"))) {
+        try (Scene scene = Scene.of(_ -> answer("Cache-Control: max-age=60\r\nX-Own: 1\r\n", "hello"))) {
             WireMessage first = scene.client.get("/a");
             WireMessage second = scene.client.get("/a");
 
@@ -86,7 +86,7 @@ final class CacheOnTheWireTest {
 
     @Test
     void onlyIfCachedIsNotForwarded() {
-        try (Scene scene = Scene.of(request -> answer("Cache-Control: max-age=60\r\n", "hello"))) {
+        try (Scene scene = Scene.of(_ -> answer("Cache-Control: max-age=60\r\n", "hello"))) {
             WireMessage none = scene.client.get("/a", "Cache-Control: only-if-cached\r\n");
 
             assertEquals(504, none.status());
@@ -136,7 +136,7 @@ final class CacheOnTheWireTest {
     @Test
     void oneResponseIsForAllWhenTheBackendStopsTellingThemApart() {
         AtomicInteger asked = new AtomicInteger();
-        Function<WireMessage, String> backend = request -> answer(
+        Function<WireMessage, String> backend = _ -> answer(
                 "Cache-Control: max-age=60\r\n" + (asked.getAndIncrement() == 0 ? "Vary: X-Kind\r\n" : ""),
                 "answer-" + asked.get());
         try (Scene scene = Scene.of(backend)) {
@@ -172,7 +172,7 @@ final class CacheOnTheWireTest {
 
     @Test
     void aClientsOwnConditionIsAnsweredFromTheStore() {
-        Function<WireMessage, String> backend = request -> answer(
+        Function<WireMessage, String> backend = _ -> answer(
                 "Cache-Control: max-age=60\r\nETag: W/\"v1\"\r\nLast-Modified: Thu, 01 Jan 2015 00:00:00 GMT\r\n",
                 "hello");
         try (Scene scene = Scene.of(backend)) {
@@ -193,8 +193,8 @@ final class CacheOnTheWireTest {
 
     @Test
     void headAndRangesAreAnsweredFromTheWhole() {
-        Function<WireMessage, String> backend = request ->
-                answer("Cache-Control: max-age=60\r\nETag: \"v1\"\r\nContent-Type: text/plain\r\n", "0123456789");
+        Function<WireMessage, String> backend =
+                _ -> answer("Cache-Control: max-age=60\r\nETag: \"v1\"\r\nContent-Type: text/plain\r\n", "0123456789");
         try (Scene scene = Scene.of(backend)) {
             scene.client.get("/a");
             WireMessage head = scene.client
@@ -220,7 +220,7 @@ final class CacheOnTheWireTest {
     @Test
     void staleAnswersAreGivenWhileANewOneIsFetched() {
         AtomicInteger version = new AtomicInteger();
-        Function<WireMessage, String> backend = request -> answer(
+        Function<WireMessage, String> backend = _ -> answer(
                 "Cache-Control: max-age=1, stale-while-revalidate=60\r\nAge: " + (version.get() == 0 ? 11 : 0) + "\r\n",
                 "v" + version.getAndIncrement());
         try (Scene scene = Scene.of(backend)) {
@@ -241,7 +241,7 @@ final class CacheOnTheWireTest {
     void refreshesInTheBackgroundCountAsResponsesOfTheEndpoint(int status) {
         AtomicInteger asked = new AtomicInteger();
         String fields = "Cache-Control: max-age=1, stale-while-revalidate=60\r\nETag: \"a\"\r\n";
-        try (Scene scene = Scene.of(request -> asked.getAndIncrement() == 0
+        try (Scene scene = Scene.of(_ -> asked.getAndIncrement() == 0
                 ? answer(fields + "Age: 11\r\n", "old")
                 : "HTTP/1.1 " + status + " X\r\n" + fields + "Content-Length: 0\r\n\r\n")) {
             scene.client.get("/a");
@@ -274,7 +274,7 @@ final class CacheOnTheWireTest {
                         () -> "a fresh response",
                         () -> !client.get(path).cacheStatus().contains("ttl=-"));
             }
-            Caches.Stats figures = caches.stats().get(0);
+            Caches.Stats figures = caches.stats().getFirst();
 
             assertEquals(2, figures.misses());
             assertEquals(0, figures.revalidated());
@@ -284,7 +284,7 @@ final class CacheOnTheWireTest {
     @Test
     void staleAnswersAreBetterThanErrors() {
         AtomicInteger asked = new AtomicInteger();
-        Function<WireMessage, String> backend = request -> asked.getAndIncrement() == 0
+        Function<WireMessage, String> backend = _ -> asked.getAndIncrement() == 0
                 ? answer("Cache-Control: max-age=1, stale-if-error=60\r\nAge: 11\r\n", "old")
                 : "HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\n";
         try (Scene scene = Scene.of(backend)) {
@@ -308,7 +308,7 @@ final class CacheOnTheWireTest {
             """)
     void whatHasToBeConfirmedIsNotGivenWithoutTheBackend(String directive, String rule) {
         String control = "Cache-Control: max-age=1, stale-if-error=60, " + directive;
-        try (Scene scene = Scene.of(request -> answer(control + "\r\nETag: \"a\"\r\nAge: 5\r\n", "old"))) {
+        try (Scene scene = Scene.of(_ -> answer(control + "\r\nETag: \"a\"\r\nAge: 5\r\n", "old"))) {
             scene.client.get("/a");
             scene.backend.close();
 
@@ -320,7 +320,7 @@ final class CacheOnTheWireTest {
     /** §4.2.3: an age is that of when the backend was asked. */
     @Test
     void whatTookTheBackendAWhileIsAsMuchOlder() {
-        Function<WireMessage, String> backend = request -> {
+        Function<WireMessage, String> backend = _ -> {
             try {
                 Thread.sleep(1100); // what is measured
             } catch (InterruptedException e) {
@@ -340,7 +340,7 @@ final class CacheOnTheWireTest {
     @Test
     void requestsForTheSameWaitForTheFirst() throws InterruptedException {
         CountDownLatch go = new CountDownLatch(1);
-        TestBackend backend = TestBackend.playing(connection -> connection.answerAll(request -> {
+        TestBackend backend = TestBackend.playing(connection -> connection.answerAll(_ -> {
             try {
                 go.await();
             } catch (InterruptedException e) {
@@ -366,7 +366,7 @@ final class CacheOnTheWireTest {
 
     @Test
     void whatIsNotFitIsNotWaitedForAgain() {
-        try (Scene scene = Scene.of(request -> answer("Cache-Control: no-store\r\n", "own"))) {
+        try (Scene scene = Scene.of(_ -> answer("Cache-Control: no-store\r\n", "own"))) {
             WireMessage first = scene.client.get("/a");
             scene.client.get("/a");
 
@@ -382,7 +382,7 @@ final class CacheOnTheWireTest {
         String head =
                 WireMessage.lines("HTTP/1.1 200 OK", "Cache-Control: max-age=60", "Transfer-Encoding: chunked", "");
         String chunks = WireMessage.lines("3", "abc", "4;x=y", "defg", "0", "X-Trailer: 1", "");
-        Function<WireMessage, String> backend = request -> head + chunks;
+        Function<WireMessage, String> backend = _ -> head + chunks;
         try (Scene scene = Scene.of(backend)) {
             assertEquals("abcdefg", scene.client.get("/a").body());
             WireMessage hit = scene.client.get("/a");
@@ -449,7 +449,7 @@ final class CacheOnTheWireTest {
     @Test
     void largeAnswersAreGivenAsFastAsClientsTakeThem() {
         String body = "0123456789abcdef".repeat(3 * 64 * 1024); // 3 MiB
-        try (Scene scene = Scene.of(request -> answer("Cache-Control: max-age=60\r\n", body))) {
+        try (Scene scene = Scene.of(_ -> answer("Cache-Control: max-age=60\r\n", body))) {
             assertEquals(body, scene.client.get("/a").body());
             try (WireClient slow = new WireClient(scene.gateway.address("public"), 4096)) {
                 slow.send("GET /a HTTP/1.1\r\nHost: example.com\r\n\r\nGET /a HTTP/1.1\r\nHost: example.com\r\n\r\n");
@@ -465,7 +465,7 @@ final class CacheOnTheWireTest {
     @Test
     void largeAnswersAreGivenOverHttp2() {
         String body = "0123456789abcdef".repeat(3 * 64 * 1024);
-        TestBackend backend = TestBackend.answering(request -> answer("Cache-Control: max-age=60\r\n", body));
+        TestBackend backend = TestBackend.answering(_ -> answer("Cache-Control: max-age=60\r\n", body));
         String document = document(backend).replace("127.0.0.1:0 }", "127.0.0.1:0, protocols: [http/1.1, h2c] }");
         try (backend;
                 TestGateway gateway = TestGateway.start(document);
@@ -483,7 +483,7 @@ final class CacheOnTheWireTest {
     @Test
     void whatIsTooLargePassesWithoutBeingStored() {
         String body = "x".repeat(5 << 20);
-        try (Scene scene = Scene.of(request -> answer("Cache-Control: max-age=60\r\n", body))) {
+        try (Scene scene = Scene.of(_ -> answer("Cache-Control: max-age=60\r\n", body))) {
             assertEquals(5 << 20, scene.client.get("/a").body().length());
             assertEquals(5 << 20, scene.client.get("/a").body().length());
             assertEquals(2, scene.asked());
@@ -513,7 +513,7 @@ final class CacheOnTheWireTest {
     @Test
     void aSlowClientDoesNotHoldUpWhatIsStored() {
         String body = "0123456789abcdef".repeat(3 * 64 * 1024); // 3 MiB, more than sockets take
-        try (Scene scene = Scene.of(request -> answer("Cache-Control: max-age=60\r\n", body));
+        try (Scene scene = Scene.of(_ -> answer("Cache-Control: max-age=60\r\n", body));
                 WireClient slow = new WireClient(scene.gateway.address("public"), 4096)) {
             slow.send("GET /a HTTP/1.1\r\nHost: example.com\r\n\r\n").head();
 
@@ -558,7 +558,7 @@ final class CacheOnTheWireTest {
     @Test
     void aBackendThatFailsIsAskedAgainByTheNext() {
         AtomicInteger asked = new AtomicInteger();
-        Function<WireMessage, String> backend = request -> asked.getAndIncrement() == 0
+        Function<WireMessage, String> backend = _ -> asked.getAndIncrement() == 0
                 ? "HTTP/1.1 500 No\r\nContent-Length: 0\r\n\r\n"
                 : answer("Cache-Control: max-age=60\r\n", "hello");
         try (Scene scene = Scene.of(backend)) {
@@ -573,7 +573,7 @@ final class CacheOnTheWireTest {
     void fieldsThatDirectivesNameAreNotStored() {
         String fields =
                 "Cache-Control: max-age=60, no-cache=\"Set-Cookie\", private=\"X-Own\"\r\nSet-Cookie: a=b\r\nX-Own: 1\r\n";
-        try (Scene scene = Scene.of(request -> answer(fields, "hello"))) {
+        try (Scene scene = Scene.of(_ -> answer(fields, "hello"))) {
             WireMessage first = scene.client.get("/a");
             WireMessage second = scene.client.get("/a");
 
@@ -586,8 +586,8 @@ final class CacheOnTheWireTest {
 
     @Test
     void editsOfTheRouteHoldForWhatIsStored() {
-        TestBackend backend = TestBackend.answering(request ->
-                answer("Cache-Control: max-age=60\r\nX-Inner: 1\r\nConnection: X-Hop\r\nX-Hop: 1\r\n", "hello"));
+        TestBackend backend = TestBackend.answering(
+                _ -> answer("Cache-Control: max-age=60\r\nX-Inner: 1\r\nConnection: X-Hop\r\nX-Hop: 1\r\n", "hello"));
         String document = document(backend)
                 .replace(
                         "to: origin }", "to: origin, response-headers: { set: { X-Gateway: w }, remove: [X-Inner] } }");
@@ -608,8 +608,7 @@ final class CacheOnTheWireTest {
     @Test
     void whatIsStoredStaysWithinItsBound() {
         CacheStores caches = new CacheStores();
-        TestBackend backend =
-                TestBackend.answering(request -> answer("Cache-Control: max-age=60\r\n", "x".repeat(4096)));
+        TestBackend backend = TestBackend.answering(_ -> answer("Cache-Control: max-age=60\r\n", "x".repeat(4096)));
         String document =
                 document(backend).replace("memory: 16MiB, max-entry: 4MiB", "memory: 256KiB, max-entry: 8KiB");
         try (backend;
@@ -618,7 +617,7 @@ final class CacheOnTheWireTest {
             for (int i = 0; i < 300; i++) {
                 client.get("/" + i);
             }
-            Caches.Stats figures = caches.stats().get(0);
+            Caches.Stats figures = caches.stats().getFirst();
 
             assertEquals(300, figures.stored());
             assertTrue(figures.bytes() <= 256 * 1024, figures.toString());
@@ -629,7 +628,7 @@ final class CacheOnTheWireTest {
 
     @Test
     void aRevisionKeepsWhatIsStoredUnlessThePolicySaysSomethingElse() {
-        TestBackend backend = TestBackend.answering(request -> answer("Cache-Control: max-age=60\r\n", "hello"));
+        TestBackend backend = TestBackend.answering(_ -> answer("Cache-Control: max-age=60\r\n", "hello"));
         String document = document(backend);
         try (backend;
                 TestGateway gateway = TestGateway.start(document);
@@ -646,7 +645,7 @@ final class CacheOnTheWireTest {
 
     @Test
     void eachConsumerHasAnswersOfItsOwnWhereThePolicySaysSo() {
-        TestBackend backend = TestBackend.answering(request -> answer("Cache-Control: max-age=60\r\n", "hello"));
+        TestBackend backend = TestBackend.answering(_ -> answer("Cache-Control: max-age=60\r\n", "hello"));
         String people = """
                 consumers:
                   - { name: a, api-keys: [ { sha256: "%s" } ] }
@@ -710,7 +709,7 @@ final class CacheOnTheWireTest {
             6\r
             data:1\r
             """;
-        try (Scene scene = Scene.of(request -> begun);
+        try (Scene scene = Scene.of(_ -> begun);
                 WireClient second = scene.gateway.client()) {
             for (WireClient client : List.of(scene.client, second)) {
                 assertTrue(client.send("GET /events HTTP/1.1\r\nHost: a\r\n\r\n")

@@ -87,7 +87,7 @@ final class CacheOptionsTest {
             script.ask("", "?b=1&utm_source=x&a=1&a=2");
             script.ask("", "?a=1&a=2&gclid=7&b=1");
             assertThat(script.asked()).hasSize(1);
-            assertThat(script.asked().get(0).target()).endsWith("?b=1&a=1&a=2");
+            assertThat(script.asked().getFirst().target()).endsWith("?b=1&a=1&a=2");
             script.ask("", "?a=2&a=1&b=1");
             assertThat(script.asked()).hasSize(2);
         }

@@ -75,7 +75,7 @@ final class CachePartsTest {
     }
 
     private static Scene storable() {
-        return Scene.of(request -> answer(
+        return Scene.of(_ -> answer(
                 "Cache-Control: max-age=60\r\nETag: \"v1\"\r\nLast-Modified: " + DATE
                         + "\r\nContent-Type: text/plain\r\n",
                 BODY));
@@ -135,7 +135,7 @@ final class CachePartsTest {
     @Test
     void partsOfLargeAnswersAreSentFromWhereTheyLie() {
         String body = BODY.repeat(3_000); // 3 MB
-        try (Scene scene = Scene.of(request -> answer("Cache-Control: max-age=60\r\n", body));
+        try (Scene scene = Scene.of(_ -> answer("Cache-Control: max-age=60\r\n", body));
                 WireClient slow = new WireClient(scene.gateway.address("public"), 4096)) {
             scene.client.get("/a");
             slow.send("GET /a HTTP/1.1\r\nHost: example.com\r\nRange: bytes=7-999999, 1500000-2999999\r\n\r\n");
@@ -186,8 +186,8 @@ final class CachePartsTest {
             assertThat(second.body()).isEqualTo("0000000002");
             assertThat(whole.body()).isEqualTo(BODY);
             assertThat(scene.asked()).hasSize(1);
-            assertThat(scene.asked().get(0).field("Range")).isEmpty();
-            assertThat(scene.asked().get(0).field("If-Range")).isEmpty();
+            assertThat(scene.asked().getFirst().field("Range")).isEmpty();
+            assertThat(scene.asked().getFirst().field("If-Range")).isEmpty();
         }
     }
 
@@ -246,7 +246,7 @@ final class CachePartsTest {
     @Test
     void manyPartsOfWhatIsNotStoredFetchTheWholeOnce() {
         CountDownLatch go = new CountDownLatch(1);
-        TestBackend backend = TestBackend.playing(connection -> connection.answerAll(request -> {
+        TestBackend backend = TestBackend.playing(connection -> connection.answerAll(_ -> {
             try {
                 go.await();
             } catch (InterruptedException e) {
@@ -336,7 +336,7 @@ final class CachePartsTest {
     void aStaleErrorIsFetchedAgainWithoutConditions() {
         String error = "HTTP/1.1 404 Not Found\r\nCache-Control: max-age=60\r\nETag: \"e\"\r\nLast-Modified: " + DATE
                 + "\r\nContent-Length: 0\r\n\r\n";
-        try (Scene scene = Scene.of(request -> error)) {
+        try (Scene scene = Scene.of(_ -> error)) {
             scene.client.get("/");
 
             assertThat(scene.client.get("/", "Cache-Control: no-cache\r\n").status())
@@ -348,8 +348,8 @@ final class CachePartsTest {
 
     @Test
     void headOfWhatIsNotStoredIsTheBackends() {
-        try (Scene scene = Scene.of(request ->
-                WireMessage.lines("HTTP/1.1 200 OK", "Cache-Control: max-age=60", "Content-Length: 5", ""))) {
+        try (Scene scene = Scene.of(
+                _ -> WireMessage.lines("HTTP/1.1 200 OK", "Cache-Control: max-age=60", "Content-Length: 5", ""))) {
             WireMessage head = scene.head("/a", "");
 
             assertThat(head.field("Content-Length")).contains("5");
@@ -362,7 +362,7 @@ final class CachePartsTest {
     @Test
     void aContentRangeOfTheWholeResponseIsNotKeptInItsParts() {
         try (Scene scene =
-                Scene.of(request -> answer("Cache-Control: max-age=60\r\nContent-Range: bytes 0-999/1000\r\n", BODY))) {
+                Scene.of(_ -> answer("Cache-Control: max-age=60\r\nContent-Range: bytes 0-999/1000\r\n", BODY))) {
             assertThat(scene.client.get("/", "Range: bytes=0-9\r\n").values("Content-Range"))
                     .containsExactly("bytes 0-9/1000");
             assertThat(scene.client.get("/", "Range: bytes=0-9,900-\r\n").values("Content-Range"))

@@ -60,7 +60,7 @@ final class CachePeersTest {
 
     @Test
     void whatTheOwnerHasTheOthersHaveFromIt() {
-        try (TestBackend backend = TestBackend.answering(request -> answer("Age: 7\r\nX-Own: 1\r\n", "hello"));
+        try (TestBackend backend = TestBackend.answering(_ -> answer("Age: 7\r\nX-Own: 1\r\n", "hello"));
                 CacheCircle circle = circle(backend)) {
             List<CacheCircle.Node> ranking = circle.ranking("/a", "all");
             get(ranking.get(0), "");
@@ -80,7 +80,7 @@ final class CachePeersTest {
 
     @Test
     void whatAnotherHasFetchedTheOwnerHasAsWell() {
-        try (TestBackend backend = TestBackend.answering(request -> answer("", "hello"));
+        try (TestBackend backend = TestBackend.answering(_ -> answer("", "hello"));
                 CacheCircle circle = circle(backend)) {
             List<CacheCircle.Node> ranking = circle.ranking("/a", "all");
             WireMessage first = get(ranking.get(1), "");
@@ -97,7 +97,7 @@ final class CachePeersTest {
     @Test
     void threeHundredClientsOnThreeNodesAskTheOriginOnce() {
         CountDownLatch go = new CountDownLatch(1);
-        TestBackend backend = TestBackend.playing(connection -> connection.answerAll(request -> {
+        TestBackend backend = TestBackend.playing(connection -> connection.answerAll(_ -> {
             await(go);
             return answer("", "hello".repeat(10_000));
         }));
@@ -122,7 +122,7 @@ final class CachePeersTest {
     @CsvSource({"0, who owns it", "1, who was told to by the owner", "2, likewise"})
     void whereTheFillingNodeEndsOneOtherFetchesForAll(int filling, String reason) {
         CountDownLatch go = new CountDownLatch(1);
-        TestBackend backend = TestBackend.playing(connection -> connection.answerAll(request -> {
+        TestBackend backend = TestBackend.playing(connection -> connection.answerAll(_ -> {
             await(go);
             return answer("", "hello".repeat(10_000));
         }));
@@ -207,10 +207,12 @@ final class CachePeersTest {
         });
         try (backend;
                 CacheCircle circle = new CacheCircle(document(backend), "n1");
-                WireClient ann = circle.ranking("/a", "all").get(0).gateway().client();
-                WireClient bob = circle.ranking("/a", "all").get(0).gateway().client();
+                WireClient ann =
+                        circle.ranking("/a", "all").getFirst().gateway().client();
+                WireClient bob =
+                        circle.ranking("/a", "all").getFirst().gateway().client();
                 WireClient visitor =
-                        circle.ranking("/a", "all").get(0).gateway().client()) {
+                        circle.ranking("/a", "all").getFirst().gateway().client()) {
             ann.send(REQUEST.replace("\r\n\r\n", "\r\nCookie: who=a\r\n\r\n"));
             Await.until(() -> "the first request", () -> backend.requests().size() == 1);
             bob.send(REQUEST.replace("\r\n\r\n", "\r\nCookie: who=b\r\n\r\n"));
@@ -218,10 +220,10 @@ final class CachePeersTest {
             Await.until(
                     () -> "a waiting request",
                     () -> circle.ranking("/a", "all")
-                                    .get(0)
+                                    .getFirst()
                                     .caches()
                                     .stats()
-                                    .get(0)
+                                    .getFirst()
                                     .coalesced()
                             > 0);
             release.countDown();
@@ -240,7 +242,7 @@ final class CachePeersTest {
     @Test
     void whatIsNotFitIsForwardedByEachNode() {
         TestBackend backend = TestBackend.answering(
-                request -> "HTTP/1.1 200 OK\r\nCache-Control: no-store\r\nContent-Length: 3\r\n\r\nown");
+                _ -> "HTTP/1.1 200 OK\r\nCache-Control: no-store\r\nContent-Length: 3\r\n\r\nown");
         try (backend;
                 CacheCircle circle = circle(backend)) {
             circle.nodes().forEach(node -> assertEquals("own", get(node, "").body()));
@@ -252,7 +254,7 @@ final class CachePeersTest {
 
     @Test
     void aNodeWhoseOwnerIsGoneAsksTheNextOne() {
-        try (TestBackend backend = TestBackend.answering(request -> answer("", "hello"));
+        try (TestBackend backend = TestBackend.answering(_ -> answer("", "hello"));
                 CacheCircle circle = circle(backend)) {
             List<CacheCircle.Node> ranking = circle.ranking("/a", "all");
             ranking.get(0).close();
@@ -265,7 +267,7 @@ final class CachePeersTest {
 
     @Test
     void theNextNodeDecidesForAnOwnerThatIsLeaving() {
-        try (TestBackend backend = TestBackend.answering(request -> answer("", "hello"));
+        try (TestBackend backend = TestBackend.answering(_ -> answer("", "hello"));
                 CacheCircle circle = circle(backend)) {
             List<CacheCircle.Node> ranking = circle.ranking("/a", "all");
             ranking.get(0).caches().leave();
@@ -282,7 +284,7 @@ final class CachePeersTest {
     @Test
     void anOwnerThatMissedAPurgeIsNotBelieved() {
         AtomicInteger version = new AtomicInteger();
-        try (TestBackend backend = TestBackend.answering(request -> answer("Cache-Tag: t\r\n", "v" + version.get()));
+        try (TestBackend backend = TestBackend.answering(_ -> answer("Cache-Tag: t\r\n", "v" + version.get()));
                 CacheCircle circle = circle(backend)) {
             List<CacheCircle.Node> ranking = circle.ranking("/a", "all");
             get(ranking.get(0), "");
@@ -301,7 +303,7 @@ final class CachePeersTest {
 
     @Test
     void aConditionBetweenNodesRenewsWhatIsStale() {
-        TestBackend backend = TestBackend.answering(request -> answer("ETag: \"e\"\r\n", "hello"));
+        TestBackend backend = TestBackend.answering(_ -> answer("ETag: \"e\"\r\n", "hello"));
         try (backend;
                 CacheCircle circle = circle(backend)) {
             List<CacheCircle.Node> ranking = circle.ranking("/a", "all");
@@ -316,7 +318,7 @@ final class CachePeersTest {
 
     @Test
     void aClientsOwnConditionIsAnsweredFromWhatAnotherNodeHas() {
-        try (TestBackend backend = TestBackend.answering(request -> answer("ETag: \"e\"\r\n", "hello"));
+        try (TestBackend backend = TestBackend.answering(_ -> answer("ETag: \"e\"\r\n", "hello"));
                 CacheCircle circle = circle(backend)) {
             List<CacheCircle.Node> ranking = circle.ranking("/a", "all");
             get(ranking.get(0), "");
@@ -330,7 +332,7 @@ final class CachePeersTest {
     @Test
     void whatAnUnsafeMethodChangesIsNotTakenFromOthersForAWhile() {
         AtomicInteger version = new AtomicInteger();
-        try (TestBackend backend = TestBackend.answering(request -> answer("", "v" + version.get()));
+        try (TestBackend backend = TestBackend.answering(_ -> answer("", "v" + version.get()));
                 CacheCircle circle = circle(backend)) {
             List<CacheCircle.Node> ranking = circle.ranking("/a", "all");
             circle.nodes().forEach(node -> get(node, ""));
@@ -349,9 +351,9 @@ final class CachePeersTest {
 
     @Test
     void strangersAreTurnedAway() {
-        try (TestBackend backend = TestBackend.answering(request -> answer("", "hello"));
+        try (TestBackend backend = TestBackend.answering(_ -> answer("", "hello"));
                 CacheCircle circle = circle(backend)) {
-            CacheCircle.Node node = circle.ranking("/a", "all").get(0);
+            CacheCircle.Node node = circle.ranking("/a", "all").getFirst();
             get(node, "");
             try (WireClient stranger = new WireClient(node.door())) {
                 WireMessage without = stranger.get("/a");

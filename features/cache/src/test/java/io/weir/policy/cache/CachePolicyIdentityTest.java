@@ -14,7 +14,7 @@ final class CachePolicyIdentityTest {
                     cache: { memory: 1MiB, max-entry: 64KiB, key: { query: [id], headers: [X-Tenant]%s }, disk: { path: cache } }
                 """.formatted(key);
         return ((CachePolicy)
-                        ConfigReader.read(text, "t.yaml").orThrow().policies().get(0))
+                        ConfigReader.read(text, "t.yaml").orThrow().policies().getFirst())
                 .identity();
     }
 

@@ -328,7 +328,7 @@ final class CacheWithRulesTest {
     void aLifetimeOfTheRouteIsOnlyForUnmarkedSuccesses(
             int status, String header, String first, String second, int requests) {
         try (TestBackend backend = TestBackend.answering(
-                        request -> "HTTP/1.1 " + status + " X\r\n" + line(header) + "Content-Length: 1\r\n\r\na");
+                        _ -> "HTTP/1.1 " + status + " X\r\n" + line(header) + "Content-Length: 1\r\n\r\na");
                 TestGateway gateway = TestGateway.start(document(backend, """
                         policies:
                           - { name: store, cache: {} }
@@ -388,6 +388,6 @@ final class CacheWithRulesTest {
 
     private static TestBackend named(String name) {
         return TestBackend.answering(
-                request -> "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: 1\r\n\r\n" + name);
+                _ -> "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: 1\r\n\r\n" + name);
     }
 }

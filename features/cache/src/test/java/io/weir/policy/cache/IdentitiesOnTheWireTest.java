@@ -83,7 +83,7 @@ class IdentitiesOnTheWireTest {
 
     private TestGateway gateway(String document) {
         return TestGateway.start(
-                AuthFakes.asking(new OutboundCalls(new TestClock()), ref -> file, Revocations.NONE, workers), document);
+                AuthFakes.asking(new OutboundCalls(new TestClock()), _ -> file, Revocations.NONE, workers), document);
     }
 
     private String token(String issuer, String subject, String n) {
@@ -299,7 +299,7 @@ class IdentitiesOnTheWireTest {
         try (TestGateway gateway = gateway(document(SHARED, policy, ""))) {
             assertThat(get(gateway, "/closed", token("a", "s", "1")).status()).isEqualTo(403);
             Await.until(() -> "the exchange is recorded", () -> !gateway.ended().isEmpty());
-            assertThat(gateway.ended().get(0).denialReason()).isEqualTo(reason);
+            assertThat(gateway.ended().getFirst().denialReason()).isEqualTo(reason);
         }
     }
 

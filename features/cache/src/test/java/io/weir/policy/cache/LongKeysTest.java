@@ -22,7 +22,7 @@ final class LongKeysTest {
                         "weir: 1\npolicies: [ { name: cache, cache: { memory: 1MiB } } ]\n", "test.yaml")
                 .orThrow()
                 .policies()
-                .get(0);
+                .getFirst();
         return new CacheStores().of((CachePolicy) policy);
     }
 

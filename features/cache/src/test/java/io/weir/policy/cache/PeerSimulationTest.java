@@ -180,7 +180,7 @@ final class PeerSimulationTest {
             }
             Runnable first;
             synchronized (waiting) {
-                first = waiting.remove(0);
+                first = waiting.removeFirst();
             }
             first.run();
         }
@@ -317,7 +317,7 @@ final class PeerSimulationTest {
 
         @Override
         public void repeat(Function<FilterContext, Filter.Outcome> instead) {
-            Sim again = new Sim(node, request, nobody -> {});
+            Sim again = new Sim(node, request, _ -> {});
             again.went(instead.apply(again));
         }
 
@@ -601,9 +601,9 @@ final class PeerSimulationTest {
             exchange.served = new ServedResponse(head, ByteBuffer.wrap(body.getBytes(US_ASCII)), true);
             exchange.answered.accept(exchange);
         });
-        steps.forEach(step -> schedule.add(() -> exchange.node.loop.execute(() -> {
+        steps.forEach(_ -> schedule.add(() -> exchange.node.loop.execute(() -> {
             if (!exchange.node.dead) {
-                steps.remove(0).run();
+                steps.removeFirst().run();
             }
         })));
     }

@@ -45,7 +45,7 @@ public final class AdminTls implements Supplier<SSLEngine> {
     private final long reloadIntervalNanos;
     private final ExpiryLog expiry;
     private volatile Held held;
-    private volatile Consumer<X509Certificate> listener = leaf -> {};
+    private volatile Consumer<X509Certificate> listener = _ -> {};
 
     /**
      * @param lookedNanos when the files were last compared with it
@@ -74,7 +74,7 @@ public final class AdminTls implements Supplier<SSLEngine> {
     /** Calls the listener with the certificate in use, and with each replacement. */
     public void watch(Consumer<X509Certificate> onUse) {
         listener = onUse;
-        onUse.accept(held.credential.chain().get(0));
+        onUse.accept(held.credential.chain().getFirst());
     }
 
     /** Creates an engine for a new connection. */
@@ -130,14 +130,14 @@ public final class AdminTls implements Supplier<SSLEngine> {
         AdminTlsContext next = AdminTlsContext.of(texts);
         Instant now = clock.instant();
         Optional<String> objection = CertificateRules.validityProblem(next.chain(), now)
-                .filter(problem ->
+                .filter(_ ->
                         CertificateRules.validityProblem(current.chain(), now).isEmpty())
                 .or(() -> CertificatePurpose.loss(PURPOSE, current.chain(), next.chain()));
         if (objection.isPresent()) {
             throw new IOException("the new certificate " + objection.get());
         }
         LOG.info("the certificate of the admin API was reloaded for new connections");
-        listener.accept(next.chain().get(0));
+        listener.accept(next.chain().getFirst());
         return next;
     }
 
@@ -175,7 +175,7 @@ public final class AdminTls implements Supplier<SSLEngine> {
                 if (own.key() == null) {
                     throw new IOException("weir.admin.tls.key has no private key (expected PEM, not encrypted)");
                 }
-                if (!KeyMatch.isPair(own.key(), chain.get(0).getPublicKey())) {
+                if (!KeyMatch.isPair(own.key(), chain.getFirst().getPublicKey())) {
                     throw new IOException("weir.admin.tls.key is not the key of weir.admin.tls.certificate");
                 }
                 KeyManager[] keys = TlsContexts.presenting(own.key(), chain);

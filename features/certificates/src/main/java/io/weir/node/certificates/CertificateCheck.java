@@ -37,14 +37,14 @@ final class CertificateCheck {
         }
         CertificateUses uses = CertificateUses.of(document);
         Map<SecretRef, List<X509Certificate>> authorities = new HashMap<>();
-        uses.trusted().forEach((file, users) -> authorities.put(file, check.certificates(file, users.get(0))));
+        uses.trusted().forEach((file, users) -> authorities.put(file, check.certificates(file, users.getFirst())));
         uses.revocations()
                 .forEach((file, use) -> check.lists(
                         file,
                         use.trust().stream()
                                 .flatMap(trust -> authorities.getOrDefault(trust, List.of()).stream())
                                 .toList(),
-                        use.users().get(0)));
+                        use.users().getFirst()));
         return check.mistakes;
     }
 
@@ -56,7 +56,7 @@ final class CertificateCheck {
             return;
         }
         try {
-            Instant valid = chain.get(0).getNotBefore().toInstant();
+            Instant valid = chain.getFirst().getNotBefore().toInstant();
             new CertificateTexts(
                             new CertificateTexts.Named(
                                     pem.chain().toString(),

@@ -61,7 +61,7 @@ final class CertificateFindings {
     static List<Finding> ofCluster(Map<String, List<Finding>> byNode) {
         Map<Finding, List<String>> nodes = new LinkedHashMap<>();
         byNode.forEach((node, findings) -> findings.forEach(finding ->
-                nodes.computeIfAbsent(finding, first -> new ArrayList<>()).add(node)));
+                nodes.computeIfAbsent(finding, _ -> new ArrayList<>()).add(node)));
         List<Finding> all = new ArrayList<>();
         nodes.forEach((one, where) -> all.add(
                 where.size() == byNode.size()

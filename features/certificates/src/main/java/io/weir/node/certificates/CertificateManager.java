@@ -93,7 +93,7 @@ public final class CertificateManager implements CertificateService {
                 name,
                 word(held.declared().source()),
                 chain,
-                material.map(found -> held.since()),
+                material.map(_ -> held.since()),
                 material.filter(found -> found.ocsp().length > 0).isPresent(),
                 true,
                 certificates.fault(held),

@@ -81,7 +81,12 @@ public final class CertificateResource implements AdminExtension {
     HttpResponse get(AdminRequest call) {
         call.allowQuery();
         String wanted = call.segment("name");
-        return AdminResponses.ok(report(certificateService.find(wanted).or(() -> await(certificateService.listAll()).stream().filter(one -> one.name().equals(wanted)).findFirst()).orElseThrow(() -> unknown(name(call)))));
+        return AdminResponses.ok(report(certificateService
+                .find(wanted)
+                .or(() -> await(certificateService.listAll()).stream()
+                        .filter(one -> one.name().equals(wanted))
+                        .findFirst())
+                .orElseThrow(() -> unknown(name(call)))));
     }
 
     HttpResponse put(AdminRequest call) {
@@ -157,7 +162,7 @@ public final class CertificateResource implements AdminExtension {
 
     /** The API representation of a certificate. */
     private static Certificate representation(Status status, List<String> listeners, Instant now) {
-        X509Certificate leaf = status.chain().isEmpty() ? null : status.chain().get(0);
+        X509Certificate leaf = status.chain().isEmpty() ? null : status.chain().getFirst();
         Optional<Deadline> next = Deadline.next(status.deadlines(), now);
         return new Certificate(
                 status.name(),
@@ -217,10 +222,11 @@ public final class CertificateResource implements AdminExtension {
         static CertificateBody read(AdminRequest call, ActorSystem<?> system) {
             String type = call.request().entity().getContentType().mediaType().toString();
             return switch (type) {
-                case PEM ->
-                    { String text = TextBody.read(call.request(), system, MAX_BYTES); yield new CertificateBody(text, text, new byte[0]); }
-                case "application/json" ->
-                    of(JsonBody.read(call, system, MAX_BYTES, "chain", "key", "ocsp"));
+                case PEM -> {
+                    String text = TextBody.read(call.request(), system, MAX_BYTES);
+                    yield new CertificateBody(text, text, new byte[0]);
+                }
+                case "application/json" -> of(JsonBody.read(call, system, MAX_BYTES, "chain", "key", "ocsp"));
                 default ->
                     throw new AdminException(ProblemReport.of(new Problem(
                                     415,
@@ -242,7 +248,7 @@ public final class CertificateResource implements AdminExtension {
         private static byte[] decode(String base64) {
             try {
                 return Base64.getDecoder().decode(base64);
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 throw AdminException.badRequest("ocsp", "The value is not valid base64.", "a DER response in base64");
             }
         }

@@ -106,12 +106,12 @@ final class CertificateSources {
     /** A node that just joined may not have received the certificate yet. */
     private void refresh(Origin origin, String name) throws UnusableCertificateException {
         try {
-            clock.orTimeout(kept.refresh(origin, name).thenApply(done -> true), Duration.ofSeconds(BOUND_SECONDS))
+            clock.orTimeout(kept.refresh(origin, name).thenApply(_ -> true), Duration.ofSeconds(BOUND_SECONDS))
                     .get();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new UnusableCertificateException("the node is shutting down");
-        } catch (ExecutionException | CompletionException e) {
+        } catch (ExecutionException | CompletionException _) {
             // Fall back to the local copy.
             LOG.warn("certificate {}: other nodes did not reply whether they have a newer one", name);
         }

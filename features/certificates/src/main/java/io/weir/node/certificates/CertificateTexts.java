@@ -141,7 +141,7 @@ record CertificateTexts(Named chain, Named key, Named ocsp, String ocspProblem) 
                         }
                     }
                 }
-            } catch (IOException | OCSPException | RuntimeException e) {
+            } catch (IOException | OCSPException | RuntimeException _) {
                 throw new UnusableCertificateException(what + " is not an OCSP response in DER");
             }
             throw new UnusableCertificateException(what + " is not a successful OCSP response about this certificate");

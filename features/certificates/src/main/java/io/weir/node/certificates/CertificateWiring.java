@@ -56,7 +56,7 @@ public record CertificateWiring(
         AcmeChallenges challenges = ClusterChallenges.start(system, sealing, clock);
         NodeCertificates certificates = NodeCertificates.start(
                 secrets, kept, challenges, clock, NodeScope.of(system).timers());
-        system.getWhenTerminated().whenComplete((done, error) -> certificates.close());
+        system.getWhenTerminated().whenComplete((_, _) -> certificates.close());
         TicketKeys tickets = ClusterTicketKeys.start(system, sealing, clock);
         return new CertificateWiring(secrets, sealing, vault, named, kept, challenges, certificates, tickets);
     }
@@ -69,7 +69,7 @@ public record CertificateWiring(
                 system,
                 new AcmeOrders.Ports(vault, kept, challenges, certificates, secrets, calls, clock),
                 () -> snapshots.current().document(),
-                listener -> snapshots.onActivate(snapshot -> listener.run()));
+                listener -> snapshots.onActivate(_ -> listener.run()));
         metrics.gauges(
                 "weir.certificate.expiry.days",
                 "Days until the certificate expires",

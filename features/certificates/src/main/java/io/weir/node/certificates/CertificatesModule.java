@@ -23,7 +23,7 @@ public final class CertificatesModule implements NodeModule {
         CertificateWiring wiring = node.get(CertificateWiring.class);
         UsedCertificates used = node.get(UsedCertificates.class);
         used.add(wiring.trustFiles(node.settings()));
-        node.snapshots().onActivate(snapshot -> used.read());
+        node.snapshots().onActivate(_ -> used.read());
         CertificateService own = node.provide(
                 CertificateService.class,
                 wiring.open(node.system(), node.snapshots(), node.get(HttpCalls.class), used, node.metrics()));
@@ -36,7 +36,7 @@ public final class CertificatesModule implements NodeModule {
     public void addAdmin(AdminParts admin) {
         CertificateService certificates = admin.get(CertificateService.class);
         admin.add(new CertificateResource(admin.system(), certificates, admin.config()));
-        admin.changes().addWarnings((before, next) -> certificates.warnings(next));
+        admin.changes().addWarnings((_, next) -> certificates.warnings(next));
         admin.status().add("certificates", admin.get(CertificateReports.class)::findings);
     }
 }

@@ -73,7 +73,7 @@ public final class ClusterTicketKeys implements TicketKeys {
         this.value = new ReplicatedValue<>(
                 system,
                 LWWRegisterKey.create("weir-ticket-keys"),
-                LWWRegister.create(ReplicatedValue.self(system), "", (now, nothing) -> 0L));
+                LWWRegister.create(ReplicatedValue.self(system), "", (_, _) -> 0L));
     }
 
     /** Subscribes to the cluster's keys, and generates them while this node is the leader. */
@@ -125,7 +125,7 @@ public final class ClusterTicketKeys implements TicketKeys {
                 return content == null ? null : TicketRing.parse(new String(content, StandardCharsets.US_ASCII));
             }
             return now.startsWith(PLAIN) ? TicketRing.parse(now.substring(PLAIN.length())) : TicketRing.EMPTY;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             LOG.error("The ticket keys of the other nodes have a format that this version does not support");
             return null;
         }
@@ -145,7 +145,7 @@ public final class ClusterTicketKeys implements TicketKeys {
                     && Members.of(system).leads();
         }
         if (due && underWay.compareAndSet(false, true)) {
-            rotate().whenComplete((done, failure) -> {
+            rotate().whenComplete((_, failure) -> {
                 underWay.set(false);
                 if (failure != null) {
                     LOG.debug("Ticket keys wait for a majority: {}", String.valueOf(failure.getMessage()));
@@ -157,7 +157,7 @@ public final class ClusterTicketKeys implements TicketKeys {
 
     /** Reads from a majority first, because a new node may become leader before it has received the keys. */
     private CompletionStage<WriteQuorum> rotate() {
-        return value.readMajority().thenCompose(known -> value.update(this::rotated));
+        return value.readMajority().thenCompose(_ -> value.update(this::rotated));
     }
 
     /** Works on the register's current value, which may be newer than the last notification. */

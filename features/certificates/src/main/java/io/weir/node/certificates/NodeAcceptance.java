@@ -67,8 +67,8 @@ final class NodeAcceptance {
         Map<String, List<String>> byReason = new TreeMap<>();
         replies.forEach((other, rejections) -> Optional.ofNullable(
                         rejections.byNode().get(node))
-                .ifPresent(reason -> byReason.computeIfAbsent(reason, first -> new ArrayList<>())
-                        .add(other)));
+                .ifPresent(reason ->
+                        byReason.computeIfAbsent(reason, _ -> new ArrayList<>()).add(other)));
         return byReason.entrySet().stream()
                 .map(one -> new Finding(
                         Finding.CRITICAL,

@@ -101,7 +101,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         NodeCertificates certificates = new NodeCertificates(secrets, keeping, challenges, clock, timers);
         ScheduledExecutorService thread = certificates.watching;
 
-        keeping.onChange((origin, name) -> {
+        keeping.onChange((_, _) -> {
             if (!thread.isShutdown()) {
                 thread.execute(certificates::poll);
             }
@@ -211,7 +211,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
             LoadedCertificate next = sources.load(certificate, occasion);
             requireFit(held, next, uses, clock.instant());
             return held.isPreferredTo(next, clock.instant()) ? held : next;
-        } catch (UnusableCertificateException e) {
+        } catch (UnusableCertificateException _) {
             return held;
         }
     }
@@ -242,7 +242,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                     TlsContexts.certificates(secrets.read(trust), trust.toString());
                 }
             } catch (IOException e) {
-                throw new StagingException(users.get(0) + ": " + e.getMessage());
+                throw new StagingException(users.getFirst() + ": " + e.getMessage());
             }
         });
         uses.revocations().forEach((file, use) -> {
@@ -266,7 +266,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     }
 
     private void check(SecretRef file, CertificateUses.Revocations use) {
-        String place = use.users().get(0) + ": " + file + ": ";
+        String place = use.users().getFirst() + ": " + file + ": ";
         try {
             List<X509Certificate> signers = new ArrayList<>();
             for (SecretRef trust : use.trust()) {
@@ -318,7 +318,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
             all.merge(
                     used.declared().name(),
                     used,
-                    (newer, same) -> newer.problem().isEmpty() ? used : used.withProblem(newer.problem()));
+                    (newer, _) -> newer.problem().isEmpty() ? used : used.withProblem(newer.problem()));
         }
         return List.copyOf(all.values());
     }
@@ -373,7 +373,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         String name = held.declared().name();
         boolean presented = uses.asClient().containsKey(name)
                 || uses.asServer().getOrDefault(name, List.of()).stream()
-                        .anyMatch(listener -> !hasValidFor(listener, CertificateHosts.of(chain.get(0)), now));
+                        .anyMatch(listener -> !hasValidFor(listener, CertificateHosts.of(chain.getFirst()), now));
         return presented ? fault.and(CertificateFault.unfit("peers reject it until " + start)) : fault;
     }
 

@@ -57,7 +57,7 @@ public record PemText(
     public static List<X509Certificate> certificatesIn(byte[] text) {
         try {
             return parse(NamedFiles.decodeAny(text), "").certificates;
-        } catch (UnusableCertificateException e) {
+        } catch (UnusableCertificateException _) {
             return List.of();
         }
     }
@@ -77,7 +77,7 @@ public record PemText(
                     key = found == null ? key : found;
                 }
             }
-        } catch (IOException | CertificateException | RuntimeException e) {
+        } catch (IOException | CertificateException | RuntimeException _) {
             // The parser's own message may quote the text, which may be a key.
             throw new UnusableCertificateException(what + " is not valid PEM");
         }
@@ -99,7 +99,7 @@ public record PemText(
             return algorithm == null
                     ? unsupported(what)
                     : KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(info.getEncoded()));
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException | GeneralSecurityException _) {
             return unsupported(what);
         }
     }

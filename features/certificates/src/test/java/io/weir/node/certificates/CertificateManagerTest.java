@@ -53,7 +53,7 @@ final class CertificateManagerTest {
                     new NoChallenges(),
                     new TestClock(clock),
                     new PeriodicWork());
-            system.getWhenTerminated().whenComplete((done, error) -> certificates.close());
+            system.getWhenTerminated().whenComplete((_, _) -> certificates.close());
             return new Node(
                     certificates,
                     new CertificateManager(

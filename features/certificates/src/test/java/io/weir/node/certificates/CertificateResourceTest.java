@@ -2,7 +2,6 @@ package io.weir.node.certificates;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.FakeNode;
@@ -20,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 @Tag("wire")
 class CertificateResourceTest {

@@ -72,10 +72,10 @@ final class ClusterTicketKeysTest {
     private static void awaitSame(int count, List<Listening> nodes) {
         Await.until(
                 () -> "all have the same " + count + " keys",
-                () -> nodes.get(0).names().size() == count
+                () -> nodes.getFirst().names().size() == count
                         && nodes.stream()
-                                .allMatch(
-                                        node -> node.names().equals(nodes.get(0).names())));
+                                .allMatch(node ->
+                                        node.names().equals(nodes.getFirst().names())));
     }
 
     @Test

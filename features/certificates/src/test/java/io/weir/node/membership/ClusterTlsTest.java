@@ -171,14 +171,14 @@ class ClusterTlsTest {
         ClusterCredential one = credential(node(ours(), "one"));
         ClusterCredential two = credential(node(ours(), "two"));
         Leaf client = new CertFolder(directory.resolve("ours"), Instant.now()).client("alice");
-        X509Certificate alice = credential(client).chain().get(0);
-        assertThat(one.sharesNameWith(two.chain().get(0))).isTrue();
+        X509Certificate alice = credential(client).chain().getFirst();
+        assertThat(one.sharesNameWith(two.chain().getFirst())).isTrue();
         assertThat(one.sharesNameWith(alice)).isFalse();
     }
 
     private static ClusterCredential credential(Leaf leaf) throws Exception {
         return ClusterCredential.of(
-                Texts.read(leaf.chain(), leaf.key(), leaf.authority()), problem -> {}, () -> RevokedNodes.NONE);
+                Texts.read(leaf.chain(), leaf.key(), leaf.authority()), _ -> {}, () -> RevokedNodes.NONE);
     }
 
     private static void assertRefused(NodeSettings.ClusterTls settings, String reason) {
@@ -247,8 +247,7 @@ class ClusterTlsTest {
 
     private static SSLContext context(Leaf leaf, Path trust) throws Exception {
         Texts texts = Texts.read(leaf.chain(), leaf.key(), trust.resolve("cluster-ca.pem"));
-        return ClusterCredential.of(texts, problem -> {}, () -> RevokedNodes.NONE)
-                .context();
+        return ClusterCredential.of(texts, _ -> {}, () -> RevokedNodes.NONE).context();
     }
 
     private static SSLContext anonymous(Path trust) throws Exception {

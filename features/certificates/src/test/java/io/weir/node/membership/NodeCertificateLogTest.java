@@ -85,8 +85,8 @@ class NodeCertificateLogTest {
         }
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(authorities);
-        X509ExtendedTrustManager judge = NamesakesTrust.of(
-                factory.getTrustManagers(), Set.of("weir-node"), problem -> {}, () -> RevokedNodes.NONE);
+        X509ExtendedTrustManager judge =
+                NamesakesTrust.of(factory.getTrustManagers(), Set.of("weir-node"), _ -> {}, () -> RevokedNodes.NONE);
         List<ILoggingEvent> lines = listen(NamesakesTrust.class);
         assertThatThrownBy(() -> judge.checkClientTrusted(stranger.chain().toArray(new X509Certificate[0]), "EC"))
                 .isInstanceOf(CertificateException.class);
@@ -101,7 +101,7 @@ class NodeCertificateLogTest {
         CertFolder.Leaf leaf = new CertFolder(folder, Instant.now()).node(name, List.of());
         return ClusterCredential.of(
                 ClusterCredential.Texts.read(leaf.chain(), leaf.key(), leaf.authority()),
-                problem -> {},
+                _ -> {},
                 () -> RevokedNodes.NONE);
     }
 

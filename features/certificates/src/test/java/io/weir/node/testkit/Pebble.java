@@ -56,7 +56,7 @@ public final class Pebble implements AutoCloseable {
     }
 
     public String directory() {
-        return "https://localhost:" + ports.get(0) + "/dir";
+        return "https://localhost:" + ports.getFirst() + "/dir";
     }
 
     /**
@@ -155,7 +155,7 @@ public final class Pebble implements AutoCloseable {
                 root.add(client.send(request, HttpResponse.BodyHandlers.ofString())
                         .body());
                 return true;
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return false;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -208,7 +208,7 @@ public final class Pebble implements AutoCloseable {
             process.destroyForcibly();
             try {
                 process.waitFor();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }

@@ -47,7 +47,7 @@ final class GeoFile implements DataSource {
     GeoFile(String name, Path path, Path copy) {
         status = new Status(name);
         this.copy = copy;
-        file = new FileSource(path, status, (changed, replaces) -> load(changed));
+        file = new FileSource(path, status, (changed, _) -> load(changed));
     }
 
     private Runnable load(Path path) throws IOException {
@@ -165,7 +165,7 @@ final class GeoFile implements DataSource {
     ClientLocation locate(byte[] address) {
         try {
             return Objects.requireNonNull(database).locate(address);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             damaged = true;
             return ClientLocation.NOWHERE;
         }

@@ -1,8 +1,5 @@
 package io.weir.policy.graphql;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.model.EnumNames;
@@ -33,6 +30,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Enforces limits on GraphQL over HTTP. Rejects ambiguous requests (duplicate names, a query in both body and URL),
@@ -214,7 +214,7 @@ public final class GraphqlFilter implements Filter {
         if (operations.size() != 1) {
             return operations.isEmpty() ? UNKNOWN_OPERATION : "batch (several)";
         }
-        GraphqlOperation one = operations.get(0);
+        GraphqlOperation one = operations.getFirst();
         String name = one.name().isEmpty() || one.name().length() > MAX_NAME_LENGTH ? "(none)" : one.name();
         return EnumNames.of(one.kind()) + ' ' + name;
     }

@@ -1,9 +1,9 @@
 package io.weir.policy.graphql;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One requested operation (GraphQL over HTTP, §5).

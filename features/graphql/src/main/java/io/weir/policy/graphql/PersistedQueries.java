@@ -1,8 +1,5 @@
 package io.weir.policy.graphql;
 
-import io.weir.protocol.json.DataFormat;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.support.ContractSource;
@@ -13,6 +10,7 @@ import io.weir.protocol.http.Method;
 import io.weir.protocol.http.value.Charsets;
 import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryParameter;
+import io.weir.protocol.json.DataFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +18,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A policy's persisted queries, by id and by hash. Immutable. */
 final class PersistedQueries {
@@ -102,7 +102,7 @@ final class PersistedQueries {
         /** @param texts null for requests that have their own text */
         static void put(FilterContext exchange, List<@Nullable String> texts) {
             byte[] body = exchange.body().bytes();
-            String first = texts.get(0);
+            String first = texts.getFirst();
             if (exchange.head().method() == Method.GET && first != null) {
                 // Otherwise a client could have the cache remove the text, by sending a parameter of the same name.
                 exchange.request().removeQueryParameter("query");

@@ -1,6 +1,5 @@
 package io.weir.policy.graphql;
 
-import tools.jackson.databind.JsonNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Resolves a request's operations and checks them against the limits. Thread-safe, without I/O. */
 final class QueryChecker {
@@ -102,17 +102,17 @@ final class QueryChecker {
     private void reject(Verdict verdict) throws GraphqlRejection {
         Problem limit = GraphqlProblems.LIMITS;
         switch (verdict) {
-case QueryLimits.Introspection _ -> throw new GraphqlRejection(GraphqlProblems.INTROSPECTION);
-case TooDeep deep -> {
-            String why = "The query has depth " + deep.depth() + "; the limit is " + limits.depth() + " levels";
-            throw new GraphqlRejection(GraphqlProblems.because(limit, why));
+            case QueryLimits.Introspection _ -> throw new GraphqlRejection(GraphqlProblems.INTROSPECTION);
+            case TooDeep deep -> {
+                String why = "The query has depth " + deep.depth() + "; the limit is " + limits.depth() + " levels";
+                throw new GraphqlRejection(GraphqlProblems.because(limit, why));
+            }
+            case TooCostly costly -> {
+                String why = "The query costs " + costly.cost() + "; at most " + limits.cost() + " is allowed";
+                throw new GraphqlRejection(GraphqlProblems.because(limit, why));
+            }
+            case QueryLimits.Good _ -> {}
         }
-case TooCostly costly -> {
-            String why = "The query costs " + costly.cost() + "; at most " + limits.cost() + " is allowed";
-            throw new GraphqlRejection(GraphqlProblems.because(limit, why));
-        }
-case QueryLimits.Good _ -> {}
-}
     }
 
     /** The variables of one request. Each is scanned once, however often the query uses it. */
@@ -186,7 +186,7 @@ case QueryLimits.Good _ -> {}
         private final PersistedQueries persisted;
         private final Cache<String, Known> cached = Caffeine.newBuilder()
                 .maximumWeight(MAX_TEXT)
-                .weigher((String text, Known read) -> 100 + text.length())
+                .weigher((String text, Known _) -> 100 + text.length())
                 .build();
 
         QueryCache(QueryReader reader, PersistedQueries persisted) {

@@ -149,7 +149,7 @@ final class QueryReader {
             Map<String, Long> standing = costs.defaultSizes(definition.getVariableDefinitions());
             try {
                 return GraphqlOperation.of(name, kind(definition.getOperation()), selection, standing);
-            } catch (CircularFragmentsException e) {
+            } catch (CircularFragmentsException _) {
                 throw syntax("A fragment contains itself");
             }
         }
@@ -176,11 +176,12 @@ final class QueryReader {
                 throws GraphqlRejection {
             for (graphql.language.Selection<?> one : set.getSelections()) {
                 switch (one) {
-case graphql.language.Field field -> fields.add(costs.field(field, selection(field.getSelectionSet())));
-case InlineFragment inline -> collect(inline.getSelectionSet(), fields, spread);
-case FragmentSpread named -> spread.add(fragment(named.getName()));
-case null, default -> {}
-}
+                    case graphql.language.Field field ->
+                        fields.add(costs.field(field, selection(field.getSelectionSet())));
+                    case InlineFragment inline -> collect(inline.getSelectionSet(), fields, spread);
+                    case FragmentSpread named -> spread.add(fragment(named.getName()));
+                    case null, default -> {}
+                }
             }
         }
 

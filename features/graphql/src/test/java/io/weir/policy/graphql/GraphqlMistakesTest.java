@@ -19,7 +19,7 @@ final class GraphqlMistakesTest {
     @Test
     void whatIsNotSaidIsCareful() {
         GraphqlPolicy policy =
-                (GraphqlPolicy) read("{}").document().orElseThrow().policies().get(0);
+                (GraphqlPolicy) read("{}").document().orElseThrow().policies().getFirst();
         assertThat(policy.introspection()).isFalse();
         assertThat(policy.batch()).isEqualTo(1);
         assertThat(policy.lists()).containsExactly("first", "last", "limit");

@@ -121,7 +121,7 @@ final class GraphqlOnTheWireTest {
             HEAD   | query=%7Ba%7D                                            | 405 | ``                 | no method of GraphQL
             """)
     void whatPassesInAQuery(String method, String query, int status, String problem, String reason) {
-        talk(LIMITS, (client, backend) -> {
+        talk(LIMITS, (client, _) -> {
             client.send(method + " /graphql?" + query + " HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n");
             WireMessage response = method.equals("HEAD") ? client.answerToHead() : client.answer();
             assertThat(response.status()).as(reason).isEqualTo(status);
@@ -131,7 +131,7 @@ final class GraphqlOnTheWireTest {
 
     @Test
     void aQueryInTheUrlOfAPostIsRefused() {
-        talk(LIMITS, (client, backend) -> {
+        talk(LIMITS, (client, _) -> {
             String body = "{\"query\":\"{ a }\"}";
             client.send(post("application/json", body).replace("/graphql", "/graphql?query=%7Bb%7D"));
             assertThat(client.answer().problem()).isEqualTo("graphql-request");
@@ -140,7 +140,7 @@ final class GraphqlOnTheWireTest {
 
     @Test
     void aBodyOfAGetIsRefused() {
-        talk(LIMITS, (client, backend) -> {
+        talk(LIMITS, (client, _) -> {
             client.send(post("application/json", "{\"variables\":{\"n\":1000000}}")
                     .replace("POST /graphql", "GET /graphql?query=%7Ba%7D"));
             assertThat(client.answer().problem()).isEqualTo("graphql-request");
@@ -149,7 +149,7 @@ final class GraphqlOnTheWireTest {
 
     @Test
     void aWebSocketWouldGoRoundTheLimits() {
-        talk(LIMITS, (client, backend) -> {
+        talk(LIMITS, (client, _) -> {
             client.send(WireMessage.lines(
                     "GET /graphql?query=%7Ba%7D HTTP/1.1",
                     "Host: a",
@@ -164,7 +164,7 @@ final class GraphqlOnTheWireTest {
 
     @Test
     void aResponseHasTheMessageThatClientsLookFor() {
-        talk(LIMITS, (client, backend) -> {
+        talk(LIMITS, (client, _) -> {
             client.send(post(
                     "application/json", "{\"extensions\":{\"persistedQuery\":{\"version\":1,\"sha256Hash\":\"ab\"}}}"));
             WireMessage response = client.answer();
@@ -206,7 +206,7 @@ final class GraphqlOnTheWireTest {
 
     @Test
     void whatIsPersistedIsHeldToTheLimitsToo() {
-        talk("{ max-depth: 2, " + KNOWN.substring(1), (client, backend) -> {
+        talk("{ max-depth: 2, " + KNOWN.substring(1), (client, _) -> {
             WireMessage response = client.send(post("application/json", "{\"documentId\":\"all\"}"))
                     .answer();
             assertThat(response.problem()).isEqualTo("graphql-limits");
@@ -221,7 +221,7 @@ final class GraphqlOnTheWireTest {
                 only,
                 "{\"query\":\"query Shop { shop }\"}",
                 request -> assertThat(request.body()).contains("Shop"));
-        talk(only, (client, backend) -> {
+        talk(only, (client, _) -> {
             WireMessage response = client.send(post("application/json", "{\"query\":\"{ shop }\"}"))
                     .answer();
             assertThat(response.problem()).isEqualTo("graphql-not-persisted");

@@ -164,7 +164,7 @@ final class HostileQueriesTest {
     /** What a cache fetches beside is asked for as the text, too. */
     @Test
     void aPersistedQueryIsRefreshedByItsText() {
-        TestBackend origin = TestBackend.answering(request -> "HTTP/1.1 200 OK\r\nAge: 5\r\nContent-Length: 2\r\n"
+        TestBackend origin = TestBackend.answering(_ -> "HTTP/1.1 200 OK\r\nAge: 5\r\nContent-Length: 2\r\n"
                 + "Cache-Control: max-age=1, stale-while-revalidate=60\r\n\r\n{}");
         String policies = """
                 policies:

@@ -99,7 +99,7 @@ record CallMetadata(
         private static byte[] decoded(String value) {
             try {
                 return Base64.getDecoder().decode(value);
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 return NOTHING;
             }
         }

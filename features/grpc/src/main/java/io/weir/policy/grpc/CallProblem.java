@@ -1,6 +1,5 @@
 package io.weir.policy.grpc;
 
-import tools.jackson.core.JsonGenerator;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.RetryInfo;
@@ -12,6 +11,7 @@ import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
 
 /** A failed gRPC call as {@code application/problem+json}, with its code and details. Immutable. */
 record CallProblem(MessageWriter messages, GrpcCode code, String text, List<Any> details, RequestIds ids) {
@@ -28,7 +28,7 @@ record CallProblem(MessageWriter messages, GrpcCode code, String text, List<Any>
     private static List<Any> details(byte[] status) {
         try {
             return Status.parseFrom(status).getDetailsList();
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             return List.of();
         }
     }
@@ -44,7 +44,7 @@ record CallProblem(MessageWriter messages, GrpcCode code, String text, List<Any>
                 try {
                     var delay = RetryInfo.parseFrom(detail.getValue()).getRetryDelay();
                     return Math.max(0, delay.getSeconds() + (delay.getNanos() > 0 ? 1 : 0));
-                } catch (InvalidProtocolBufferException e) {
+                } catch (InvalidProtocolBufferException _) {
                     return 0;
                 }
             }
@@ -84,7 +84,7 @@ record CallProblem(MessageWriter messages, GrpcCode code, String text, List<Any>
     private byte[] detail(Any detail) throws UnrepresentableException {
         try {
             return messages.json(detail);
-        } catch (UnrepresentableException e) {
+        } catch (UnrepresentableException _) {
             return MessageWriter.json(out -> {
                 out.writeStartObject();
                 out.writeStringProperty("@type", detail.getTypeUrl());

@@ -1,7 +1,5 @@
 package io.weir.policy.grpc;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.StringNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -17,6 +15,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Builds a method's input message from an HTTP request: body, then path, then query. Immutable. */
 final class CallReader {
@@ -61,12 +61,16 @@ final class CallReader {
         Optional<FieldDescriptor> field = binding.body();
         Descriptor type = message.getDescriptorForType();
         switch (body) {
-case Json json when binding.bodyIsAll() -> message.mergeFrom(messages.read(type, json.tree(), InputLocation.BODY));
-case Json json when field.isPresent() -> messages.set(message, field.get(), json.tree(), InputLocation.BODY);
-case Raw raw when binding.bodyIsAll() -> message.mergeFrom(httpBody(type, raw));
-case Raw raw when field.isPresent() -> message.setField(field.get(), httpBody(field.get().getMessageType(), raw));
-case NoBody _, Json _, Raw _ -> {}
-}
+            case Json json
+            when binding.bodyIsAll() -> message.mergeFrom(messages.read(type, json.tree(), InputLocation.BODY));
+            case Json json
+            when field.isPresent() -> messages.set(message, field.get(), json.tree(), InputLocation.BODY);
+            case Raw raw when binding.bodyIsAll() -> message.mergeFrom(httpBody(type, raw));
+            case Raw raw
+            when field.isPresent() ->
+                message.setField(field.get(), httpBody(field.get().getMessageType(), raw));
+            case NoBody _, Json _, Raw _ -> {}
+        }
     }
 
     /** {@code content_type} is 1, {@code data} 2. */
@@ -129,7 +133,7 @@ case NoBody _, Json _, Raw _ -> {}
             }
         }
         if (binding.body().isPresent()
-                && path.fields().get(0).equals(binding.body().get())) {
+                && path.fields().getFirst().equals(binding.body().get())) {
             throw new InvalidFieldException(at, "is already set by the body");
         }
         if (!seen.add(path) && !path.last().isRepeated()) {

@@ -80,7 +80,7 @@ final class DescriptorFiles {
         AnnotationsProto.registerAllExtensions(extensions);
         try {
             return FileDescriptorSet.parseFrom(set, extensions);
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             throw new InvalidDescriptorsException("is not a descriptor set; protoc --descriptor_set_out makes one");
         }
     }

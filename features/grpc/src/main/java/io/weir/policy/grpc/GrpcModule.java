@@ -21,7 +21,7 @@ public final class GrpcModule implements PolicyModule {
                                 Rule.ONCE_PER_ROUTE,
                                 Rule.CALLS_GRPC)
                         .about("Lets clients call gRPC backends with JSON.")
-                        .uses((policy, uses) -> uses.at(Stage.TRANSCODE).writes(Use.Part.BODY_FORMAT)),
+                        .uses((_, uses) -> uses.at(Stage.TRANSCODE).writes(Use.Part.BODY_FORMAT)),
                 PolicyKind.of(
                                 "grpc-web",
                                 GrpcPolicy.Web.class,
@@ -30,13 +30,13 @@ public final class GrpcModule implements PolicyModule {
                                 Rule.ONCE_PER_ROUTE,
                                 Rule.CALLS_GRPC)
                         .about("Accepts gRPC-Web for gRPC backends.")
-                        .uses((policy, uses) -> uses.at(Stage.GRPC_WEB_BODY).writes(Use.Part.BODY_FORMAT)));
+                        .uses((_, uses) -> uses.at(Stage.GRPC_WEB_BODY).writes(Use.Part.BODY_FORMAT)));
     }
 
     @Override
     public void addFilters(Filters filters, Gateway gateway) {
         BoundedWork workers = gateway.bodyWorkers();
-        filters.perPolicy(Stage.GRPC_WEB_CALL, GrpcPolicy.Web.class, policy -> new WebCallFilter());
+        filters.perPolicy(Stage.GRPC_WEB_CALL, GrpcPolicy.Web.class, _ -> new WebCallFilter());
         filters.perPolicy(
                 Stage.GRPC_WEB_BODY, GrpcPolicy.Web.class, policy -> new WebBodyFilter(policy.messageBytes()));
         filters.perPolicy(

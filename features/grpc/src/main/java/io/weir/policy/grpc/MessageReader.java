@@ -1,6 +1,5 @@
 package io.weir.policy.grpc;
 
-import tools.jackson.databind.JsonNode;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -14,6 +13,7 @@ import io.weir.policy.grpc.WellKnownType.ProtoTimes;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Strictly parses JSON into messages (Protobuf JSON mapping). Recurses to the depth of the JSON. Immutable. */
 final class MessageReader {

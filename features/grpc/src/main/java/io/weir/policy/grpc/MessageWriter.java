@@ -1,11 +1,5 @@
 package io.weir.policy.grpc;
 
-import tools.jackson.core.StreamWriteFeature;
-import io.weir.protocol.json.JsonFactories;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -17,6 +11,7 @@ import com.google.protobuf.MessageOrBuilder;
 import io.weir.policy.grpc.DescriptorFiles.TypeTable;
 import io.weir.policy.grpc.WellKnownType.MaskText;
 import io.weir.policy.grpc.WellKnownType.ProtoTimes;
+import io.weir.protocol.json.JsonFactories;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Base64;
@@ -24,10 +19,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.json.JsonFactory;
 
 /** Writes messages as JSON (Protobuf JSON mapping): lower camel case names, enums by name. Immutable. */
 final class MessageWriter {
-    private static final JsonFactory FACTORY = JsonFactories.builder().disable(StreamWriteFeature.AUTO_CLOSE_CONTENT).build();
+    private static final JsonFactory FACTORY = JsonFactories.builder()
+            .disable(StreamWriteFeature.AUTO_CLOSE_CONTENT)
+            .build();
 
     /** The limits up to which double and float represent every integer. */
     private static final double EXACT = 1L << 53;
@@ -84,9 +86,9 @@ final class MessageWriter {
     static byte[] json(Writing writing) throws UnrepresentableException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
         try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), bytes)) {
-            
+
             writing.to(out);
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             throw new UnrepresentableException("cannot be written as JSON");
         }
         return bytes.toByteArray();
@@ -320,7 +322,7 @@ final class MessageWriter {
         private static Message parse(Descriptor type, ByteString bytes, String url) throws UnrepresentableException {
             try {
                 return DynamicMessage.parseFrom(type, bytes);
-            } catch (InvalidProtocolBufferException e) {
+            } catch (InvalidProtocolBufferException _) {
                 throw new UnrepresentableException("has a google.protobuf.Any that is not a valid " + url);
             }
         }

@@ -39,7 +39,7 @@ record ProtoFieldPath(List<FieldDescriptor> fields) {
     }
 
     FieldDescriptor last() {
-        return fields.get(fields.size() - 1);
+        return fields.getLast();
     }
 
     /** Whether this is {@code other}, or lies within it. */

@@ -1,8 +1,5 @@
 package io.weir.policy.grpc;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.BooleanNode;
-import tools.jackson.databind.node.StringNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -14,6 +11,9 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Parses scalar values according to the Protobuf JSON mapping. */
 final class Scalars {
@@ -109,7 +109,9 @@ final class Scalars {
 
     /** A BigDecimal has no negative zero. */
     private static float sign(JsonNode json) {
-        return json.isString() ? (json.stringValue().startsWith("-") ? -1 : 1) : json.numberValue().floatValue();
+        return json.isString()
+                ? (json.stringValue().startsWith("-") ? -1 : 1)
+                : json.numberValue().floatValue();
     }
 
     private static @Nullable Double special(JsonNode json) {
@@ -146,7 +148,7 @@ final class Scalars {
             Base64.Decoder decoder =
                     text.indexOf('-') >= 0 || text.indexOf('_') >= 0 ? Base64.getUrlDecoder() : Base64.getDecoder();
             return ByteString.copyFrom(decoder.decode(text));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new InvalidFieldException(at, "is not valid Base64");
         }
     }

@@ -1,6 +1,5 @@
 package io.weir.policy.grpc;
 
-import tools.jackson.databind.JsonNode;
 import com.google.protobuf.Message;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
@@ -31,6 +30,7 @@ import io.weir.protocol.http.value.MediaType;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Transcodes JSON over HTTP to gRPC and back. Native gRPC requests pass through. */
 public final class TranscodeFilter implements Filter {

@@ -76,7 +76,7 @@ final class TranscodedResponse implements ResponseTranslation {
             messages(to);
         } catch (UnrepresentableException e) {
             bad("The response message " + e.getMessage(), to);
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             bad(
                     "The response message is not a valid "
                             + binding.method().getOutputType().getFullName(),
@@ -217,7 +217,7 @@ final class TranscodedResponse implements ResponseTranslation {
             return to -> whole("application/json", json, to);
         } catch (UnrepresentableException e) {
             return to -> bad("The response message " + e.getMessage(), to);
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             return to -> bad(
                     "The response message is not a valid "
                             + binding.method().getOutputType().getFullName(),

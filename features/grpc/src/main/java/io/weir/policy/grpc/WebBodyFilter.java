@@ -49,7 +49,7 @@ public final class WebBodyFilter implements Filter {
             int end = decodePiece(text, start);
             try {
                 bytes.writeBytes(Base64.getDecoder().decode(Arrays.copyOfRange(text, start, end)));
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 return null;
             }
             start = end;

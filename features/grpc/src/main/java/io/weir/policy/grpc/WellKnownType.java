@@ -141,7 +141,7 @@ enum WellKnownType {
                         .toInstant();
                 Moment moment = new Moment(instant.getEpochSecond(), instant.getNano());
                 return moment.isTimestamp() ? moment : null;
-            } catch (DateTimeException e) {
+            } catch (DateTimeException _) {
                 return null;
             }
         }

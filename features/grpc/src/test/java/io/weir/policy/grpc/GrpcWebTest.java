@@ -104,7 +104,7 @@ final class GrpcWebTest {
                 .usingElementComparator(java.util.Arrays::compare)
                 .containsExactly(LibraryBackend.book("a 0"));
         assertThat(reply.trailers()).contains("grpc-status: 0\r\n");
-        var head = backend.heads().get(backend.heads().size() - 1);
+        var head = backend.heads().getLast();
         assertThat(head.get(io.grpc.Metadata.Key.of("content-type", io.grpc.Metadata.ASCII_STRING_MARSHALLER)))
                 .isEqualTo(type.contains("+") ? "application/grpc+proto" : "application/grpc");
         assertThat(head.get(io.grpc.Metadata.Key.of("x-grpc-web", io.grpc.Metadata.ASCII_STRING_MARSHALLER)))

@@ -1,6 +1,5 @@
 package io.weir.policy.grpc;
 
-import tools.jackson.databind.JsonNode;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -18,6 +17,7 @@ import io.weir.policy.grpc.InvalidFieldException.InputLocation;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import tools.jackson.databind.JsonNode;
 
 /** {@code weir.test.Library}, as a backend of gRPC: books have the title that they are asked for by. */
 final class LibraryBackend {
@@ -41,15 +41,15 @@ final class LibraryBackend {
                                         .asString())))
                 .unary(
                         "ListBooks",
-                        (request, to) -> one(
+                        (_, to) -> one(
                                 to,
                                 message(
                                         "ListBooksResponse",
                                         "{\"books\":[{\"title\":\"a\"},{}],\"nextPageToken\":\"n\"}")))
-                .unary("DeleteBook", (request, to) -> one(to, new byte[0]))
+                .unary("DeleteBook", (_, to) -> one(to, new byte[0]))
                 .unary("Echo", LibraryBackend::one)
-                .unary("Cover", (request, to) -> one(to, raw()))
-                .unary("Silent", (request, to) -> {})
+                .unary("Cover", (_, to) -> one(to, raw()))
+                .unary("Silent", (_, _) -> {})
                 .streaming("WatchBooks", LibraryBackend::watch)
                 .start();
     }

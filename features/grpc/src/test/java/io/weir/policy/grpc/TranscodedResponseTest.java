@@ -206,9 +206,9 @@ final class TranscodedResponseTest {
         MethodBinding binding = new MethodBinding(
                 FileDescriptor.buildFrom(file, new FileDescriptor[] {HttpBodyProto.getDescriptor()})
                         .getServices()
-                        .get(0)
+                        .getFirst()
                         .getMethods()
-                        .get(0),
+                        .getFirst(),
                 List.of(),
                 false,
                 Optional.empty(),

@@ -98,7 +98,7 @@ final class TranscodingTest {
     @Test
     void fieldsOfTheRequestGoWithTheCallButForThoseOfItsBody() {
         ask("POST /v1/echo", "{}", "X-Tenant: t1\r\nAccept: application/json\r\nAccept-Encoding: gzip\r\n");
-        Metadata head = backend.heads().get(backend.heads().size() - 1);
+        Metadata head = backend.heads().getLast();
         assertThat(head.get(key("x-tenant"))).isEqualTo("t1");
         assertThat(head.get(key("accept"))).isNull();
         assertThat(head.get(key("content-type"))).isEqualTo("application/grpc");
@@ -318,7 +318,7 @@ final class TranscodingTest {
 
     @Test
     void theTimeThatTheClientGivesHolds() {
-        FrameBackend silent = FrameBackend.answering(request -> {});
+        FrameBackend silent = FrameBackend.answering(_ -> {});
         try (TestBackend late = TestBackend.playing(silent::play);
                 TestGateway patient = TestGateway.start(document("", late.address()));
                 WireClient client = patient.client()) {

@@ -141,7 +141,7 @@ final class TranslatedResponsesTest {
         int all = 2_000;
         String title = "x".repeat(50_000);
         try (CallBackend backend = CallBackend.serving("weir.test.Library")
-                        .streaming("WatchBooks", (request, to) -> whileReady(to, title, all, sent, held))
+                        .streaming("WatchBooks", (_, to) -> whileReady(to, title, all, sent, held))
                         .start();
                 TestGateway gateway = gateway("", backend.address());
                 WireClient client = new WireClient(gateway.address("public"), 64 * 1024)) {
@@ -286,7 +286,7 @@ final class TranslatedResponsesTest {
     void aLargeResponseIsWrittenElsewhere() {
         String title = "x".repeat(500_000);
         try (CallBackend backend = CallBackend.serving("weir.test.Library")
-                        .unary("GetBook", (request, to) -> {
+                        .unary("GetBook", (_, to) -> {
                             to.onNext(LibraryBackend.book(title));
                             to.onCompleted();
                         })
@@ -311,7 +311,7 @@ final class TranslatedResponsesTest {
     /** Counts its calls and takes none. */
     private static CallBackend unavailable(AtomicInteger calls) {
         return CallBackend.serving("weir.test.Library")
-                .unary("GetBook", (request, to) -> {
+                .unary("GetBook", (_, to) -> {
                     calls.incrementAndGet();
                     to.onError(io.grpc.Status.UNAVAILABLE.asRuntimeException());
                 })
@@ -369,7 +369,7 @@ final class TranslatedResponsesTest {
         try (TestBackend backend = TestBackend.secure(
                         authority.trusting(
                                 authority.leaf("b").addresses("127.0.0.1").issue()),
-                        connection -> connection.answerAll(request -> chunked));
+                        connection -> connection.answerAll(_ -> chunked));
                 TestGateway gateway = TestGateway.start(document(
                         "protocol: auto, tls: { trust: \"file:" + folder.resolve("ca.pem") + "\" }",
                         backend.address()));

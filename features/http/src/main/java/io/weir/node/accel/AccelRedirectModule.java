@@ -70,7 +70,7 @@ public final class AccelRedirectModule implements PolicyModule {
                     .toList();
         }
         return internal.isEmpty()
-                ? List.of(redirecting.get(0).label()
+                ? List.of(redirecting.getFirst().label()
                         + ": each X-Accel-Redirect gets 502, because no route has `internal: true`")
                 : List.of();
     }
@@ -78,7 +78,7 @@ public final class AccelRedirectModule implements PolicyModule {
     @Override
     public void addFilters(Filters filters, Gateway gateway) {
         // After the cache, so that it also runs for the requests with which the cache renews a response.
-        filters.perPolicy(Stage.FAULT, AccelRedirectPolicy.class, policy -> new AccelRedirectFilter());
+        filters.perPolicy(Stage.FAULT, AccelRedirectPolicy.class, _ -> new AccelRedirectFilter());
     }
 
     private record AccelRedirectFilter() implements Filter {

@@ -45,7 +45,7 @@ public final class BrowserModule implements CoreModule {
         filters.perPolicy(Stage.CORS, BrowserPolicy.Cors.class, CorsFilter::new);
         filters.perPolicy(Stage.PROTECT, BrowserPolicy.Csrf.class, CsrfFilter::new);
         filters.beforeRejections(BrowserPolicy.Cors.class, CorsFilter::new);
-        filters.responseEdits(BrowserPolicy.Cors.class, policy -> CorsFilter.REMOVE_UPSTREAM_CORS);
+        filters.responseEdits(BrowserPolicy.Cors.class, _ -> CorsFilter.REMOVE_UPSTREAM_CORS);
         filters.serves(BrowserPolicy.SecurityHeaders.class);
         filters.responseEdits(BrowserPolicy.SecurityHeaders.class, policy -> new SecurityHeaderEdits(policy).edits());
         filters.defaultHeaders(

@@ -75,7 +75,7 @@ final class CorsReader {
         if (text.equals("null")) {
             return Optional.of(text);
         }
-        return Origins.pattern(text.replace("://**.", "://*."), unsafe).map(valid -> text.toLowerCase(Locale.ROOT));
+        return Origins.pattern(text.replace("://**.", "://*."), unsafe).map(_ -> text.toLowerCase(Locale.ROOT));
     }
 
     /** One or more values, or {@code *} alone. */

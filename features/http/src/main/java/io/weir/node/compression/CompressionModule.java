@@ -30,7 +30,7 @@ public final class CompressionModule implements CoreModule {
                                 CodingPolicyReader::decompress,
                                 Rule.ONCE_PER_ROUTE)
                         .about("Decodes compressed request bodies.")
-                        .uses((policy, uses) -> uses.at(Stage.DECOMPRESS).writes(Use.Part.BODY_FORMAT)));
+                        .uses((_, uses) -> uses.at(Stage.DECOMPRESS).writes(Use.Part.BODY_FORMAT)));
     }
 
     @Override

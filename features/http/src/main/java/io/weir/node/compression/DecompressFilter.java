@@ -93,7 +93,7 @@ public final class DecompressFilter implements Filter {
                 return piece.length > 0;
             } catch (ContentCodingException e) {
                 to.reject(malformed(e));
-            } catch (ContentDecoder.TooLarge e) {
+            } catch (ContentDecoder.TooLarge _) {
                 to.reject(TOO_LARGE);
             }
             return false;

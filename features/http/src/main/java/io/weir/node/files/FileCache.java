@@ -28,7 +28,7 @@ final class FileCache {
             .<Key, Entry>weigher((key, entry) -> ENTRY_BYTES
                     + key.path.length()
                     + (entry.found instanceof Found.InMemory file ? file.content().length : 0))
-            .removalListener((key, entry, cause) -> {
+            .removalListener((_, entry, _) -> {
                 if (entry != null && entry.found instanceof Found.InMemory file) {
                     file.content().release();
                 }

@@ -46,7 +46,7 @@ final class FileDigests {
         String version = file.version();
         if (file.attributes().size() <= MAX_AWAITED) {
             try {
-                return KNOWN.get(version, absent -> read(folder, file));
+                return KNOWN.get(version, _ -> read(folder, file));
             } catch (UncheckedIOException e) {
                 throw e.getCause();
             }

@@ -142,28 +142,29 @@ public final class FilesFilter implements Filter {
 
     private Outcome respond(FilterContext exchange, Found found) {
         return switch (found) {
-case Found.InMemory file -> {
-if (isGuarded(exchange, file.head())) {
-                file.content().release();
-                yield exchange.deny(GUARDED);
+            case Found.InMemory file -> {
+                if (isGuarded(exchange, file.head())) {
+                    file.content().release();
+                    yield exchange.deny(GUARDED);
+                }
+                FileHead.Response response = file.head().respond(exchange.head(), isGet(exchange));
+                long length = isGet(exchange) ? response.length() : 0;
+                exchange.response()
+                        .serve(new ServedResponse(response.head(), file.content(), response.start(), length));
+                yield Outcome.RESPONDED;
             }
-            FileHead.Response response = file.head().respond(exchange.head(), isGet(exchange));
-            long length = isGet(exchange) ? response.length() : 0;
-            exchange.response().serve(new ServedResponse(response.head(), file.content(), response.start(), length));
-            yield Outcome.RESPONDED;
-}
-case Found.Failed failed -> exchange.deny(failed.problem());
-case Found.Open _, Found.NoFile _ -> {
-if (found == Found.NoFile.FOLDER) {
-            yield redirectToFolder(exchange);
-        }
-        if (found == Found.NoFile.NO_ROOT) {
-            exchange.log().blame(Blame.GATEWAY);
-        }
-        yield missing == null ? Outcome.CONTINUE : exchange.deny(missing);
-}
-};
-}
+            case Found.Failed failed -> exchange.deny(failed.problem());
+            case Found.Open _, Found.NoFile _ -> {
+                if (found == Found.NoFile.FOLDER) {
+                    yield redirectToFolder(exchange);
+                }
+                if (found == Found.NoFile.NO_ROOT) {
+                    exchange.log().blame(Blame.GATEWAY);
+                }
+                yield missing == null ? Outcome.CONTINUE : exchange.deny(missing);
+            }
+        };
+    }
 
     /** An index, a suffix, a fallback or a sibling must not lead around the guard of a file. */
     private static boolean isGuarded(FilterContext exchange, FileHead file) {

@@ -82,9 +82,9 @@ final class Site {
         Found found;
         try {
             found = lookUpSteadily(key);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             found = Found.NoFile.MISSING;
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             found = new Found.Failed(UNREADABLE);
         } catch (IOException | RuntimeException e) {
             LOG.warn("{} below {} cannot be read: {}", key.path(), root, e.toString());
@@ -159,7 +159,7 @@ final class Site {
 
     private static List<String> with(List<String> name, String suffix) {
         List<String> longer = new ArrayList<>(name);
-        longer.set(name.size() - 1, name.get(name.size() - 1) + suffix);
+        longer.set(name.size() - 1, name.getLast() + suffix);
         return longer;
     }
 
@@ -176,7 +176,7 @@ final class Site {
 
     /** Prefers a sibling, then compression, then the file as it is. */
     private Found encode(RootFolder folder, Choice choice, FileCache.Key key) throws IOException {
-        String type = FileTypes.of(choice.name.get(choice.name.size() - 1), settings.types());
+        String type = FileTypes.of(choice.name.getLast(), settings.types());
         for (ContentCoding coding : settings.precompressed() ? key.codings() : List.<ContentCoding>of()) {
             RootFolder.Entry sibling = folder.file(with(choice.name, SIBLINGS.getOrDefault(coding, "")));
             if (sibling != null && sibling.modifiedMillis() >= choice.file.modifiedMillis() - SIBLING_SLACK_MILLIS) {

@@ -41,7 +41,7 @@ final class FingerprintFilter implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         return policy.mayReplay(exchange.head())
-                ? withDigest(CoreContext.of(exchange), policy.maxRequestBytes(), digest -> Outcome.CONTINUE)
+                ? withDigest(CoreContext.of(exchange), policy.maxRequestBytes(), _ -> Outcome.CONTINUE)
                 : Outcome.CONTINUE;
     }
 

@@ -220,7 +220,7 @@ final class IdempotencyFilter implements Filter {
             pollNanos = Math.min(2 * pollNanos, MAX_POLL_NANOS);
             return exchange.await(
                     due,
-                    now -> exchange.await(
+                    _ -> exchange.await(
                             patiently(records.get(owner, key)),
                             found -> found.isPresent() ? onFound(found.get()) : claim()));
         }

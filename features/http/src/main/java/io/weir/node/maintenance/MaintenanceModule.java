@@ -26,7 +26,7 @@ public final class MaintenanceModule implements NodeModule {
         for (Listener listener : gateway.configuration().listeners()) {
             for (Policy.Maintenance policy : gateway.policies(listener.policies(), Policy.Maintenance.class)) {
                 Optional<Filter> filter = Optional.of(new MaintenanceFilter(policy, gateway).on(listener.name()));
-                filters.optional(Stage.MAINTENANCE, route -> filter);
+                filters.optional(Stage.MAINTENANCE, _ -> filter);
             }
         }
         filters.perPolicy(

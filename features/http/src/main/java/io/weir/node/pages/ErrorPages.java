@@ -22,7 +22,7 @@ final class ErrorPages {
         for (Listener listener : gateway.configuration().listeners()) {
             for (Policy.Errors policy : gateway.policies(listener.policies(), Policy.Errors.class)) {
                 byListener
-                        .computeIfAbsent(listener.name(), name -> new ArrayList<>())
+                        .computeIfAbsent(listener.name(), _ -> new ArrayList<>())
                         .addAll(ErrorPagesFilter.loaded(policy, files));
             }
         }
@@ -30,7 +30,7 @@ final class ErrorPages {
 
     ErrorPagesFilter of(Policy.Errors policy) {
         return byPolicy.computeIfAbsent(
-                policy.name(), name -> new ErrorPagesFilter(ErrorPagesFilter.loaded(policy, files), byListener));
+                policy.name(), _ -> new ErrorPagesFilter(ErrorPagesFilter.loaded(policy, files), byListener));
     }
 
     /** Null if no listener has error pages. */

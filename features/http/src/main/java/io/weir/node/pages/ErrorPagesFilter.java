@@ -1,6 +1,5 @@
 package io.weir.node.pages;
 
-import tools.jackson.core.io.JsonStringEncoder;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Errors.Page;
 import io.weir.config.parse.NamedFiles;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /**
  * The error pages of a route, followed by those of the request's listener. The exchange asks it for the gateway's own errors;
@@ -110,7 +110,7 @@ public final class ErrorPagesFilter implements Routing.ErrorPages {
     /** Null if the client prefers JSON or accepts no page. Named types go first, as API clients often add a wildcard. */
     private static @Nullable Page choose(List<Page> pages, @Nullable String accept) {
         if (accept == null) {
-            return pages.get(0);
+            return pages.getFirst();
         }
         List<String> offers = Stream.concat(
                         pages.stream().map(page -> MediaType.essence(page.type())), PROBLEM_TYPES.stream())
@@ -143,8 +143,8 @@ public final class ErrorPagesFilter implements Routing.ErrorPages {
     private static String escaped(String value, String type) {
         if (type.endsWith("json")) {
             StringBuilder escaped = new StringBuilder();
-JsonStringEncoder.getInstance().quoteAsString(value, escaped);
-return escaped.toString();
+            JsonStringEncoder.getInstance().quoteAsString(value, escaped);
+            return escaped.toString();
         }
         return type.equals("text/plain")
                 ? value

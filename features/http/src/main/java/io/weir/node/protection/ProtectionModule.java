@@ -47,7 +47,7 @@ public final class ProtectionModule implements CoreModule {
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
         filters.perPolicy(Stage.HTTPS, HttpsPolicy.Redirect.class, HttpsRedirectFilter::new);
         filters.perPolicy(Stage.HTTPS, HttpsPolicy.Hsts.class, HstsFilter::new);
-        filters.responseEdits(HttpsPolicy.Hsts.class, policy -> HstsFilter.REMOVE_UPSTREAM_HSTS);
+        filters.responseEdits(HttpsPolicy.Hsts.class, _ -> HstsFilter.REMOVE_UPSTREAM_HSTS);
         filters.perPolicy(Stage.PROTECT, AddressPolicy.class, policy -> new AddressFilter(policy, gateway));
         filters.perPolicy(Stage.PROTECT, RequestLimits.class, RequestLimitsFilter::new);
     }

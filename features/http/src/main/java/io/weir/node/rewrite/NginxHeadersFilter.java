@@ -89,7 +89,7 @@ public final class NginxHeadersFilter implements Filter {
             request.addLines(NO_CERTIFICATE);
             return;
         }
-        X509Certificate own = tls.clientChain().get(0);
+        X509Certificate own = tls.clientChain().getFirst();
         request.addLines(line("ssl-client-verify", "SUCCESS"));
         request.addLines(line("ssl-client-subject-dn", name(own.getSubjectX500Principal())));
         request.addLines(line("ssl-client-issuer-dn", name(own.getIssuerX500Principal())));

@@ -19,7 +19,7 @@ public final class NginxHeadersModule implements PolicyModule {
                         NginxHeadersReader::read,
                         Rule.ONCE_PER_ROUTE)
                 .about("Sets `X-Real-IP` and the other headers that ingress-nginx sends.")
-                .uses((policy, uses) -> uses.at(Stage.SANITIZE)
+                .uses((_, uses) -> uses.at(Stage.SANITIZE)
                         .writes(
                                 Use.Part.HEADER,
                                 Stream.of(NginxHeadersFilter.REMOVED)

@@ -55,7 +55,7 @@ public final class RewriteFilter implements Filter {
                 request.query().rename(),
                 request.query().set().keySet());
         setParameters = request.query().set().keySet();
-        parameters = CompiledEdits.of(request.query(), name -> EncodingContext.QUERY);
+        parameters = CompiledEdits.of(request.query(), _ -> EncodingContext.QUERY);
         fields = new HeaderRewrites(request.headers());
         responses = new ResponseRewrites(policy.response());
     }

@@ -31,7 +31,7 @@ public final class ProtocolUpgradeModule implements PolicyModule {
     @Override
     public void addFilters(Filters filters, Gateway gateway) {
         filters.perPolicy(Stage.PROTECT, UpgradePolicy.class, UpgradeFilter::new);
-        filters.perPolicy(Stage.FAULT, UpgradePolicy.class, policy -> new UpgradeBodyFilter());
+        filters.perPolicy(Stage.FAULT, UpgradePolicy.class, _ -> new UpgradeBodyFilter());
     }
 
     /** Runs early, because other policies treat an upgrade differently. */

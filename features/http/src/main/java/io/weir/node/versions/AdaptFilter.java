@@ -1,6 +1,5 @@
 package io.weir.node.versions;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Translates a request to another API version and installs the reverse translation of the response. */
 final class AdaptFilter implements Filter {

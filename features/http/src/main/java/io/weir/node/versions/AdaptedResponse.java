@@ -1,6 +1,5 @@
 package io.weir.node.versions;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
@@ -26,6 +25,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Translates a response from the backend's version to the client's. JSON bodies that rules need are buffered; all

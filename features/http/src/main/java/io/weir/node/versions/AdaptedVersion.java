@@ -60,7 +60,7 @@ record AdaptedVersion(
         AdaptationChain chain = AdaptationChain.of(adaptations);
         return new AdaptedVersion(
                 chain,
-                new VersionNaming(api, version, versions.get(versions.size() - 1)),
+                new VersionNaming(api, version, versions.getLast()),
                 chain.fieldsRead().stream().map(HeaderName::of).toList(),
                 adaptations.stream().mapToInt(Adaptation::bodyBytes).min().orElse(Adaptation.BODY_BYTES),
                 small(adaptations));
@@ -85,7 +85,7 @@ record AdaptedVersion(
     private static void verifyExamples(Adaptation adaptation, String reference, String text) {
         List<Mistake> mistakes = ExampleFile.verify(adaptation, text, reference);
         if (!mistakes.isEmpty()) {
-            throw new StagingException(mistakes.get(0).toString());
+            throw new StagingException(mistakes.getFirst().toString());
         }
     }
 }

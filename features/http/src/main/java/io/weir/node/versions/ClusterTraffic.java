@@ -57,7 +57,7 @@ public final class ClusterTraffic implements TrafficService {
         CursorPull.Settings<String> settings = new CursorPull.Settings<>(
                 "version-callers", "version-callers-sync", "", Duration.ofMinutes(1), REPLY_TIMEOUT, false);
         copies = new CursorPull<>(settings, calls, Periodic.scheduler(system), new Copy());
-        report = calls.onCore(REPORT, any -> copies.pullAll(false).thenApply(this::concluded));
+        report = calls.onCore(REPORT, _ -> copies.pullAll(false).thenApply(this::concluded));
         if (calls.isCore()) { // an edge node has nothing to announce before its first count
             copies.start();
         }

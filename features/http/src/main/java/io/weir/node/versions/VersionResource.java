@@ -126,7 +126,7 @@ public final class VersionResource implements AdminExtension {
                 if (caller.version().equals(name)) {
                     String label =
                             caller.kind() == VersionCallers.Kind.CONSUMER ? keys.label(caller.name()) : caller.name();
-                    callers.computeIfAbsent(caller.kind() + " " + label, key -> new Sum(caller.kind(), label))
+                    callers.computeIfAbsent(caller.kind() + " " + label, _ -> new Sum(caller.kind(), label))
                             .add(node.node(), caller);
                 }
             }
@@ -141,7 +141,7 @@ public final class VersionResource implements AdminExtension {
                                     all,
                                     callers.computeIfAbsent(
                                             VersionCallers.Kind.CONSUMER + " " + consumer,
-                                            key -> new Sum(VersionCallers.Kind.CONSUMER, consumer)));
+                                            _ -> new Sum(VersionCallers.Kind.CONSUMER, consumer)));
                     sums.forEach(sum -> {
                         adder.accept(sum, row.figures().requests());
                         sum.see(Instant.parse(Objects.requireNonNull(row.last())));

@@ -15,8 +15,8 @@ public final class WebSocketModule implements PolicyModule {
                         "websocket",
                         WebSocketPolicy.class,
                         WebSocketPolicyReader::read,
-                        policy -> false,
-                        (policy, route) -> {},
+                        _ -> false,
+                        (_, _) -> {},
                         Set.of(Rule.GUARDS, Rule.ONLY_LIMITS, Rule.ONCE_PER_ROUTE))
                 .about("Limits WebSockets. With `false`, requests to open one get 403.")
                 .usesNothing());

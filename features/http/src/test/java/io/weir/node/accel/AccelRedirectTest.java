@@ -136,7 +136,7 @@ final class AccelRedirectTest {
             assertThat(part.status()).isEqualTo(206);
             assertThat(part.body()).isEqualTo("234");
 
-            String unchanged = "If-None-Match: " + part.values("ETag").get(0) + "\r\n";
+            String unchanged = "If-None-Match: " + part.values("ETag").getFirst() + "\r\n";
             assertThat(client.get("/app/x?to=/files/a.txt", unchanged).status()).isEqualTo(304);
             assertThat(client.send("HEAD /app/x?to=/files/a.txt HTTP/1.1\r\nHost: a\r\n\r\n")
                             .answerToHead()

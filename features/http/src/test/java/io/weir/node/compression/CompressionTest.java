@@ -39,7 +39,7 @@ final class CompressionTest {
 
     @BeforeAll
     void start() {
-        backend = TestBackend.answering(request -> response.get());
+        backend = TestBackend.answering(_ -> response.get());
         gateway = TestGateway.single(document(backend, "{}"));
     }
 
@@ -231,8 +231,7 @@ final class CompressionTest {
             client.send("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\nIf-Match: " + sent + "\r\n\r\n")
                     .answer();
         }
-        assertThat(backend.requests().get(backend.requests().size() - 1).values("If-Match"))
-                .containsExactly(arrives);
+        assertThat(backend.requests().getLast().values("If-Match")).containsExactly(arrives);
     }
 
     @ParameterizedTest

@@ -66,7 +66,7 @@ final class SlowTransfersTest {
     }
 
     private static TestBackend sending() {
-        return TestBackend.answering(request -> RESPONSE);
+        return TestBackend.answering(_ -> RESPONSE);
     }
 
     private static void readResponse(WireClient client) {
@@ -258,7 +258,7 @@ final class SlowTransfersTest {
     @MethodSource("nativeTransports")
     void aResetEndsAnUploadThatIsPaused(Transport transport) {
         CountDownLatch never = new CountDownLatch(1);
-        try (TestBackend backend = TestBackend.playing(connection -> never.await());
+        try (TestBackend backend = TestBackend.playing(_ -> never.await());
                 TestGateway gateway = gateway(transport, Documents.to(backend).upstream("timeouts: { idle: 1h }"));
                 WireClient client = gateway.client()) {
             client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: " + SIZE + "\r\n\r\n" + BODY);

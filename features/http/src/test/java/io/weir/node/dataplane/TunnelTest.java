@@ -66,7 +66,7 @@ final class TunnelTest {
                         && backend.open() == 0
                         && gateway.ended().size() == 1);
         assertThat(gateway.inFlight()).isZero();
-        assertThat(gateway.ended().get(0).status()).isEqualTo(101);
+        assertThat(gateway.ended().getFirst().status()).isEqualTo(101);
     }
 
     @EveryTransport
@@ -165,7 +165,7 @@ final class TunnelTest {
             assertThat(client.skip(all)).isEqualTo(all);
             assertThat(client.endOutput().isAtItsEnd()).isTrue();
             allIsOver(gateway, backend);
-            assertThat(gateway.ended().get(0).bytesOut()).isEqualTo(all);
+            assertThat(gateway.ended().getFirst().bytesOut()).isEqualTo(all);
         }
     }
 
@@ -194,7 +194,7 @@ final class TunnelTest {
             assertThat(client.frame().text()).isEqualTo("" + all);
             sender.join();
             allIsOver(gateway, backend);
-            assertThat(gateway.ended().get(0).bytesIn()).isEqualTo(all);
+            assertThat(gateway.ended().getFirst().bytesIn()).isEqualTo(all);
         }
     }
 

@@ -38,7 +38,7 @@ final class FaultTest {
                 TestGateway gateway = TestGateway.single(config(backend, "abort: 429, share: 25.5%"));
                 WireClient client = gateway.client()) {
             long aborted = IntStream.range(0, 400)
-                    .mapToObj(i -> client.get("/"))
+                    .mapToObj(_ -> client.get("/"))
                     .filter(response ->
                             response.status() == 429 && response.problem().equals("fault-injected"))
                     .count();

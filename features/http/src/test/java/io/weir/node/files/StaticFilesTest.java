@@ -73,7 +73,7 @@ final class StaticFilesTest {
         link("latest.js", "app.js");
         link("mounted.txt", "..data/mounted.txt");
         Files.createSymbolicLink(folder.resolve("current"), root);
-        backend = TestBackend.answering(request -> "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\napp");
+        backend = TestBackend.answering(_ -> "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\napp");
         gateway = TestGateway.single(
                 """
                 weir: 1

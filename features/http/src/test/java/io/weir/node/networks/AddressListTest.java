@@ -73,7 +73,7 @@ final class AddressListTest {
                 (call, body) -> {
                     CompletableFuture<HttpCalls.Reply> reply =
                             CALLS.download(call, body).toCompletableFuture();
-                    reply.handle((done, failure) -> true).join();
+                    reply.handle((_, _) -> true).join();
                     return reply;
                 },
                 new SourceCopies(),

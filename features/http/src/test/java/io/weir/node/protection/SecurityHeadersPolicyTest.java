@@ -46,7 +46,7 @@ final class SecurityHeadersPolicyTest {
     }
 
     private static WireMessage get(String policy, String path) {
-        try (TestBackend backend = TestBackend.answering(request -> RESPONSE);
+        try (TestBackend backend = TestBackend.answering(_ -> RESPONSE);
                 TestGateway gateway = TestGateway.single(document(backend, policy));
                 WireClient client = gateway.client()) {
             return client.get(path);

@@ -87,7 +87,7 @@ final class LocationsTest {
             """)
     void comeBack(String target, String said, String rewritten, String because) {
         AtomicReference<String> own = new AtomicReference<>("");
-        try (TestBackend backend = TestBackend.answering(request -> {
+        try (TestBackend backend = TestBackend.answering(_ -> {
                     String address = said.replace("BACKEND", own.get())
                             .replace("PORT", String.valueOf(own.get()).replace("127.0.0.1:", ""));
                     return "HTTP/1.1 201 Created\r\nContent-Length: 0\r\nLocation: " + address
@@ -133,7 +133,7 @@ final class LocationsTest {
     """)
     void mapsLinksAndCookies(String target, String header, String sent, String expected) {
         try (TestBackend backend = TestBackend.answering(
-                        request -> "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n" + header + ": " + sent + "\r\n\r\n");
+                        _ -> "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n" + header + ": " + sent + "\r\n\r\n");
                 TestGateway gateway = TestGateway.start(DOCUMENT.formatted(backend.address()));
                 WireClient client = gateway.client()) {
             assertThat(client.send("GET " + target + " HTTP/1.1\r\nHost: a:1\r\n\r\n")

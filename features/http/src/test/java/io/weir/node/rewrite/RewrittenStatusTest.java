@@ -25,7 +25,7 @@ final class RewrittenStatusTest {
 
     @Test
     void aStatusWithoutContentDropsTheBody() {
-        try (TestBackend backend = TestBackend.answering(request -> TestBackend.ok("saved"));
+        try (TestBackend backend = TestBackend.answering(_ -> TestBackend.ok("saved"));
                 TestGateway gateway = TestGateway.start(DOCUMENT.formatted(backend.address()));
                 WireClient client = gateway.client()) {
             WireMessage response = client.get("/");

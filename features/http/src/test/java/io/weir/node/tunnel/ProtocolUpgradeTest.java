@@ -91,7 +91,7 @@ final class ProtocolUpgradeTest {
     @ParameterizedTest
     @ValueSource(strings = {"h2c", "SPDY/3.1", "tcp, h2c", "websocket"})
     void aBackendCannotSwitchToWhatItWasNotOffered(String chosen) {
-        try (TestBackend backend = TestBackend.answering(request -> switching(chosen));
+        try (TestBackend backend = TestBackend.answering(_ -> switching(chosen));
                 TestGateway gateway = gateway(backend, "");
                 WireClient client = gateway.client()) {
             assertThat(client.send(request("/exec", "h2c, tcp", "")).answer().status())
@@ -101,7 +101,7 @@ final class ProtocolUpgradeTest {
 
     @Test
     void bothSidesAreResetAtTheEndOfTheLifetime() {
-        try (TestBackend backend = TestBackend.answering(request -> switching("tcp"));
+        try (TestBackend backend = TestBackend.answering(_ -> switching("tcp"));
                 TestGateway gateway = gateway(backend, ", lifetime: 100ms");
                 WireClient client = gateway.client()) {
             client.send(request("/exec", "tcp", ""));

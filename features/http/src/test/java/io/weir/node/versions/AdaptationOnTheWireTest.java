@@ -111,7 +111,7 @@ final class AdaptationOnTheWireTest {
     void aClientOfV1GoesOnWhenOnlyV2IsDeployed() {
         try (Scene scene = Scene.of(
                 ORDERS,
-                request -> answer(
+                _ -> answer(
                         201,
                         "Content-Type: application/json\r\nLocation: /orders/v2/7\r\nETag: \"a\"\r\n",
                         "{\"customerId\":\"c1\",\"links\":[1],\"n\":1.10}"))) {
@@ -139,7 +139,7 @@ final class AdaptationOnTheWireTest {
     })
     void onlyUrlsOfTheApiGetTheClientsVersion(String sent, String received) {
         String document = ORDERS.replace("path: /orders", "path: /orders\n    hosts: [a, \"*.shop.example\"]");
-        try (Scene scene = Scene.of(document, request -> answer(303, "Location: " + sent + "\r\n", ""))) {
+        try (Scene scene = Scene.of(document, _ -> answer(303, "Location: " + sent + "\r\n", ""))) {
             assertThat(scene.postJson("/orders/v1/7", "{}").field("Location")).contains(received);
         }
     }
@@ -154,7 +154,7 @@ final class AdaptationOnTheWireTest {
     })
     void partialContentIsAdaptedOrWithheld(String type, String range, int status, String rangeAfter, boolean passes) {
         String fields = "Content-Type: " + type + "\r\nContent-Range: " + range + "\r\n";
-        try (Scene scene = Scene.of(ORDERS, request -> answer(206, fields, "{\"links\":1}"))) {
+        try (Scene scene = Scene.of(ORDERS, _ -> answer(206, fields, "{\"links\":1}"))) {
             WireMessage response = scene.client.get("/orders/v1/7", "Range: items=0-0\r\n");
             assertThat(scene.backend.request().values("Range")).containsExactly("items=0-0");
             assertThat(response.status()).isEqualTo(status);
@@ -165,14 +165,14 @@ final class AdaptationOnTheWireTest {
 
     @Test
     void numbersKeepTheirSpelling() {
-        try (Scene scene = Scene.of(ORDERS, request -> json("{\"n\":[-0,-0.0,1e3],\"links\":1}"))) {
+        try (Scene scene = Scene.of(ORDERS, _ -> json("{\"n\":[-0,-0.0,1e3],\"links\":1}"))) {
             assertThat(scene.client.get("/orders/v1/7").body()).isEqualTo("{\"n\":[-0,-0.0,1e3]}");
         }
     }
 
     @Test
     void clientsOfTheVersionItselfSeeNothingOfIt() {
-        try (Scene scene = Scene.of(ORDERS, request -> json("{\"customerId\": 1, \"links\": []}"))) {
+        try (Scene scene = Scene.of(ORDERS, _ -> json("{\"customerId\": 1, \"links\": []}"))) {
             WireMessage response = scene.postJson("/orders/v2/7", "{\"customer\":1}");
             assertThat(scene.backend.request().body()).isEqualTo("{\"customer\":1}");
             assertThat(response.body()).isEqualTo("{\"customerId\": 1, \"links\": []}");
@@ -181,7 +181,7 @@ final class AdaptationOnTheWireTest {
 
     @Test
     void adaptationsChain() {
-        try (Scene scene = Scene.of(CHAIN, request -> json("{\"customer\":{\"id\":9},\"state\":\"CLOSED\"}"))) {
+        try (Scene scene = Scene.of(CHAIN, _ -> json("{\"customer\":{\"id\":9},\"state\":\"CLOSED\"}"))) {
             WireMessage response = scene.post(
                     "/orders/v1/42/lines?page=3&q=a%20b",
                     "Content-Type: application/json\r\nX-Tenant: acme\r\n", "{\"customer\":9,\"state\":\"open\"}");
@@ -217,7 +217,7 @@ final class AdaptationOnTheWireTest {
             String method, int status, String field, String body, int becomes, String expected, String because) {
         String whole = "HTTP/1.1 " + status + " So\r\n" + field + "\r\n"
                 + (status == 204 || status == 304 ? "" : "Content-Length: " + body.length() + "\r\n") + "\r\n" + body;
-        try (Scene scene = Scene.of(ORDERS, request -> whole)) {
+        try (Scene scene = Scene.of(ORDERS, _ -> whole)) {
             WireMessage response = scene.client.get("/orders/v1/7");
             assertThat(response.status()).as(because).isEqualTo(becomes);
             if (becomes == 502) {
@@ -238,7 +238,7 @@ final class AdaptationOnTheWireTest {
             '[1] x'                         | 400 | malformed-json         | more than one value
             """)
     void whatIsNoJsonIsRefusedBeforeTheBackend(String body, int status, String problem, String because) {
-        try (Scene scene = Scene.of(ORDERS, request -> json("{}"))) {
+        try (Scene scene = Scene.of(ORDERS, _ -> json("{}"))) {
             WireMessage response = scene.postJson("/orders/v1/7", body);
             assertThat(response.status()).as(because).isEqualTo(status);
             assertThat(response.problem()).as(because).isEqualTo(problem);
@@ -248,7 +248,7 @@ final class AdaptationOnTheWireTest {
 
     @Test
     void hostileBodiesAreRefusedWithoutHarm() {
-        try (Scene scene = Scene.of(ORDERS, request -> json("{}"))) {
+        try (Scene scene = Scene.of(ORDERS, _ -> json("{}"))) {
             String deep = "[".repeat(20_000) + "]".repeat(20_000);
             assertThat(scene.postJson("/orders/v1/7", deep).problem()).isEqualTo("json-limits");
             assertThat(scene.postJson("/orders/v1/7", "{\"a\":\"\u00c3(\"}").problem())
@@ -258,14 +258,14 @@ final class AdaptationOnTheWireTest {
                     .isEqualTo("body-too-large");
             assertThat(scene.backend.requests()).isEmpty();
         }
-        try (Scene scene = Scene.of(ORDERS, request -> json("{\"customerId\":\"" + "x".repeat(70_000) + "\"}"))) {
+        try (Scene scene = Scene.of(ORDERS, _ -> json("{\"customerId\":\"" + "x".repeat(70_000) + "\"}"))) {
             assertThat(scene.client.get("/orders/v1/7").problem()).isEqualTo("bad-answer");
         }
     }
 
     @Test
     void halfACharacterStaysWhatItIs() {
-        try (Scene scene = Scene.of(ORDERS, request -> json("{\"customerId\":\"\\ud800\"}"))) {
+        try (Scene scene = Scene.of(ORDERS, _ -> json("{\"customerId\":\"\\ud800\"}"))) {
             assertThat(scene.client.get("/orders/v1/7").body()).isEqualTo("{\"customer\":\"\\uD800\"}");
         }
     }

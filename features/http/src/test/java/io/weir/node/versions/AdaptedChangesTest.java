@@ -67,7 +67,7 @@ final class AdaptedChangesTest {
             POST  | 'X-A: b'                                      | ''                     | 200 | ''            | no body
             """)
     void changes(String method, String fields, String body, int status, String sent, String because) {
-        try (TestBackend backend = TestBackend.answering(request -> OK);
+        try (TestBackend backend = TestBackend.answering(_ -> OK);
                 TestGateway gateway = TestGateway.start(DOCUMENT.formatted(backend.address()));
                 WireClient client = gateway.client()) {
             WireMessage response =
@@ -86,7 +86,7 @@ final class AdaptedChangesTest {
     void otherEncodingsBecomeUtf8(String charset) {
         String body = "{\"name\":\"Th\u00e9\"}";
         String bytes = new String(body.getBytes(Charset.forName(charset)), StandardCharsets.ISO_8859_1);
-        try (TestBackend backend = TestBackend.answering(request -> OK);
+        try (TestBackend backend = TestBackend.answering(_ -> OK);
                 TestGateway gateway = TestGateway.start(DOCUMENT.formatted(backend.address()));
                 WireClient client = gateway.client()) {
             String type = "Content-Type: application/json; version=1; charset=" + charset;
@@ -101,7 +101,7 @@ final class AdaptedChangesTest {
 
     @Test
     void whatHasNoBodyNeedsNoType() {
-        try (TestBackend backend = TestBackend.answering(request -> OK);
+        try (TestBackend backend = TestBackend.answering(_ -> OK);
                 TestGateway gateway = TestGateway.start(DOCUMENT.formatted(backend.address()));
                 WireClient client = gateway.client()) {
             String chunked = "POST /shop/v1/orders HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n";
@@ -137,7 +137,7 @@ final class AdaptedChangesTest {
                             - { set: { at: /first, value: 1 }, when: { path: "/lines/**" } }
                           response: [ { set: { at: /a, value: 1 }, when: { path: "/lines/{id}" } } ]
                 """;
-        try (TestBackend backend = TestBackend.answering(request -> OK);
+        try (TestBackend backend = TestBackend.answering(_ -> OK);
                 TestGateway gateway = TestGateway.start(chain.formatted(backend.address()));
                 WireClient client = gateway.client()) {
             String json = " HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}";

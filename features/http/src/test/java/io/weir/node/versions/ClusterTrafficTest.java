@@ -59,9 +59,9 @@ class ClusterTrafficTest {
         List<Counted> counted = new ArrayList<>();
         try (InProcessCluster cluster = InProcessCluster.of(2, directory, system -> {
             counted.add(Counted.many(counted.size(), 300));
-            nodes.add(new ClusterTraffic(system, ClusterCalls.start(system), counted.get(counted.size() - 1)));
+            nodes.add(new ClusterTraffic(system, ClusterCalls.start(system), counted.getLast()));
         })) {
-            Traffic all = traffic(nodes.get(0));
+            Traffic all = traffic(nodes.getFirst());
             assertThat(all.missing()).isEmpty();
             assertThat(all.nodes())
                     .hasSize(2)
@@ -69,7 +69,7 @@ class ClusterTrafficTest {
                             .hasSizeGreaterThan(400)
                             .contains(counted.get(node.since().equals(BEGIN) ? 0 : 1)
                                     .callers()
-                                    .get(0)));
+                                    .getFirst()));
         }
     }
 
@@ -79,7 +79,7 @@ class ClusterTrafficTest {
         List<Counted> counted = new ArrayList<>();
         try (InProcessCluster cluster = InProcessCluster.of(3, directory, system -> {
             counted.add(Counted.many(counted.size()));
-            nodes.add(new ClusterTraffic(system, ClusterCalls.start(system), counted.get(counted.size() - 1)));
+            nodes.add(new ClusterTraffic(system, ClusterCalls.start(system), counted.getLast()));
         })) {
             for (ClusterTraffic node : nodes) {
                 Traffic all = traffic(node);

@@ -100,7 +100,7 @@ final class MediaTypeVersionsTest {
         302 | application/json                        | [{"internal":1},]      | 502
         """)
     void whatAClientCanReadAsJsonNeverPassesWithoutTheRules(int status, String type, String body, int expected) {
-        try (TestBackend odd = TestBackend.answering(request -> "HTTP/1.1 " + status + " X\r\nContent-Type: " + type
+        try (TestBackend odd = TestBackend.answering(_ -> "HTTP/1.1 " + status + " X\r\nContent-Type: " + type
                         + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
                 TestGateway own = TestGateway.single(DOCUMENT.formatted(odd.address()));
                 WireClient caller = own.client()) {

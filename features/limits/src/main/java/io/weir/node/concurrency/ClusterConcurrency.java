@@ -47,7 +47,7 @@ public final class ClusterConcurrency implements HoldService {
         agents = Members.of(system).hasOwnRegion()
                 ? List.of(gateway, new SlotAgent(system, mailbox, true))
                 : List.of(gateway);
-        limits.ofRegion = agents.get(agents.size() - 1).limits;
+        limits.ofRegion = agents.getLast().limits;
         entries = SharedEntries.startRestrictions(
                 system,
                 HOLDS,

@@ -35,7 +35,7 @@ public final class ConcurrencyLimits {
 
     /** @param name begins with {@link #UPSTREAM}, {@link #ENDPOINT} or {@link #POLICY} */
     GateTable table(String name) {
-        return tables.get(name, absent -> new GateTable(name, inbox, name.startsWith(ENDPOINT)));
+        return tables.get(name, _ -> new GateTable(name, inbox, name.startsWith(ENDPOINT)));
     }
 
     Map<String, GateTable> tables() {

@@ -54,7 +54,7 @@ public final class ConcurrencyResource implements AdminExtension {
         this.service = service;
         this.calls = calls;
         this.clock = clock;
-        calls.serve(COUNTS, any -> CompletableFuture.completedFuture(new NodeCounts(service.counts())));
+        calls.serve(COUNTS, _ -> CompletableFuture.completedFuture(new NodeCounts(service.counts())));
     }
 
     @Override

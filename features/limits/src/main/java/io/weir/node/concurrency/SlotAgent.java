@@ -130,7 +130,7 @@ final class SlotAgent {
         }
         ActorRef<SlotMessage> peer = peers.computeIfAbsent(
                 id,
-                unknown -> Members.of(system).all().stream()
+                _ -> Members.of(system).all().stream()
                         .filter(member -> Members.id(member).equals(id))
                         .findFirst()
                         .map(member -> wire.on(member.address()))
@@ -203,7 +203,7 @@ final class SlotAgent {
 
     private void leaveIfDeparting(Members members, List<String> candidates) {
         if (members.isDeparting() && !candidates.isEmpty()) {
-            node.leave(candidates.get(0), System.nanoTime());
+            node.leave(candidates.getFirst(), System.nanoTime());
             step();
         }
     }

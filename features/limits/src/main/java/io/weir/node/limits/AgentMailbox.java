@@ -21,7 +21,7 @@ final class AgentMailbox {
     /** Set until the start, and while a run is due or under way. */
     private final AtomicBoolean busy = new AtomicBoolean(true);
 
-    private Consumer<Object> agent = message -> {};
+    private Consumer<Object> agent = _ -> {};
 
     AgentMailbox(PeerConnections host) {
         this.host = host;

@@ -90,27 +90,33 @@ final class BatchWriter {
 
     void add(MemberMessage message) {
         switch (message) {
-case LeaseMessage.Ask ask -> {
-            kind(Kind.ASK).key(ask.key()).number(ask.wanted()).number(ask.waiting());
-            number(ask.leaseId()).number(ask.left()).number(ask.askSent()).number(ask.charge());
+            case LeaseMessage.Ask ask -> {
+                kind(Kind.ASK).key(ask.key()).number(ask.wanted()).number(ask.waiting());
+                number(ask.leaseId()).number(ask.left()).number(ask.askSent()).number(ask.charge());
+            }
+            case LeaseMessage.Return back ->
+                kind(Kind.RETURN).key(back.key()).number(back.leaseId()).number(back.tokens());
+            case LeaseMessage.Grant grant -> {
+                kind(Kind.GRANT).key(grant.key()).number(grant.incarnation()).number(grant.leaseId());
+                number(grant.tokens()).number(grant.lifeNanos()).number(grant.pauseNanos());
+                number(grant.askSent()).number(grant.rest());
+            }
+            case MemberMessage.Pings pings -> kind(Kind.PINGS).pings(pings);
+            case MemberMessage.Pongs pongs -> kind(Kind.PONGS).pongs(pongs);
+            case CopyMessage.Store store ->
+                kind(Kind.STORE).owner(store).flag(store.whole()).copy(store.copy());
+            case CopyMessage.Stored stored -> kind(Kind.STORED).owner(stored).number(stored.version());
+            case CopyMessage.Fetch fetch -> kind(Kind.FETCH).owner(fetch);
+            case CopyMessage.Fetched fetched ->
+                kind(Kind.FETCHED).owner(fetched).copy(fetched.copy());
+            case TakeoverMessage.Takeover _ -> kind(Kind.TAKEOVER);
+            case TakeoverMessage.Handover handover ->
+                kind(Kind.HANDOVER).number(handover.state().debtors()).state(handover.state());
+            case TakeoverMessage.Yielded yielded ->
+                kind(Kind.YIELDED).number(yielded.incarnation()).flag(yielded.resigned());
+            case LeaseMessage.Ping _, LeaseMessage.Pong _ ->
+                throw new IllegalArgumentException("not sent on its own: " + message);
         }
-case LeaseMessage.Return back -> kind(Kind.RETURN).key(back.key()).number(back.leaseId()).number(back.tokens());
-case LeaseMessage.Grant grant -> {
-            kind(Kind.GRANT).key(grant.key()).number(grant.incarnation()).number(grant.leaseId());
-            number(grant.tokens()).number(grant.lifeNanos()).number(grant.pauseNanos());
-            number(grant.askSent()).number(grant.rest());
-        }
-case MemberMessage.Pings pings -> kind(Kind.PINGS).pings(pings);
-case MemberMessage.Pongs pongs -> kind(Kind.PONGS).pongs(pongs);
-case CopyMessage.Store store -> kind(Kind.STORE).owner(store).flag(store.whole()).copy(store.copy());
-case CopyMessage.Stored stored -> kind(Kind.STORED).owner(stored).number(stored.version());
-case CopyMessage.Fetch fetch -> kind(Kind.FETCH).owner(fetch);
-case CopyMessage.Fetched fetched -> kind(Kind.FETCHED).owner(fetched).copy(fetched.copy());
-case TakeoverMessage.Takeover _ -> kind(Kind.TAKEOVER);
-case TakeoverMessage.Handover handover -> kind(Kind.HANDOVER).number(handover.state().debtors()).state(handover.state());
-case TakeoverMessage.Yielded yielded -> kind(Kind.YIELDED).number(yielded.incarnation()).flag(yielded.resigned());
-case LeaseMessage.Ping _, LeaseMessage.Pong _ -> throw new IllegalArgumentException("not sent on its own: " + message);
-}
     }
 
     @SuppressWarnings("EnumOrdinal")

@@ -224,7 +224,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     @Override
     public void shadowDenied(String policy) {
         LongAdder known = shadowDenials.get(policy);
-        (known != null ? known : shadowDenials.computeIfAbsent(policy, name -> new LongAdder())).increment();
+        (known != null ? known : shadowDenials.computeIfAbsent(policy, _ -> new LongAdder())).increment();
     }
 
     public void retain(InUse inUse) {
@@ -278,7 +278,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
     @Override
     public CompletionStage<LimitView> limit(Policy.RateLimit policy, byte[] key, String keyText, String inRegion) {
         CompletionStage<LimitMessage.Bucket> bucket = policy.allowance().hasRate()
-                ? bucket(LimitSpec.of(policy), key, false, inRegion).exceptionally(failure -> NO_BUCKET)
+                ? bucket(LimitSpec.of(policy), key, false, inRegion).exceptionally(_ -> NO_BUCKET)
                 : CompletableFuture.completedFuture(NO_BUCKET);
         return policy.allowance().quota().isEmpty()
                 ? bucket.thenApply(found -> view(policy, keyText, inRegion, found, null))
@@ -293,9 +293,7 @@ public final class ClusterLimits implements Limiters, LimitQuery {
                 ? OwnerRecords.all((regions.isEmpty() ? Stream.of("") : regions.stream())
                         .map(one -> bucket(LimitSpec.of(policy), key, true, one)))
                 : CompletableFuture.completedFuture(NO_BUCKET);
-        return policy.allowance().quota().isEmpty()
-                ? bucket
-                : bucket.thenCompose(filled -> quotas().reset(policy, key));
+        return policy.allowance().quota().isEmpty() ? bucket : bucket.thenCompose(_ -> quotas().reset(policy, key));
     }
 
     /** @param inRegion empty for the bucket of the whole gateway */
@@ -309,7 +307,8 @@ public final class ClusterLimits implements Limiters, LimitQuery {
         if (ranked.isEmpty()) {
             return CompletableFuture.failedStage(new IllegalStateException("the region " + inRegion + " has no node"));
         }
-        return Wire.ask(system, region.wire.on(ranked.get(0).address()).<LimitMessage>narrow(), inspect, OWNER_TIMEOUT);
+        return Wire.ask(
+                system, region.wire.on(ranked.getFirst().address()).<LimitMessage>narrow(), inspect, OWNER_TIMEOUT);
     }
 
     private static LimitView view(

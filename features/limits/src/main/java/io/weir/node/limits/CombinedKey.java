@@ -15,7 +15,7 @@ public final class CombinedKey {
     /** The key of these parts; a single part stands for itself. */
     public static byte[] of(List<byte[]> parts) {
         if (parts.size() == 1) {
-            return parts.get(0);
+            return parts.getFirst();
         }
         CombinedKey key = new CombinedKey();
         parts.forEach(part -> key.add(part, 0, part.length));

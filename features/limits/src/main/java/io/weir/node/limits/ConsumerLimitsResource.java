@@ -68,7 +68,8 @@ public final class ConsumerLimitsResource implements AdminExtension {
                     Map<Dimension, String> where = call.query("consumer")
                             .map(name -> Map.of(Dimension.CONSUMER, Unicode.normalize(name)))
                             .orElse(Map.of());
-                    Stream<UsageReport.Row> rows = Stream.concat(busiest(where, Duration.ofMinutes(5)), busiest(where, Duration.ofDays(31)));
+                    Stream<UsageReport.Row> rows =
+                            Stream.concat(busiest(where, Duration.ofMinutes(5)), busiest(where, Duration.ofDays(31)));
                     return AdminResponses.ok(
                             lookUp(buckets(rows, ports.config().live().document()), limits));
                 });
@@ -78,8 +79,9 @@ public final class ConsumerLimitsResource implements AdminExtension {
         ClusterUsage.Selection pairs = new ClusterUsage.Selection(
                 List.of(Dimension.CONSUMER, Dimension.ROUTE), where, ClusterUsage.Sort.REQUESTS, MAX_PAIRS);
         Instant now = clock.instant();
-        return await(usage.stored(new ClusterUsage.Query(now.minus(period), now, pairs, Optional.empty(), false))
-                ).rows().stream();
+        return await(usage.stored(new ClusterUsage.Query(now.minus(period), now, pairs, Optional.empty(), false)))
+                .rows()
+                .stream();
     }
 
     private Set<Bucket> buckets(Stream<UsageReport.Row> rows, GatewayConfig document) {
@@ -121,16 +123,17 @@ public final class ConsumerLimitsResource implements AdminExtension {
     /** One after the other, so that requests for leases do not queue behind them. */
     private static LimitView.OfConsumers lookUp(Set<Bucket> buckets, LimitQuery limits) {
         List<LimitView.Use> uses = new ArrayList<>();
-        
+
         for (Bucket bucket : buckets) {
             byte[] key = CombinedKey.of(bucket.key.stream()
                     .map(text -> text.getBytes(StandardCharsets.UTF_8))
                     .toList());
             LimitView view = await(limits.limit(bucket.policy, key, bucket.keyText));
-uses.add(new LimitView.Use(bucket.consumer, used(view), view));
+            uses.add(new LimitView.Use(bucket.consumer, used(view), view));
         }
         return new LimitView.OfConsumers(uses.stream()
-                .sorted(Comparator.comparingDouble(LimitView.Use::used).reversed()).toList());
+                .sorted(Comparator.comparingDouble(LimitView.Use::used).reversed())
+                .toList());
     }
 
     private static double used(LimitView view) {

@@ -76,7 +76,7 @@ final class LeaseWaitQueue {
                 tell(one, Admission.DENIED, 0, LOOK_AGAIN_NANOS, true);
                 continue;
             }
-            ArrayDeque<Waiting> queue = waiting.computeIfAbsent(cell, unknown -> new ArrayDeque<>(1));
+            ArrayDeque<Waiting> queue = waiting.computeIfAbsent(cell, _ -> new ArrayDeque<>(1));
             queue.add(one);
             nodeLeases.await(cell, 1);
             decide(cell, nowNanos);
@@ -142,7 +142,7 @@ final class LeaseWaitQueue {
         LimitStatus reply = new LimitStatus();
         reply.set(remaining, resetNanos);
         reply.setPrecaution(precaution);
-        decided.computeIfAbsent(one.loop(), loop -> new ArrayList<>())
+        decided.computeIfAbsent(one.loop(), _ -> new ArrayList<>())
                 .add(() -> one.waiter().decided(admission, reply));
     }
 
@@ -160,7 +160,7 @@ final class LeaseWaitQueue {
         decided.forEach((loop, replies) -> {
             try {
                 loop.execute(() -> replies.forEach(LeaseWaitQueue::runAlone));
-            } catch (RejectedExecutionException e) {
+            } catch (RejectedExecutionException _) {
                 // The loop has ended, and its exchanges with it.
                 replies.clear();
             }

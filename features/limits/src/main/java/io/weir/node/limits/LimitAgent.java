@@ -195,20 +195,21 @@ final class LimitAgent {
 
     private void handle(Object message) {
         switch (message) {
-case byte[] batch -> {
-            if (!removed) {
-                onBatch(batch);
+            case byte[] batch -> {
+                if (!removed) {
+                    onBatch(batch);
+                }
             }
+            case LimitAgentCommand.Placed placed -> onPlaced(placed);
+            case Own own -> onOwn(own);
+            case LimitAgentCommand.Routed routed -> onRouted(routed.message());
+            case LimitMessage.Inspect inspect -> onRouted(inspect);
+            case LimitAgentCommand.Begin one ->
+                own(one.partitions(), partition -> node.first(partition, one.incarnation(), now));
+            case LimitAgentCommand.Succeed one -> own(one.last().partitions(), partition -> successor(partition, one));
+            case LimitAgentCommand.Release one -> release(one);
+            default -> {}
         }
-case LimitAgentCommand.Placed placed -> onPlaced(placed);
-case Own own -> onOwn(own);
-case LimitAgentCommand.Routed routed -> onRouted(routed.message());
-case LimitMessage.Inspect inspect -> onRouted(inspect);
-case LimitAgentCommand.Begin one -> own(one.partitions(), partition -> node.first(partition, one.incarnation(), now));
-case LimitAgentCommand.Succeed one -> own(one.last().partitions(), partition -> successor(partition, one));
-case LimitAgentCommand.Release one -> release(one);
-default -> {}
-}
     }
 
     private void own(List<Integer> partitions, IntFunction<OwnerState> state) {
@@ -253,13 +254,14 @@ default -> {}
 
     private void onRouted(LimitMessage message) {
         switch (message) {
-case LimitMessage.Asks asks -> RoutedMessages.read(asks, (member, routed) -> node.receiveRouted(member, routed, now));
-case LimitMessage.Inspect inspect -> {
-            BucketKey key = BucketKey.of(LimitWire.limit(inspect.terms()), inspect.key());
-            node.inspect(key, inspect.reset(), view -> inspect.replyTo().tell(bucket(view)), now);
+            case LimitMessage.Asks asks ->
+                RoutedMessages.read(asks, (member, routed) -> node.receiveRouted(member, routed, now));
+            case LimitMessage.Inspect inspect -> {
+                BucketKey key = BucketKey.of(LimitWire.limit(inspect.terms()), inspect.key());
+                node.inspect(key, inspect.reset(), view -> inspect.replyTo().tell(bucket(view)), now);
+            }
+            case LimitMessage.Rouse _ -> {}
         }
-case LimitMessage.Rouse _ -> {}
-}
     }
 
     private void onBatch(byte[] message) {

@@ -77,7 +77,7 @@ final class LimitEntity {
                         return Behaviors.same();
                     })
                     .onMessage(Step.class, step -> step.action().apply(entity))
-                    .onSignal(PostStop.class, stopped -> entity.end())
+                    .onSignal(PostStop.class, _ -> entity.end())
                     .build();
         });
     }
@@ -90,7 +90,7 @@ final class LimitEntity {
         entries.add(GroupLog.placed(id));
         // The read need not wait for the write: it finds all that earlier owners have acted on.
         then(
-                records.append(range, entries).thenCombine(records.read(range), (written, log) -> log.before(id)),
+                records.append(range, entries).thenCombine(records.read(range), (_, log) -> log.before(id)),
                 log -> then(last(log), last -> {
                     own(last.partitions().contains(partition) ? List.of() : first, last.number() + 1);
                     succeed(last);
@@ -102,7 +102,7 @@ final class LimitEntity {
         // An owner that stopped early may have left entries on a minority, which the next one must find as well.
         return log.entries().isEmpty()
                 ? last
-                : records.append(range, log.entries()).thenCompose(written -> last);
+                : records.append(range, log.entries()).thenCompose(_ -> last);
     }
 
     private void succeed(Incarnation last) {
@@ -125,7 +125,7 @@ final class LimitEntity {
         }
         Set<Integer> wanted = waiting.stream().map(Routed::partition).collect(Collectors.toSet());
         opening = GroupLog.toUse(owned, wanted, range.partitions());
-        then(records.append(range, GroupLog.used(opening, id)), written -> {
+        then(records.append(range, GroupLog.used(opening, id)), _ -> {
             if (incarnation > 0) {
                 own(opening, incarnation);
                 opening = List.of();
@@ -165,7 +165,7 @@ final class LimitEntity {
         }
         context.pipeToSelf(
                 release().thenCompose(last -> records.handOver(range, last)),
-                (written, failure) -> new Step(entity -> Behaviors.stopped()));
+                (_, _) -> new Step(_ -> Behaviors.stopped()));
         return Behaviors.same();
     }
 
@@ -199,7 +199,7 @@ final class LimitEntity {
     private <T> void then(CompletionStage<T> stage, Consumer<T> next) {
         context.pipeToSelf(
                 stage,
-                (value, failure) -> new Step(entity -> {
+                (value, failure) -> new Step(_ -> {
                     if (failure != null) {
                         throw new IllegalStateException("the limits of " + range + " could not be placed", failure);
                     }

@@ -37,28 +37,27 @@ final class LimitExplanation {
         if (limits == null) {
             return Outcome.CONTINUE;
         }
-        return exchange.await(
-                limits.limit(policy, key, "").handle((view, failure) -> Optional.ofNullable(view)), found -> {
-                    if (found.isEmpty()) {
-                        return Outcome.CONTINUE;
-                    }
-                    LimitView view = found.get();
-                    long tokens = view.owner().isEmpty() ? Long.MAX_VALUE : (long) view.tokens() + view.leased();
-                    long left = view.quota() == null
-                            ? Long.MAX_VALUE
-                            : view.quota().requests() - view.quota().used();
-                    run.show(view, limits.whereDecided(policy, key, view));
-                    run.note(terms(policy) + "; " + remainder(tokens, left)
-                            + (view.region() == null ? "" : ", seen from " + view.region()));
-                    int cost = policy.cost().tokens();
-                    if (policy.shadow()) {
-                        return Outcome.CONTINUE;
-                    }
-                    if (rate && tokens < cost) {
-                        return exchange.deny(RateLimitFilter.LIMITED);
-                    }
-                    return quota && left < cost ? exchange.deny(RateLimitFilter.EXCEEDED) : Outcome.CONTINUE;
-                });
+        return exchange.await(limits.limit(policy, key, "").handle((view, _) -> Optional.ofNullable(view)), found -> {
+            if (found.isEmpty()) {
+                return Outcome.CONTINUE;
+            }
+            LimitView view = found.get();
+            long tokens = view.owner().isEmpty() ? Long.MAX_VALUE : (long) view.tokens() + view.leased();
+            long left = view.quota() == null
+                    ? Long.MAX_VALUE
+                    : view.quota().requests() - view.quota().used();
+            run.show(view, limits.whereDecided(policy, key, view));
+            run.note(terms(policy) + "; " + remainder(tokens, left)
+                    + (view.region() == null ? "" : ", seen from " + view.region()));
+            int cost = policy.cost().tokens();
+            if (policy.shadow()) {
+                return Outcome.CONTINUE;
+            }
+            if (rate && tokens < cost) {
+                return exchange.deny(RateLimitFilter.LIMITED);
+            }
+            return quota && left < cost ? exchange.deny(RateLimitFilter.EXCEEDED) : Outcome.CONTINUE;
+        });
     }
 
     private static String remainder(long tokens, long quota) {

@@ -224,7 +224,7 @@ final class LimitOutbox implements LimitNode.Network {
             }
         }
         while (pending.size() > kept) {
-            pending.remove(pending.size() - 1);
+            pending.removeLast();
         }
         if (asks && wait == 0) {
             pace.onRound(nowNanos);

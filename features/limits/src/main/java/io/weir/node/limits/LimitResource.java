@@ -100,9 +100,11 @@ public final class LimitResource implements AdminExtension {
             call.attempt().changed(List.of("limit " + policy.name() + " of " + key + ": reset"));
         }
         if (resets) {
-Optional.ofNullable(await(limits.limit(policy, bytes, key)).quota()).ifPresent(quota -> call.attempt().changed(List.of("the quota's count was " + quota.used())));
-await(limits.reset(policy, bytes)); }
-return AdminResponses.ok(await(limits.limit(policy, bytes, key)));
+            Optional.ofNullable(await(limits.limit(policy, bytes, key)).quota())
+                    .ifPresent(quota -> call.attempt().changed(List.of("the quota's count was " + quota.used())));
+            await(limits.reset(policy, bytes));
+        }
+        return AdminResponses.ok(await(limits.limit(policy, bytes, key)));
     }
 
     /** A consumer with a plan is counted under the plan's terms. */

@@ -147,7 +147,7 @@ public final class RateLimitModule implements NodeModule {
         return route.allPolicies().stream()
                 .filter(Replaying.class::isInstance)
                 .map(Replaying.class::cast)
-                .filter(any -> hasQuota(limit))
+                .filter(_ -> hasQuota(limit))
                 .findFirst();
     }
 

@@ -101,7 +101,7 @@ public final class ClusterQuotas {
     }
 
     private QuotaLimiter limiterOf(Policy.RateLimit policy) {
-        return limiters.computeIfAbsent(Terms.of(policy), absent -> {
+        return limiters.computeIfAbsent(Terms.of(policy), _ -> {
             // The credit for the former terms would hold up the last requests under the new ones.
             driver.execute(() -> ledger.rest(System.nanoTime()));
             return new QuotaLimiter(policy);
@@ -202,7 +202,7 @@ public final class ClusterQuotas {
     }
 
     private CompletionStage<Long> count(QuotaKey key) {
-        return counts(List.of(key)).thenApply(counts -> counts.get(0));
+        return counts(List.of(key)).thenApply(counts -> counts.getFirst());
     }
 
     public CompletionStage<?> reset(Policy.RateLimit policy, byte[] bytes) {
@@ -210,7 +210,7 @@ public final class ClusterQuotas {
         Rows removal = Rows.of(key.account().table, Rows.Op.PUT, List.of(new Row(QuotaRows.key(key.id()), Row.NONE)));
         Command command = new Command(List.of(), List.of(QuotaRows.reset()), List.of(removal));
         return carryOver()
-                .thenCompose(done -> log.writeRows(command, ClusterLog.TIMEOUT))
+                .thenCompose(_ -> log.writeRows(command, ClusterLog.TIMEOUT))
                 .thenAcceptAsync(
                         written -> ledger.forgetCounts(written.orElseThrow().index()), driver);
     }
@@ -225,7 +225,7 @@ public final class ClusterQuotas {
         return carryOver()
                 .thenCombine(
                         log.read(QuotaRows.GRANTS, log.withElection(ClusterLog.TIMEOUT)),
-                        (done, texts) -> QuotaGrants.decode(texts));
+                        (_, texts) -> QuotaGrants.decode(texts));
     }
 
     private CompletionStage<List<Long>> counts(List<QuotaKey> keys) {
@@ -246,7 +246,7 @@ public final class ClusterQuotas {
                 .values()) {
             List<byte[]> rows =
                     some.stream().map(key -> QuotaRows.key(key.id())).toList();
-            all = all.thenCombine(source.apply(some.get(0).account().table, rows), (found, reply) -> {
+            all = all.thenCombine(source.apply(some.getFirst().account().table, rows), (found, reply) -> {
                 IntStream.range(0, some.size())
                         .forEach(i -> found.counts.put(
                                 some.get(i).id(), Row.count(reply.rows().get(i).value())));
@@ -258,7 +258,7 @@ public final class ClusterQuotas {
 
     private void lookUp(QuotaLedger.Lookup lookup) {
         read(lookup.keys(), (table, rows) -> log.getNearby(table, rows, lookup.index()))
-                .exceptionally(failure -> new Found(-1, Map.of()))
+                .exceptionally(_ -> new Found(-1, Map.of()))
                 .thenAcceptAsync(
                         found -> {
                             ledger.onLookup(found.index, found.counts);
@@ -271,7 +271,7 @@ public final class ClusterQuotas {
         log.watch(poll.table(), poll.shift(), QuotaRows.cursor(poll))
                 .thenApply(QuotaRows::page)
                 .whenCompleteAsync(
-                        (page, failure) -> {
+                        (page, _) -> {
                             ledger.onPoll(poll, page, System.nanoTime());
                             driver.advance();
                         },
@@ -362,7 +362,7 @@ public final class ClusterQuotas {
             if (members.isServing() || stopping) {
                 ledger.next(local(), members.count(), System.nanoTime(), clock.millis())
                         .ifPresent(step -> take(step)
-                                .whenComplete((result, failure) -> driver.execute(() -> {
+                                .whenComplete((result, _) -> driver.execute(() -> {
                                     Objects.<Runnable>requireNonNullElse(result, ledger::onFailure)
                                             .run();
                                     driver.advance();
@@ -391,16 +391,18 @@ public final class ClusterQuotas {
     /** Completes with the call that ends the step. */
     private CompletionStage<Runnable> take(QuotaLedger.Step step) {
         return switch (step) {
-case QuotaLedger.Write write -> {
-// The log repeats a command without applying it twice, for as long as its caller waits.
-            yield log.writeRows(QuotaRows.command(write), ClusterLog.UNTIL_WRITTEN)
-                    .thenApply(result -> () -> result.ifPresentOrElse(
-                            done -> ledger.onWritten(done.index(), done.refused(), done.counts()), ledger::onRejected));
-}
-case QuotaLedger.Peek peek -> counts(peek.keys()).thenApply(counts -> () -> ledger.onCounts(counts));
-case QuotaLedger.Read _ -> grants().thenApply(grants -> () -> ledger.onGrants(grants, reachable(), System.nanoTime()));
-};
-}
+            case QuotaLedger.Write write -> {
+                // The log repeats a command without applying it twice, for as long as its caller waits.
+                yield log.writeRows(QuotaRows.command(write), ClusterLog.UNTIL_WRITTEN)
+                        .thenApply(result -> () -> result.ifPresentOrElse(
+                                done -> ledger.onWritten(done.index(), done.refused(), done.counts()),
+                                ledger::onRejected));
+            }
+            case QuotaLedger.Peek peek -> counts(peek.keys()).thenApply(counts -> () -> ledger.onCounts(counts));
+            case QuotaLedger.Read _ ->
+                grants().thenApply(grants -> () -> ledger.onGrants(grants, reachable(), System.nanoTime()));
+        };
+    }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Period(QuotaAccount account, byte[] prefix, long sinceMillis) {

@@ -90,7 +90,7 @@ class ConcurrencyOverThreeNodesTest {
     }
 
     private static CompletableFuture<String> response(String path) {
-        return RESPONSES.computeIfAbsent(path, any -> new CompletableFuture<>());
+        return RESPONSES.computeIfAbsent(path, _ -> new CompletableFuture<>());
     }
 
     private static WireClient send(int node, String path, String client) {
@@ -268,7 +268,7 @@ class ConcurrencyOverThreeNodesTest {
         } finally {
             streams.forEach(WireClient::reset);
         }
-        Await.until(() -> "their end", () -> GATEWAYS.get(0).inFlight() == 0);
+        Await.until(() -> "their end", () -> GATEWAYS.getFirst().inFlight() == 0);
         await("upstream/adaptive", Counts::active, 0);
     }
 

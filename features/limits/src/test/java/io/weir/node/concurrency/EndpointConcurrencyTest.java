@@ -64,7 +64,7 @@ class EndpointConcurrencyTest {
                                 workers.stream()
                                         .map(worker -> '"' + worker.address() + '"')
                                         .collect(Collectors.joining(", ")),
-                                workers.get(0).address())
+                                workers.getFirst().address())
                 + Stream.of("all", "down", "hasty", "short", "sticky")
                         .map("  - { name: %1$s, match: { path: /%1$s/** }, to: %1$s }\n"::formatted)
                         .collect(Collectors.joining());
@@ -85,7 +85,7 @@ class EndpointConcurrencyTest {
         return TestBackend.answering(request -> {
             mostAtOneWorker.accumulateAndGet(running.incrementAndGet(), Math::max);
             if (request.target().endsWith("/long")) {
-                jobs.computeIfAbsent(request.target(), path -> new CompletableFuture<>())
+                jobs.computeIfAbsent(request.target(), _ -> new CompletableFuture<>())
                         .join();
             }
             running.decrementAndGet();
@@ -251,16 +251,16 @@ class EndpointConcurrencyTest {
                         ports -> ConcurrencyOverThreeNodesTest.with(
                                 ports,
                                 Objects.requireNonNull(own.get(alone.system(0))).limits()),
-                        document.formatted("old", workers.get(0).address()));
+                        document.formatted("old", workers.getFirst().address()));
                 WireClient client = gateway.client()) {
             ClusterConcurrency node = Objects.requireNonNull(own.get(alone.system(0)));
             GateTable kept = node.limits().table("endpoint/old");
             gateway.snapshots().onRemoval(node.limits()::retain);
             assertThat(client.get("/").status()).isEqualTo(200);
             assertThat(node.counts()).containsKey("endpoint/old");
-            gateway.change(document.formatted("new", workers.get(0).address()));
+            gateway.change(document.formatted("new", workers.getFirst().address()));
             Await.until(() -> "it is gone", () -> {
-                gateway.snapshots().forgetRemoved(consumer -> false, () -> {});
+                gateway.snapshots().forgetRemoved(_ -> false, () -> {});
                 return !node.counts().containsKey("endpoint/old");
             });
             assertThat(node.limits().tables()).as("without a collection").containsValue(kept);

@@ -150,7 +150,7 @@ final class ProblemsTest {
                 "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nnot chunks",
             })
     void aBackendThatDoesNotSpeakHttpIsABadResponse(String response) {
-        try (TestBackend backend = TestBackend.answering(request -> response);
+        try (TestBackend backend = TestBackend.answering(_ -> response);
                 TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
             WireMessage got = client.get("/");
@@ -165,7 +165,7 @@ final class ProblemsTest {
     @Test
     void aHeadThatNeverEndsIsABadResponse() {
         try (TestBackend backend = TestBackend.answering(
-                        request -> "HTTP/1.1 200 OK\r\n" + ("A: " + "x".repeat(1000) + "\r\n").repeat(70));
+                        _ -> "HTTP/1.1 200 OK\r\n" + ("A: " + "x".repeat(1000) + "\r\n").repeat(70));
                 TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
             assertThat(client.get("/").problem()).isEqualTo("bad-answer");
@@ -175,8 +175,8 @@ final class ProblemsTest {
     @Test
     void aLongHeadOfAResponsePasses() {
         String fields = ("A: " + "x".repeat(1000) + "\r\n").repeat(40);
-        try (TestBackend backend = TestBackend.answering(
-                        request -> "HTTP/1.1 200 OK\r\n" + fields + "Content-Length: 2\r\n\r\nok");
+        try (TestBackend backend =
+                        TestBackend.answering(_ -> "HTTP/1.1 200 OK\r\n" + fields + "Content-Length: 2\r\n\r\nok");
                 TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
             assertThat(client.get("/").values("A")).hasSize(40);

@@ -61,7 +61,7 @@ class BodyCostTest {
         return TestGateway.start(
                 Transport.AUTO,
                 1,
-                policy -> counting,
+                _ -> counting,
                 Documents.to(backend)
                         .route("policies: [small, tokens]")
                         .more(policies)
@@ -72,7 +72,7 @@ class BodyCostTest {
     @CsvSource({"application/json; charset=utf-8, 43", "application/x-ndjson, 43", "text/plain, 1"})
     void theCostIsReadBeforeTheResponseIsCompressed(String type, long cost) {
         String body = "{\"text\": \"" + "a".repeat(300_000) + "\", \"usage\": {\"in\": 12, \"out\": 30.5}}";
-        try (TestBackend backend = TestBackend.answering(request -> "HTTP/1.1 200 OK\r\n"
+        try (TestBackend backend = TestBackend.answering(_ -> "HTTP/1.1 200 OK\r\n"
                         + WireMessage.lines("Content-Type: " + type, "Content-Length: " + body.length(), "") + body);
                 TestGateway gateway = gateway(backend);
                 WireClient client = gateway.client()) {
@@ -119,8 +119,8 @@ class BodyCostTest {
             value = {"{\"a\": 0, \"b\": 0} | 0", "{\"all\": 0} | 0", "{\"a\": 0} | -1", "{\"a\": 1} | 1", "{} | -1"})
     void aResponseIsFreeOnlyIfAllOfItsCostIsKnown(String body, long expected) {
         Policy.Cost cost = new Policy.Cost(1, Optional.empty(), List.of(List.of("/a"), List.of("/b")), List.of("/all"));
-        Response discarded = (Response) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Response.class}, (proxy, method, arguments) -> null);
+        Response discarded = (Response)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Response.class}, (_, _, _) -> null);
         taken.set(-1);
         new BodyCost(cost, BodyCost.pointers(cost), taken::set)
                 .onData(body.getBytes(StandardCharsets.UTF_8), discarded);
@@ -152,7 +152,7 @@ class BodyCostTest {
         boolean events = response.contains(";");
         String body = (events ? "data: " + response.replace("; ", "\n\ndata: ") + "\n\n" : response).replace('\'', '"');
         String type = "Content-Type: " + (events ? "text/event-stream" : "application/json");
-        try (TestBackend backend = TestBackend.answering(request -> "HTTP/1.1 200 OK\r\n"
+        try (TestBackend backend = TestBackend.answering(_ -> "HTTP/1.1 200 OK\r\n"
                         + WireMessage.lines(type, "Content-Length: " + body.length(), "") + body);
                 TestGateway gateway = gateway(backend, pointers);
                 WireClient client = gateway.client()) {

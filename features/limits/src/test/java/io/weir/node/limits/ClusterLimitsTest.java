@@ -43,7 +43,7 @@ class ClusterLimitsTest {
     void threeNodesAdmitOneBucketTogetherAndAllOfIt(@TempDir Path directory) {
         try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
             List<ClusterLimits> nodes = start(cluster, 3);
-            Await.until(() -> "an owner", () -> !owner(nodes.get(0), "k").isEmpty());
+            Await.until(() -> "an owner", () -> !owner(nodes.getFirst(), "k").isEmpty());
             Crowd crowd = new Crowd();
             try (crowd) {
                 nodes.forEach(node -> crowd.add(node.of(POLICY), "k", 500_000));
@@ -60,7 +60,7 @@ class ClusterLimitsTest {
     void anOwnerReportsItsRequestsByPolicy(@TempDir Path directory) {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory);
                 Crowd crowd = new Crowd()) {
-            ClusterLimits node = start(cluster, 1).get(0);
+            ClusterLimits node = start(cluster, 1).getFirst();
             crowd.add(node.of(POLICY), "k", 5_000_000);
 
             Await.until(() -> "the end of a period", () -> node.ownerRequests().getOrDefault("p", 0.0) > 0);
@@ -85,7 +85,7 @@ class ClusterLimitsTest {
                     .mapToObj(i -> BucketKey.of(LimitSpec.of(POLICY), "k" + i))
                     .filter(key -> key.partition() < BucketKey.GROUP_SIZE)
                     .limit(8)
-                    .forEach(key -> assertThat(take(nodes.get(0).of(POLICY), key.bytes()))
+                    .forEach(key -> assertThat(take(nodes.getFirst().of(POLICY), key.bytes()))
                             .isEqualTo(Admission.ADMITTED));
             assertThat(nodes).anyMatch(node -> node.partitionsOwned() >= BucketKey.GROUP_SIZE);
         }
@@ -117,7 +117,7 @@ class ClusterLimitsTest {
             seed.set(after.system(0).address());
             Await.until(
                     () -> "it has joined",
-                    () -> Members.of(edgeSystem).cores().get(0).address().equals(seed.get()));
+                    () -> Members.of(edgeSystem).cores().getFirst().address().equals(seed.get()));
 
             awaitAdmission(edge.of(fast));
             awaitAdmission(core.of(fast));
@@ -183,17 +183,19 @@ class ClusterLimitsTest {
             String key = keyOwnedBy(cluster, nodes, 2, slow);
             byte[] bytes = bytes(key);
             for (int i = 0; i < 30; i++) {
-                assertThat(take(nodes.get(0).of(slow), bytes)).isEqualTo(Admission.ADMITTED);
+                assertThat(take(nodes.getFirst().of(slow), bytes)).isEqualTo(Admission.ADMITTED);
             }
-            String before = owner(nodes.get(0), key, slow);
+            String before = owner(nodes.getFirst(), key, slow);
             var leaving = Cluster.get(cluster.system(2));
             leaving.manager().tell(new Leave(leaving.selfMember().address()));
             Await.until(() -> "another owner", () -> {
-                String now = owner(nodes.get(0), key, slow);
+                String now = owner(nodes.getFirst(), key, slow);
                 return !now.isEmpty() && !now.equals(before);
             });
-            LimitView view =
-                    nodes.get(0).limit(slow, bytes, key).toCompletableFuture().join();
+            LimitView view = nodes.getFirst()
+                    .limit(slow, bytes, key)
+                    .toCompletableFuture()
+                    .join();
             assertThat(view.tokens()).as("neither full nor empty").isLessThanOrEqualTo(71);
         }
     }
@@ -259,7 +261,7 @@ class ClusterLimitsTest {
     private static void awaitOwner(List<ClusterLimits> nodes, String key, Policy.RateLimit policy) {
         Await.until(
                 () -> "an owner of " + key,
-                () -> !owner(nodes.get(0), key, policy).isEmpty());
+                () -> !owner(nodes.getFirst(), key, policy).isEmpty());
     }
 
     private static int members(InProcessCluster cluster) {
@@ -285,7 +287,7 @@ class ClusterLimitsTest {
                 Cluster.get(cluster.system(index)).selfMember().address().hostPort();
         for (int i = 0; i < 200; i++) {
             String key = "key-" + i;
-            String owner = owner(nodes.get(0), key, policy);
+            String owner = owner(nodes.getFirst(), key, policy);
             if (!owner.isEmpty() && address.endsWith(owner)) {
                 return key;
             }

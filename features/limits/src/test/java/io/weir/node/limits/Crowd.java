@@ -53,7 +53,7 @@ final class Crowd implements AutoCloseable {
     /** Fails if the waiter is not called within 10 s, or twice. */
     static Admission await(Limiter limiter, byte[] key) {
         CompletableFuture<Admission> decided = new CompletableFuture<>();
-        limiter.await(key, 0, key.length, Runnable::run, (admission, later) -> {
+        limiter.await(key, 0, key.length, Runnable::run, (admission, _) -> {
             if (!decided.complete(admission)) {
                 throw new AssertionError("decided twice");
             }

@@ -38,7 +38,7 @@ class LeaseWaitQueueTest {
     @CsvSource({"false, 15", "true, 23"})
     void aRequestWaitsLongerForAnOwnerWithRegions(boolean hasRegion, int seconds) {
         LeaseWaitQueue queue = new LeaseWaitQueue(leases, hasRegion, NodeClock.SYSTEM);
-        enter(queue, (admission, status) -> decisions.add(admission));
+        enter(queue, (admission, _) -> decisions.add(admission));
         assertThat(decisionsAt(queue, seconds - 1)).isEmpty();
         assertThat(decisionsAt(queue, seconds)).containsExactly(Limiter.Admission.DENIED);
     }
@@ -46,10 +46,10 @@ class LeaseWaitQueueTest {
     @Test
     void aWaiterThatThrowsKeepsNoOtherFromItsDecision() {
         LeaseWaitQueue queue = new LeaseWaitQueue(leases, false, NodeClock.SYSTEM);
-        enter(queue, (admission, status) -> {
+        enter(queue, (_, _) -> {
             throw new IllegalStateException("expected by the test");
         });
-        enter(queue, (admission, status) -> decisions.add(admission));
+        enter(queue, (admission, _) -> decisions.add(admission));
         assertThat(decisionsAt(queue, 15)).containsExactly(Limiter.Admission.DENIED);
     }
 }

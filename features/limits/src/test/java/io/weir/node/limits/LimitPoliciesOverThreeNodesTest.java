@@ -67,7 +67,7 @@ final class LimitPoliciesOverThreeNodesTest {
                     .toString();
             gateways.forEach(gateway -> gateway.change(text));
             return (Policy.RateLimit)
-                    ConfigReader.read(text, "t.yaml").orThrow().policies().get(0);
+                    ConfigReader.read(text, "t.yaml").orThrow().policies().getFirst();
         }
 
         /** Returns when the bucket of {@code X-A: k} has an owner. */
@@ -78,7 +78,7 @@ final class LimitPoliciesOverThreeNodesTest {
         }
 
         LimitView view(Policy.RateLimit policy) {
-            return limits.get(0)
+            return limits.getFirst()
                     .limit(policy, new byte[] {'k'}, "k")
                     .toCompletableFuture()
                     .join();
@@ -97,7 +97,7 @@ final class LimitPoliciesOverThreeNodesTest {
 
         long admitted(int requests) {
             return IntStream.range(0, requests)
-                    .filter(i -> get("/").status() == 200)
+                    .filter(_ -> get("/").status() == 200)
                     .count();
         }
 
@@ -158,7 +158,7 @@ final class LimitPoliciesOverThreeNodesTest {
             Await.until(
                     () -> "the removal",
                     () -> Cluster.get(nodes.cluster.system(0)).state().members().size() == 2);
-            assertThat(IntStream.range(0, 4).map(i -> nodes.get("/").status())).containsExactly(200, 200, 429, 429);
+            assertThat(IntStream.range(0, 4).map(_ -> nodes.get("/").status())).containsExactly(200, 200, 429, 429);
         }
     }
 

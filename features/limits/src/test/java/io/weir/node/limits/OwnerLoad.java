@@ -121,9 +121,9 @@ public final class OwnerLoad {
                         100 * row.together.onCredit / row.together.requests,
                         row.together.allocatedBytes / row.together.requests,
                         row.together.micros(),
-                        row.together.micros() / rows.get(0).together.micros(),
+                        row.together.micros() / rows.getFirst().together.micros(),
                         row.aloneMicros,
-                        row.aloneMicros / rows.get(0).aloneMicros);
+                        row.aloneMicros / rows.getFirst().aloneMicros);
             }
         }
     }
@@ -203,7 +203,7 @@ public final class OwnerLoad {
 
     /** The last edge node crashes, and stays a member. */
     public void crashEdge() {
-        nodes.remove(nodes.size() - 1);
+        nodes.removeLast();
     }
 
     public List<LimitNode> cores() {
@@ -271,7 +271,7 @@ public final class OwnerLoad {
                 }
                 admitted += admission >= 0 ? 1 : 0;
                 leases.decided(cell, 1);
-                waiting.computeIfPresent(cell, (same, count) -> count == 1 ? null : count - 1);
+                waiting.computeIfPresent(cell, (_, count) -> count == 1 ? null : count - 1);
             }
         }
 

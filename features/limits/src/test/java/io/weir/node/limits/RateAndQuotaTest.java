@@ -99,7 +99,7 @@ final class RateAndQuotaTest implements Limiter.Limiters {
 
     private WireMessage request(String fields, String header) {
         String response = "HTTP/1.1 200 OK\r\n" + WireMessage.lines(header, "Content-Length: 0", "");
-        try (TestBackend backend = TestBackend.answering(request -> response);
+        try (TestBackend backend = TestBackend.answering(_ -> response);
                 TestGateway gateway = TestGateway.start(
                         Transport.AUTO,
                         1,

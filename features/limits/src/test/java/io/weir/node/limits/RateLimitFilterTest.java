@@ -116,7 +116,7 @@ final class RateLimitFilterTest {
         Map<String, FakeLimiter> asked = new HashMap<>();
         RateLimitFilter filter = new RateLimitFilter(
                 KeyReader.of(policy.keys(), new byte[0], ""),
-                new CompiledRateLimit(policy, of -> asked.computeIfAbsent(of.name(), any -> new FakeLimiter())));
+                new CompiledRateLimit(policy, of -> asked.computeIfAbsent(of.name(), _ -> new FakeLimiter())));
         TestExchange exchange = TestExchange.of("GET /").identifiedAs(ConsumerPlan.declared("acme", Set.of(), plan));
         filter.onRequest(exchange);
         String[] parts = limit.split(";", 2);
@@ -138,7 +138,7 @@ final class RateLimitFilterTest {
                 "five", keys, Policy.Allowance.of(5, 10), Policy.WhenOwnerLost.SHARE, Map.of(), Policy.Cost.ONE, false);
         KeyReader[] readers = KeyReader.of(keys, new byte[0], "");
         TestExchange exchange = TestExchange.of("GET /?user=" + parameter + " HTTP/1.1\r\nX-Tenant: " + header);
-        new RateLimitFilter(readers, new CompiledRateLimit(policy, any -> limiter)).onRequest(exchange);
+        new RateLimitFilter(readers, new CompiledRateLimit(policy, _ -> limiter)).onRequest(exchange);
         assertThat(CombinedKey.of(readers, exchange)).as("the key of a dry run").isEqualTo(limiter.key);
         return limiter.key;
     }
@@ -148,8 +148,8 @@ final class RateLimitFilterTest {
     void theQuotaOfARequestThatMayBeReplayedIsCountedLater(boolean replayable, int before, int after) {
         RateLimitFilter filter = withRateAndQuota();
 
-        assertThat(quotaHeaders(filter.before(head -> replayable))).isEqualTo(before);
-        assertThat(quotaHeaders(filter.after(head -> replayable))).isEqualTo(after);
+        assertThat(quotaHeaders(filter.before(_ -> replayable))).isEqualTo(before);
+        assertThat(quotaHeaders(filter.after(_ -> replayable))).isEqualTo(after);
         assertThat(quotaHeaders(filter.withoutQuota())).isZero();
     }
 
@@ -170,7 +170,7 @@ final class RateLimitFilterTest {
                         "test.yaml")
                 .orThrow()
                 .policies()
-                .get(0);
+                .getFirst();
         Limiter.Limiters limiters = new Limiter.Limiters() {
             @Override
             public Limiter of(Policy.RateLimit any) {
@@ -208,7 +208,7 @@ final class RateLimitFilterTest {
                 shadow);
         limiter.next = admission;
         List<String> calls = new ArrayList<>();
-        new RateLimitFilter(KeyReader.of(policy.keys(), new byte[0], ""), new CompiledRateLimit(policy, any -> limiter))
+        new RateLimitFilter(KeyReader.of(policy.keys(), new byte[0], ""), new CompiledRateLimit(policy, _ -> limiter))
                 .onRequest(recording(calls));
         assertThat(String.join(", ", calls)).isEqualTo(expected);
     }
@@ -284,7 +284,7 @@ final class RateLimitFilterTest {
                 new Policy.RateLimit("five", new RequestKey(kind, name), 5, 10, Policy.WhenOwnerLost.SHARE);
         return new RateLimitFilter(
                 KeyReader.of(policy.keys(), "the route".getBytes(StandardCharsets.UTF_8), ""),
-                new CompiledRateLimit(policy, any -> limiter));
+                new CompiledRateLimit(policy, _ -> limiter));
     }
 
     private static final class FakeLimiter implements Limiter, Limiter.QuotaEntry {

@@ -16,7 +16,7 @@ final class RateLimitReaderTest {
                 ConfigReader.read("weir: 1\npolicies: [{ name: p, rate-limit: { " + fields + " } }]", "t.yaml")
                         .orThrow()
                         .policies()
-                        .get(0);
+                        .getFirst();
     }
 
     @ParameterizedTest

@@ -35,7 +35,7 @@ class RegionLimitsTest {
 
     private final GatewayConfig config =
             ConfigReader.read(CONFIGURATION, "t.yaml").orThrow();
-    private final Policy.RateLimit policy = (Policy.RateLimit) config.policies().get(0);
+    private final Policy.RateLimit policy = (Policy.RateLimit) config.policies().getFirst();
     private final List<ClusterLimits> rates = new ArrayList<>();
     private final List<Limiter> limiters = new ArrayList<>();
     private final List<ConcurrencyFilter> slots = new ArrayList<>();
@@ -76,7 +76,7 @@ class RegionLimitsTest {
         ClusterLimits limits = ClusterLimits.start(system);
         rates.add(limits);
         limiters.add(limits.of(policy));
-        slots.add(ConcurrencyFilter.of(config.upstreams().get(0), new ClusterConcurrency(system).limits()));
+        slots.add(ConcurrencyFilter.of(config.upstreams().getFirst(), new ClusterConcurrency(system).limits()));
     }
 
     private boolean admits(int node, byte[] key) {
@@ -84,7 +84,7 @@ class RegionLimitsTest {
     }
 
     private int tokens(String region) {
-        return (int) rates.get(0)
+        return (int) rates.getFirst()
                 .limit(policy, KEY, "", region)
                 .toCompletableFuture()
                 .join()

@@ -15,7 +15,7 @@ final class WhereDecidedTest {
                         "weir: 1\npolicies: [{ name: p, rate-limit: { key: address, " + fields + " } }]", "t.yaml")
                 .orThrow()
                 .policies()
-                .get(0);
+                .getFirst();
     }
 
     @ParameterizedTest

@@ -76,7 +76,7 @@ class LeavingOwnersTest {
             byte[] key = ("client-" + client).getBytes(StandardCharsets.UTF_8);
             if (limiter.admit(key, 0, key.length, System.nanoTime(), new LimitStatus()) == Limiter.Admission.WAIT) {
                 CompletableFuture<Limiter.Admission> decided = new CompletableFuture<>();
-                limiter.await(key, 0, key.length, Runnable::run, (admission, later) -> decided.complete(admission));
+                limiter.await(key, 0, key.length, Runnable::run, (admission, _) -> decided.complete(admission));
                 decided.join();
             }
         }

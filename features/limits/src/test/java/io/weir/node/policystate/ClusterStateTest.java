@@ -222,7 +222,7 @@ class ClusterStateTest {
         List<ClusterState> states = states(real, "limit");
         List<ClusterState.Limit> limits = real
                 ? states.stream().map(state -> state.limit(1e-4, 5)).toList()
-                : Collections.nCopies(3, states.get(0).limit(1e-4, 5));
+                : Collections.nCopies(3, states.getFirst().limit(1e-4, 5));
         AtomicInteger taken = new AtomicInteger();
         Await.until(
                 () -> "five tokens",
@@ -235,14 +235,14 @@ class ClusterStateTest {
 
     @Test
     void writesRemoveExpiredValues() {
-        ClusterState state = states(true, "sweep").get(0);
+        ClusterState state = states(true, "sweep").getFirst();
         AtomicInteger keys = new AtomicInteger();
         for (int round = 0; round < 5; round++) {
-            atOnce(node -> state.put("old-" + keys.incrementAndGet(), "v", inAnHour()));
+            atOnce(_ -> state.put("old-" + keys.incrementAndGet(), "v", inAnHour()));
         }
         now = inAnHour();
         Await.until(() -> "the old rows are gone", () -> {
-            atOnce(node -> state.put("new", "v", inAnHour()));
+            atOnce(_ -> state.put("new", "v", inAnHour()));
             return result(ClusterLog.get(cluster.system(0)).scan(ExpiringValues.TABLE, new byte[1], 1000))
                             .size()
                     <= 2;
@@ -320,7 +320,7 @@ class ClusterStateTest {
         Function<String, ClusterRecords.Result> claim =
                 owner -> result(records.get(0).claim(owner, "k" + keys.incrementAndGet(), FIRST));
         Claim first = (Claim) claim.apply("a");
-        IntStream.range(0, 5).forEach(i -> assertThat(claim.apply("a")).isInstanceOf(Claim.class));
+        IntStream.range(0, 5).forEach(_ -> assertThat(claim.apply("a")).isInstanceOf(Claim.class));
         assertThat(claim.apply("a")).isEqualTo(ClusterRecords.Full.OWNER);
         assertThat(atOnce(node -> records.get(node).claim("b", "k" + keys.incrementAndGet(), FIRST)))
                 .filteredOn(Claim.class::isInstance)

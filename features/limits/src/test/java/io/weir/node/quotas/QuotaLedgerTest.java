@@ -49,14 +49,14 @@ final class QuotaLedgerTest {
     void anIsolatedNodeKeepsItsCreditIfItsCopyLacksItsLastWrite() {
         Node node = new Node(1);
         node.ledger.await(new QuotaKey(node.account, 0), results::add, counts(), nowNanos);
-        IntStream.range(0, 2).forEach(round -> runRound(List.of(node), Set.of(1L)));
+        IntStream.range(0, 2).forEach(_ -> runRound(List.of(node), Set.of(1L)));
         assertThat(node.ledger.take(node.account, 0, counts())).isPositive();
         copiedIndex = log.index;
         runRound(List.of(node), Set.of(1L));
         assertThat(log.index).isGreaterThan(copiedIndex);
 
         node.ledger.onMembers(false, true, nowNanos);
-        IntStream.range(0, 5).forEach(round -> runRound(List.of(node), Set.of(1L)));
+        IntStream.range(0, 5).forEach(_ -> runRound(List.of(node), Set.of(1L)));
         assertThat(node.ledger.take(node.account, 0, counts())).isPositive();
     }
 

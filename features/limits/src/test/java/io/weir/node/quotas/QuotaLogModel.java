@@ -47,7 +47,7 @@ final class QuotaLogModel {
 
     /** Sets a count, as a reset or a restore does. */
     void put(long id, long count) {
-        counts.computeIfAbsent(id, any -> new TreeMap<>()).put(++index, count);
+        counts.computeIfAbsent(id, _ -> new TreeMap<>()).put(++index, count);
         changed.put(index, List.of(id));
         grants.put(QuotaGrants.RESETS, "reset " + index);
     }
@@ -84,7 +84,7 @@ final class QuotaLogModel {
         command.changes().stream()
                 .filter(change -> change.set().equals(QuotaRows.GRANTS))
                 .forEach(change ->
-                        grants.compute(change.id(), (id, old) -> change.text().isEmpty() ? null : change.text()));
+                        grants.compute(change.id(), (_, _) -> change.text().isEmpty() ? null : change.text()));
         if (command.changes().stream().anyMatch(change -> !change.set().equals(QuotaRows.GRANTS))) {
             recallIndex = index;
         }
@@ -97,7 +97,7 @@ final class QuotaLogModel {
                     long[] claim = Row.columns(row.value(), 2);
                     claims += claim[1] == Long.MAX_VALUE ? 0 : 1;
                     if (count(id, index) + claim[0] <= claim[1]) {
-                        counts.computeIfAbsent(id, any -> new TreeMap<>()).put(index, count(id, index) + claim[0]);
+                        counts.computeIfAbsent(id, _ -> new TreeMap<>()).put(index, count(id, index) + claim[0]);
                     } else {
                         refused.add(ids.size());
                     }

@@ -53,7 +53,7 @@ final class QuotaRegionsSimulationTest {
             world.undecided = 0;
             world.pass(4 * 3_600);
             world.scheduler.after(5_000 * MS, world::heal);
-            world.load(node -> true, 2, 20, () -> 1 + world.random.nextInt(1_000));
+            world.load(_ -> true, 2, 20, () -> 1 + world.random.nextInt(1_000));
             world.pass(150);
 
             assertThat(world.undecided + world.denied).isZero();
@@ -69,7 +69,7 @@ final class QuotaRegionsSimulationTest {
             World world = new World(seed, NODES, 1_000_000, 0.03);
             world.pass(120);
             world.scheduler.after(3_000 * MS, () -> world.cut(Math.floorMod(seed, 2)));
-            world.load(node -> true, 10, 20, () -> world.random.nextInt(100_000));
+            world.load(_ -> true, 10, 20, () -> world.random.nextInt(100_000));
 
             assertThat(world.undecided + world.denied).isZero();
             assertThat(world.waited).isLessThan(world.total() / 100);
@@ -89,7 +89,7 @@ final class QuotaRegionsSimulationTest {
     void noRequestFailsWhileAllNodesTakeTheirCredit() {
         Seeds.ofCommit(SCHEDULES).forEach(seed -> {
             World world = new World(seed, NODES, 1_000_000, 0.03);
-            world.load(node -> true, 2, 30, () -> world.random.nextInt(100));
+            world.load(_ -> true, 2, 30, () -> world.random.nextInt(100));
 
             assertThat(world.undecided + world.denied).isZero();
         });
@@ -116,10 +116,10 @@ final class QuotaRegionsSimulationTest {
         World world = new World(Seeds.ofCommit(), 5, 10_000, 0.05);
         for (int crashes = 0; crashes < 14; crashes++) {
             world.pass(40);
-            assertThat(world.nodes.get(0).account.credit()).isEqualTo(crashes <= 10 ? 100 : 0);
+            assertThat(world.nodes.getFirst().account.credit()).isEqualTo(crashes <= 10 ? 100 : 0);
             world.crash(0);
         }
-        world.load(node -> true, 100, 30, () -> 0);
+        world.load(_ -> true, 100, 30, () -> 0);
 
         assertThat(world.total()).isEqualTo(10_000 - 11 * 100);
     }
@@ -197,7 +197,7 @@ final class QuotaRegionsSimulationTest {
                 world.heal();
             });
             // The keys reach the end of their quota one after the other.
-            world.load(node -> true, 12, 100, () -> Integer.numberOfTrailingZeros(world.random.nextInt(1, 16)));
+            world.load(_ -> true, 12, 100, () -> Integer.numberOfTrailingZeros(world.random.nextInt(1, 16)));
 
             assertThat(world.admitted).containsEntry(0L, 1_000L).containsEntry(1L, 1_000L);
         });
@@ -275,7 +275,7 @@ final class QuotaRegionsSimulationTest {
         world.cut(0);
         world.pass(10);
         world.crash(0);
-        world.nodes.get(0).request(0);
+        world.nodes.getFirst().request(0);
 
         assertThat(world.undecided).isOne();
     }
@@ -289,7 +289,7 @@ final class QuotaRegionsSimulationTest {
         world.pass(10);
         world.links.cut(1);
         // So slowly that the first node only reports.
-        world.load(node -> true, 4, 520, () -> 0);
+        world.load(_ -> true, 4, 520, () -> 0);
 
         assertThat(world.total()).isEqualTo(2_000);
     }
@@ -301,7 +301,7 @@ final class QuotaRegionsSimulationTest {
         world.cut(0);
         world.configure(2_000, 0.05);
         world.pass(10);
-        world.load(node -> true, 50, 30, () -> 0);
+        world.load(_ -> true, 50, 30, () -> 0);
 
         assertThat(world.total()).isEqualTo(2_000);
     }
@@ -326,7 +326,7 @@ final class QuotaRegionsSimulationTest {
             world.scheduler.after(random.nextLong(20_000 * MS), () -> world.cut(random.nextInt(RegionLinks.REGIONS)));
             world.scheduler.after(random.nextLong(30_000 * MS, 50_000 * MS), world::heal);
             // One key after the other reaches its end.
-            world.load(node -> true, 400 / size, 60, () -> world.scheduler.now() / (5_000 * MS) - random.nextInt(2));
+            world.load(_ -> true, 400 / size, 60, () -> world.scheduler.now() / (5_000 * MS) - random.nextInt(2));
 
             assertThat(world.denied).isPositive();
         });
@@ -371,7 +371,7 @@ final class QuotaRegionsSimulationTest {
             links = new RegionLinks(scheduler, random);
             this.limit = limit;
             this.credit = credit;
-            IntStream.range(0, size).forEach(any -> join());
+            IntStream.range(0, size).forEach(_ -> join());
         }
 
         long total() {

@@ -481,20 +481,20 @@ final class QuotaSimulationTest {
 
             Runnable take(QuotaLedger.Step step) {
                 return switch (step) {
-case QuotaLedger.Write write -> log.apply(ledger, QuotaRows.command(write));
-case QuotaLedger.Peek peek -> {
-keysRead += peek.keys().size();
-                    List<Long> found = peek.keys().stream()
-                            .map(key -> log.count(key.id(), log.index))
-                            .toList();
-                    yield () -> ledger.onCounts(found);
-}
-case QuotaLedger.Read _ -> {
-QuotaGrants read = QuotaGrants.decode(log.grants);
-                yield () -> ledger.onGrants(read, Set.copyOf(running), scheduler.now());
-}
-};
-}
+                    case QuotaLedger.Write write -> log.apply(ledger, QuotaRows.command(write));
+                    case QuotaLedger.Peek peek -> {
+                        keysRead += peek.keys().size();
+                        List<Long> found = peek.keys().stream()
+                                .map(key -> log.count(key.id(), log.index))
+                                .toList();
+                        yield () -> ledger.onCounts(found);
+                    }
+                    case QuotaLedger.Read _ -> {
+                        QuotaGrants read = QuotaGrants.decode(log.grants);
+                        yield () -> ledger.onGrants(read, Set.copyOf(running), scheduler.now());
+                    }
+                };
+            }
         }
     }
 }

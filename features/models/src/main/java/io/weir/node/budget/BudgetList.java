@@ -86,9 +86,9 @@ record BudgetList(BudgetDirectory directory, Budgets budgets, BudgetStatus statu
                                 .orElseGet(() -> ConsumerPlan.undeclared(name, Set.of()))));
         // These may have a top-up, or have spent earlier.
         Stream.concat(
-                        directory.stored().search("", "", MAX_CONSUMERS, "", any -> true).stream(),
+                        directory.stored().search("", "", MAX_CONSUMERS, "", _ -> true).stream(),
                         directory.live().consumers().stream())
-                .takeWhile(any -> all.size() < MAX_CONSUMERS)
+                .takeWhile(_ -> all.size() < MAX_CONSUMERS)
                 .forEach(consumer -> all.putIfAbsent(consumer.name(), ConsumerPlan.of(consumer)));
         return all.values();
     }
@@ -122,7 +122,7 @@ record BudgetList(BudgetDirectory directory, Budgets budgets, BudgetStatus statu
         if (policy.keys().size() > 1) {
             return Stream.empty();
         }
-        return switch (policy.keys().get(0).kind()) {
+        return switch (policy.keys().getFirst().kind()) {
             case ALL -> Stream.of(RequestKey.EVERYTHING);
             case ROUTE ->
                 RouteDescription.of(directory.live()).stream()
@@ -147,7 +147,7 @@ record BudgetList(BudgetDirectory directory, Budgets budgets, BudgetStatus statu
         CompletionStage<?> all = CompletableFuture.completedFuture(true);
         for (int from = 0; from < entries.size(); from += READS_AT_ONCE) {
             List<Entry> some = entries.subList(from, Math.min(entries.size(), from + READS_AT_ONCE));
-            all = all.thenCompose(before -> CompletableFuture.allOf(some.stream()
+            all = all.thenCompose(_ -> CompletableFuture.allOf(some.stream()
                     .map(entry -> budgets.view(entry.policy, entry.key, 1)
                             .thenAccept(view -> {
                                 if (entry.always || isUsed(view)) {
@@ -157,7 +157,7 @@ record BudgetList(BudgetDirectory directory, Budgets budgets, BudgetStatus statu
                             .toCompletableFuture())
                     .toArray(CompletableFuture<?>[]::new)));
         }
-        return all.thenApply(done -> List.copyOf(views));
+        return all.thenApply(_ -> List.copyOf(views));
     }
 
     private static boolean isUsed(SpendReport.Budget view) {

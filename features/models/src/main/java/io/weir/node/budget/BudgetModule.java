@@ -101,8 +101,7 @@ public final class BudgetModule implements NodeModule {
         for (RouteDescription route : routes) {
             for (Policy policy : route.allPolicies()) {
                 if (policy instanceof BudgetPolicy budget && budget.keys().equals(BY_ROUTE)) {
-                    users.computeIfAbsent(budget.name(), any -> new ArrayList<>())
-                            .add(route.name());
+                    users.computeIfAbsent(budget.name(), _ -> new ArrayList<>()).add(route.name());
                 }
             }
         }
@@ -130,7 +129,7 @@ public final class BudgetModule implements NodeModule {
                 route -> gateway.policies(route.policiesAt(Stage.BUDGET), BudgetPolicy.class).stream()
                         .filter(policy -> !policy.prices().isEmpty())
                         .findAny()
-                        .map(any -> ModelErrors.INSTANCE));
+                        .map(_ -> ModelErrors.INSTANCE));
         filters.limits(BudgetPolicy.class, route -> limits(route, gateway));
     }
 

@@ -64,13 +64,13 @@ public record BudgetPolicy(
                                 allowed.stream().map(feature -> "feature " + feature))
                         .flatMap(Function.identity())
                         .collect(Collectors.toSet()))
-                .filter(any -> hasPrices());
+                .filter(_ -> hasPrices());
     }
 
     @Override
     public Optional<?> pricing() {
         return Optional.of(List.of(prices.values(), tools.values(), allowed, freeUsage, otherOperations.patterns()))
-                .filter(any -> hasPrices());
+                .filter(_ -> hasPrices());
     }
 
     @Override

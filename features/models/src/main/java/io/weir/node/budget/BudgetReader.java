@@ -123,9 +123,11 @@ final class BudgetReader {
                         + " `{ ada: 200 }`. They come before `plans`."),
                 "amounts",
                 "a mapping such as { ada: 200 }",
-                (name, place) -> Unicode.normalize(name));
+                (name, _) -> Unicode.normalize(name));
         if (!amounts.isEmpty()
-                && (keys.size() > 1 || keys.get(0).mayBeSecret() || keys.get(0).kind() == RequestKey.Kind.ALL)) {
+                && (keys.size() > 1
+                        || keys.getFirst().mayBeSecret()
+                        || keys.getFirst().kind() == RequestKey.Kind.ALL)) {
             fields.mistake(
                     "amounts",
                     "needs one key whose values are names",

@@ -111,7 +111,7 @@ final class BudgetResource implements AdminExtension {
             throw AdminException.badRequest(
                     "key", "This key has no ceiling in the budget " + policy.name() + ".", "a key with an amount");
         }
-        boolean first = await(budgets.topUp(policy, whose, amount, id).exceptionally(failure -> {
+        boolean first = await(budgets.topUp(policy, whose, amount, id).exceptionally(_ -> {
             throw AdminException.notStored("Repeat the request with the id " + id + ", so that it counts once.");
         }));
         if (first) {

@@ -51,7 +51,7 @@ final class BudgetStatus {
         this.budgets = budgets;
         this.own = own;
         this.calls = calls;
-        calls.serve(NOTICES, any -> ofThisNode());
+        calls.serve(NOTICES, _ -> ofThisNode());
     }
 
     private CompletionStage<Notices> ofThisNode() {
@@ -59,7 +59,7 @@ final class BudgetStatus {
                 .map(rejection -> check(rejection).toCompletableFuture())
                 .toList();
         return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> new Notices(
+                .thenApply(_ -> new Notices(
                         checks.stream().flatMap(check -> check.join().stream()).toList(), own.warnings()));
     }
 
@@ -122,7 +122,7 @@ final class BudgetStatus {
 
     /** It is critical if it stops everybody. */
     private Finding finding(List<UsedUp> keys) {
-        SpendReport.Budget first = keys.get(0).budget;
+        SpendReport.Budget first = keys.getFirst().budget;
         boolean shared = directory
                 .policies()
                 .filter(policy -> policy.name().equals(first.policy()))
@@ -138,7 +138,7 @@ final class BudgetStatus {
                 first.policy(),
                 "used up: requests of " + names + more + " get 429 until "
                         + (first.resetsAt().isEmpty() ? "" : first.resetsAt() + " or ") + "a top-up",
-                keys.get(0).since,
+                keys.getFirst().since,
                 "");
     }
 }

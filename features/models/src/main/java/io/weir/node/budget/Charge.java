@@ -71,7 +71,7 @@ record Charge(Map<String, Line> byModel, Set<String> gaps) {
         if (usage.seconds().signum() > 0) {
             Optional<BigDecimal> ofTime = price.ofSeconds(usage.seconds());
             cost = cost.add(ofTime.orElse(BigDecimal.ZERO));
-            if (ofTime.isEmpty() && usage.sum(any -> true) == 0) {
+            if (ofTime.isEmpty() && usage.sum(_ -> true) == 0) {
                 gaps.add("seconds have no price; set per-minute");
             }
         }

@@ -1,14 +1,14 @@
 package io.weir.node.budget;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.node.models.ModelApi;
 import io.weir.node.models.ModelRequest;
 import io.weir.node.models.ModelRequest.InvalidException;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The most tokens that a request for text can produce. Pure.
@@ -39,7 +39,7 @@ record OutputLimit(ModelRequest request, long tokens, long written, List<String>
         if (api == ModelApi.CHAT && limits.onlyMaxTokens() && !sent.has("max_tokens") && asked + written > 0) {
             request = sent.withNumber("max_tokens", asked + written).without("max_completion_tokens");
         } else if (written > 0) {
-            request = sent.withNumber(api.outputLimits.get(0), written);
+            request = sent.withNumber(api.outputLimits.getFirst(), written);
         }
         if ((api == ModelApi.CHAT || api == ModelApi.COMPLETIONS) && sent.isStream() && !sent.asksForUsage()) {
             request = request.withUsage();

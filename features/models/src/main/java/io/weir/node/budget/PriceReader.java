@@ -59,7 +59,7 @@ final class PriceReader {
                                 + " `{ server_tool_use.web_search_requests: 0.01 }`."),
                         "fees",
                         "a mapping such as { server_tool_use.web_search_requests: 0.01 }",
-                        (field, place) -> field),
+                        (field, _) -> field),
                 units,
                 limits(fields, model, standard));
         long context = price.limits().maxInput();

@@ -10,7 +10,6 @@ import static io.weir.node.budget.TokenKind.IMAGE_OUTPUT;
 import static io.weir.node.budget.TokenKind.INPUT;
 import static io.weir.node.budget.TokenKind.OUTPUT;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.models.ModelApi;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -24,6 +23,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The usage of a response, as its provider bills it. Pure. {@code UsageShapesTest} has the formats with their sources.
@@ -146,7 +146,7 @@ record Usage(
             return this;
         }
         Map<String, String> words = new LinkedHashMap<>(tiers);
-        words.replaceAll((field, tier) -> price.wordFor(api, tier));
+        words.replaceAll((_, tier) -> price.wordFor(api, tier));
         return new Usage(steps, words, seconds, others, missing);
     }
 
@@ -291,7 +291,9 @@ record Usage(
 
     private static double number(JsonNode value) {
         double number =
-                value.isNumber() || isDigits(value) && value.asString("").length() <= MAX_DIGITS ? value.asDouble(0) : 0;
+                value.isNumber() || isDigits(value) && value.asString("").length() <= MAX_DIGITS
+                        ? value.asDouble(0)
+                        : 0;
         return number > 0 ? Math.min((double) Price.MAX_TOKENS, number) : 0;
     }
 

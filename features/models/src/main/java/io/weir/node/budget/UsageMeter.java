@@ -133,7 +133,7 @@ final class UsageMeter implements ResponseTranslation {
 
     private void settle(ModelResponse read) {
         Usage usage = Usage.read(request.api(), read.usage());
-        if (read.hasFinalUsage() && usage.sum(any -> true) > 0 && Usage.statesOutput(request.api(), read.usage())
+        if (read.hasFinalUsage() && usage.sum(_ -> true) > 0 && Usage.statesOutput(request.api(), read.usage())
                 || usage.seconds().signum() > 0) {
             bill.settle(usage.withMissingCounts(request.api(), read.hasContent()), read.model());
         } else if (read.failure() != null) {

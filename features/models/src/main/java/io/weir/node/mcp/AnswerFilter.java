@@ -49,13 +49,11 @@ final class AnswerFilter implements Filter {
         if (!round.claimsAnswer) {
             return Outcome.CONTINUE;
         }
-        return exchange.await(
-                state.reserve(key, 1, 0, midnight(clock)).exceptionally(failure -> Optional.empty()), paid -> {
-                    round.counted = paid.isPresent();
-                    paid.ifPresent(
-                            reservation -> exchange.onEnd(() -> reservation.settle(Math.min(1, exchange.timesSent()))));
-                    return Outcome.CONTINUE;
-                });
+        return exchange.await(state.reserve(key, 1, 0, midnight(clock)).exceptionally(_ -> Optional.empty()), paid -> {
+            round.counted = paid.isPresent();
+            paid.ifPresent(reservation -> exchange.onEnd(() -> reservation.settle(Math.min(1, exchange.timesSent()))));
+            return Outcome.CONTINUE;
+        });
     }
 
     private static Instant midnight(InstantSource clock) {

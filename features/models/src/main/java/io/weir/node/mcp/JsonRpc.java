@@ -1,8 +1,5 @@
 package io.weir.node.mcp;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.node.state.CoreContext;
@@ -12,6 +9,9 @@ import io.weir.protocol.http.Problem;
 import java.util.Collection;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The gateway's errors for one request, as JSON-RPC errors. A call gets them with status 200, because clients take other statuses for

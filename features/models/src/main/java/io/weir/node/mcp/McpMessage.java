@@ -1,15 +1,5 @@
 package io.weir.node.mcp;
 
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.MissingNode;
-import tools.jackson.databind.node.NullNode;
-import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.node.StringNode;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.node.state.McpCall;
@@ -24,6 +14,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * One JSON-RPC message of a client. Whatever a server could read as another call is rejected. Pure.
@@ -88,7 +88,7 @@ record McpMessage(
             return parser.nextToken() == JsonToken.START_OBJECT
                     ? of(outline(parser, true))
                     : invalid(null, "Send one JSON-RPC message; batches are not supported.");
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             return new McpMessage(null, "", null, false, BoundedJsonParser.NOT_JSON);
         }
     }
@@ -205,12 +205,12 @@ record McpMessage(
         if (methods.size() > 1 || names.size() > 1) {
             return MISMATCH.withDetail("Send Mcp-Method and Mcp-Name at most once.");
         }
-        if (!methods.isEmpty() && !methods.get(0).equals(method)) {
+        if (!methods.isEmpty() && !methods.getFirst().equals(method)) {
             return MISMATCH.withDetail("Mcp-Method must be the method of the body.");
         }
         // Extensions define what the header means for their methods.
         boolean compared = !names.isEmpty() && (method.isEmpty() || NAMED_BY.containsKey(method));
-        return compared && (name == null || !name.equals(decoded(names.get(0))))
+        return compared && (name == null || !name.equals(decoded(names.getFirst())))
                 ? MISMATCH.withDetail(
                         "Mcp-Name must be the name in the params of the body, in ASCII or as =?base64?...?=.")
                 : null;
@@ -226,7 +226,7 @@ record McpMessage(
         try {
             byte[] bytes = Base64.getDecoder().decode(encoded);
             return encoded.length() % 4 == 0 && Utf8.isValid(bytes) ? new String(bytes, StandardCharsets.UTF_8) : null;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return null;
         }
     }

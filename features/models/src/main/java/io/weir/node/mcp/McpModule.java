@@ -34,7 +34,7 @@ public final class McpModule implements CoreModule {
                         Rule.READS_MCP)
                 .about("Reads the calls to an MCP server, filters its tools, and leads clients to the login.")
                 .checkRoutes(McpModule::check)
-                .uses((policy, uses) -> uses.at(Stage.MCP)
+                .uses((_, uses) -> uses.at(Stage.MCP)
                         .judges(Use.Part.BODY)
                         .judges(Use.Part.BODY_FORMAT)
                         .judges(Use.Part.RECIPIENT)));
@@ -62,7 +62,7 @@ public final class McpModule implements CoreModule {
                         route.description().policies(Policy.RateLimit.class).anyMatch(RateLimitModule::hasQuota)
                                 ? new AnswerFilter(gateway.clusterState(policy))
                                 : NO_FILTER);
-        filters.perPolicy(Stage.MCP_TOOLS, McpPolicy.class, policy -> new QuestionFilter());
+        filters.perPolicy(Stage.MCP_TOOLS, McpPolicy.class, _ -> new QuestionFilter());
         filters.optional(Stage.MCP_TOOLS, route -> toolLists(gateway, route, workers));
         if (gateway.configuration().policies().stream().noneMatch(McpPolicy.class::isInstance)) {
             return;
@@ -75,7 +75,7 @@ public final class McpModule implements CoreModule {
     /** Without a rule on the call, a caller who gets the list may use all of it. */
     private static Optional<Filter> toolLists(CoreGateway gateway, CoreRoute route, BoundedWork workers) {
         return gateway.firstPolicy(route.policies(), McpPolicy.class)
-                .filter(policy -> gateway.policies(route.policies(), Policy.Authorize.class).stream()
+                .filter(_ -> gateway.policies(route.policies(), Policy.Authorize.class).stream()
                         .anyMatch(authorize -> authorize.rule().requiresMcp()))
                 .map(policy -> new ToolListFilter(
                         gateway.service(AuthFilters.class).mcpAccess(route), policy.maxBytes(), workers));

@@ -58,7 +58,7 @@ public record McpPolicy(
                         .oneOrMore(
                                 "authorization-servers",
                                 ValueTypes.URL.parsedBy(
-                                        text -> ServerUrls.secure(text).map(url -> text), ServerUrls.SECURE)),
+                                        text -> ServerUrls.secure(text).map(_ -> text), ServerUrls.SECURE)),
                 fields.has("scopes") ? Optional.of(scopes) : Optional.empty());
         fields.end();
         return policy;

@@ -68,7 +68,7 @@ final class QuestionFilter implements Filter {
             }
             if (asks && !round.hasAsked()) {
                 Executor loop = to.suspend();
-                round.ask().whenComplete((done, failure) -> loop.execute(() -> to.body(data)));
+                round.ask().whenComplete((_, _) -> loop.execute(() -> to.body(data)));
             } else {
                 to.body(data);
             }

@@ -1,7 +1,5 @@
 package io.weir.node.mcp;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.model.AccessRule;
 import io.weir.config.model.Credential;
@@ -23,6 +21,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Where the clients of a route get tokens (RFC 9728). As a filter, it serves the document. Immutable. */
 final class ResourceMetadata implements Filter {

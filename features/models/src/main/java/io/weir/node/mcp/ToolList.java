@@ -1,8 +1,5 @@
 package io.weir.node.mcp;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
@@ -11,6 +8,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A message of a server, which may hold a page of tools. The page is recognized by its form, because a resumed stream does not say

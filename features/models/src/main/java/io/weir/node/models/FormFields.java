@@ -35,10 +35,10 @@ final class FormFields {
     static List<Field> read(byte[] body, String boundary) throws InvalidException {
         List<Integer> delimiters = Multipart.delimiters(body, boundary);
         int length = boundary.length() + 2;
-        if (delimiters.size() < 2 || delimiters.size() > MAX_FIELDS + 1 || delimiters.get(0) != 0) {
+        if (delimiters.size() < 2 || delimiters.size() > MAX_FIELDS + 1 || delimiters.getFirst() != 0) {
             throw malformed();
         }
-        int last = delimiters.get(delimiters.size() - 1) + length;
+        int last = delimiters.getLast() + length;
         if (!text(body, last, Math.min(body.length, last + 5)).matches("--(\r\n)?")) {
             throw malformed();
         }
@@ -57,7 +57,7 @@ final class FormFields {
         List<String> lines = Stream.of(head.group(1).split("\r\n"))
                 .filter(HARMLESS.asMatchPredicate().negate())
                 .toList();
-        Matcher disposition = DISPOSITION.matcher(lines.size() == 1 ? lines.get(0) : "");
+        Matcher disposition = DISPOSITION.matcher(lines.size() == 1 ? lines.getFirst() : "");
         if (!disposition.matches()) {
             throw malformed();
         }

@@ -1,8 +1,5 @@
 package io.weir.node.models;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.http.ParsedResponse;
@@ -12,6 +9,9 @@ import java.io.ByteArrayOutputStream;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Holds a response back until it has output, and gives a failure that its status hides the status that it stands for. The next provider is

@@ -1,7 +1,5 @@
 package io.weir.node.models;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.node.state.Routing;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.HeaderName;
@@ -9,6 +7,8 @@ import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Writes the gateway's own errors in the format of OpenAI or of Anthropic, so that their clients can show them. */
 public final class ModelErrors implements Routing.ErrorPages {

@@ -1,10 +1,5 @@
 package io.weir.node.models;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-import io.weir.protocol.json.DataFormat;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.node.state.CoreContext;
 import io.weir.policy.api.BoundedWork;
@@ -14,6 +9,7 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
+import io.weir.protocol.json.DataFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
@@ -26,6 +22,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Responds to {@code GET /models} with the models that the caller may use. Where patterns stand for names that only the provider knows, it
@@ -86,7 +86,7 @@ final class ModelListFilter implements Filter {
         List<ModelsPolicy.Provider> providers = policy.routes().find(model);
         return providers != null
                 && policy.allows(caller, model)
-                && hasPrice(providers.get(0).modelFor(model));
+                && hasPrice(providers.getFirst().modelFor(model));
     }
 
     private boolean hasPrice(String model) {
@@ -100,7 +100,8 @@ final class ModelListFilter implements Filter {
         (policy == null ? Stream.<String>empty() : policy.names(caller))
                 .forEach(name -> models.putIfAbsent(
                         name,
-                        JsonNodeFactory.instance.objectNode()
+                        JsonNodeFactory.instance
+                                .objectNode()
                                 .put("id", name)
                                 .put("object", "model")
                                 .put("created", 0)
@@ -186,7 +187,7 @@ final class ModelListFilter implements Filter {
                 return Optional.of(DataFormat.JSON.readTree(sent))
                         .filter(tree -> items(tree).isArray())
                         .map(tree -> list(caller, tree, isLaterPage));
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return Optional.empty();
             }
         }

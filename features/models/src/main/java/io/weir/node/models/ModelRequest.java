@@ -1,19 +1,9 @@
 package io.weir.node.models;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-import io.weir.protocol.json.DataFormat;
-import io.weir.protocol.json.JsonFactories;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.StreamReadFeature;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.protocol.http.value.MediaType;
 import io.weir.protocol.http.value.Multipart;
+import io.weir.protocol.json.DataFormat;
+import io.weir.protocol.json.JsonFactories;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,6 +16,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The body of a request to a model API: JSON, or a form with files. Changes replace single members, and keep all other bytes. Immutable.
@@ -43,7 +43,6 @@ public final class ModelRequest {
     private static final int MAX_SCALAR = 200;
     private static final int MAX_KINDS = 100;
     private static final int MAX_TREE_BYTES = 256 * 1024;
-    
 
     /** Some servers ignore the case of names, so another spelling could replace these, even with null. */
     private static final Set<String> DECISIVE = Set.of(
@@ -161,7 +160,7 @@ public final class ModelRequest {
             if (!isObject || parser.nextToken() != null) {
                 throw new InvalidException("The body must be one JSON object.");
             }
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             throw new InvalidException("The body must be JSON in UTF-8, with each name once.");
         }
     }
@@ -295,8 +294,7 @@ public final class ModelRequest {
     }
 
     /** Gemini's parts and tools have no {@code type}. The names of their members say what they are. */
-    private static void readGeminiParts(JsonParser parser, Set<String> kinds, boolean isPart)
-            throws InvalidException {
+    private static void readGeminiParts(JsonParser parser, Set<String> kinds, boolean isPart) throws InvalidException {
         if (parser.currentToken() == JsonToken.START_ARRAY) {
             while (parser.nextToken() != JsonToken.END_ARRAY) {
                 readGeminiParts(parser, kinds, isPart);
@@ -353,7 +351,7 @@ public final class ModelRequest {
         }
         try {
             return DataFormat.JSON.mapper().readTree(bytes, member.start, member.end - member.start);
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             throw new InvalidException("\"" + field + "\" is not valid JSON.");
         }
     }
@@ -419,9 +417,7 @@ public final class ModelRequest {
         if (other.equals(model) || api.isGemini()) {
             return with(other, bytes, members);
         }
-        String written = isForm
-                ? other
-                : DataFormat.JSON.text(other);
+        String written = isForm ? other : DataFormat.JSON.text(other);
         ModelRequest changed = with("model", written, JsonToken.VALUE_STRING, other);
         return with(other, changed.bytes, changed.members);
     }
@@ -486,7 +482,7 @@ public final class ModelRequest {
         System.arraycopy(inserted, 0, changed, from, inserted.length);
         System.arraycopy(bytes, to, changed, to + shift, bytes.length - to);
         Map<String, Member> moved = new LinkedHashMap<>(members);
-        moved.replaceAll((any, member) -> member.start < to
+        moved.replaceAll((_, member) -> member.start < to
                 ? member
                 : new Member(member.start + shift, member.end + shift, member.token, member.text));
         moved.put(field, new Member(from + name.length(), from + inserted.length, token, text));

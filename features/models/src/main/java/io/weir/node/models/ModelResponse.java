@@ -1,12 +1,9 @@
 package io.weir.node.models;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-import io.weir.protocol.json.DataFormat;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.node.limits.decide.JsonScanner;
 import io.weir.protocol.http.ResponseHeaderLines;
 import io.weir.protocol.http.value.MediaType;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -14,10 +11,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a response of a model API says about its usage and its failure, read while it passes. Its memory is bounded. Not thread-safe. */
 public final class ModelResponse implements JsonScanner.Members {
-    
 
     /** Events of OpenAI's responses have their members in {@code response}, and Anthropic's first event in {@code message}. */
     private static final JsonScanner.Pointers POINTERS = new JsonScanner.Pointers(Stream.concat(
@@ -248,7 +247,9 @@ public final class ModelResponse implements JsonScanner.Members {
     private @Nullable JsonNode error() {
         JsonNode error = current.path("error");
         if ((error.isObject() || error.isString()) && !isBlank(error)) {
-            return error.isObject() ? error : JsonNodeFactory.instance.objectNode().set("message", error);
+            return error.isObject()
+                    ? error
+                    : JsonNodeFactory.instance.objectNode().set("message", error);
         }
         String type = current.path("type").asString("");
         return type.equals("error")

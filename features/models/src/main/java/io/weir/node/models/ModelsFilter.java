@@ -219,7 +219,7 @@ final class ModelsFilter implements CoreContext.UpstreamChooser {
             sendTo(
                     exchange,
                     provider,
-                    !provider.upstream().equals(providers.get(0).upstream()));
+                    !provider.upstream().equals(providers.getFirst().upstream()));
             exchange.onUpstreamError(this);
             return Outcome.CONTINUE;
         }

@@ -31,7 +31,7 @@ public final class ModelsModule implements NodeModule {
                         Rule.NEEDS_UPSTREAM,
                         Rule.NOT_WITH_GRPC)
                 .about("Chooses the providers of a model, and tries the next one after a failure.")
-                .uses((policy, uses) -> uses.at(Stage.MODELS).writes(Use.Part.UPSTREAM)));
+                .uses((_, uses) -> uses.at(Stage.MODELS).writes(Use.Part.UPSTREAM)));
     }
 
     @Override
@@ -66,14 +66,14 @@ public final class ModelsModule implements NodeModule {
                 Stage.ERROR_PAGES,
                 route -> gateway.policies(route.policiesAt(Stage.MODELS), ModelsPolicy.class).stream()
                         .findAny()
-                        .map(any -> ModelErrors.INSTANCE));
+                        .map(_ -> ModelErrors.INSTANCE));
         Map<String, ModelBodies> bodies = new HashMap<>();
         filters.withRoute(
                 Stage.MODELS,
                 ModelsPolicy.class,
                 (policy, route) -> new ModelsFilter(
                         policy,
-                        bodies.computeIfAbsent(policy.name(), name -> new ModelBodies(policy.maxBody(), gateway)),
+                        bodies.computeIfAbsent(policy.name(), _ -> new ModelBodies(policy.maxBody(), gateway)),
                         gateway.service(ProviderPauses.class),
                         route.description(),
                         lendsCredentials(route)));

@@ -22,7 +22,7 @@ public final class ProviderPauses {
 
     private final Map<String, Long> ends = new ConcurrentHashMap<>();
     private final InstantSource clock;
-    private volatile Consumer<Map<String, String>> publisher = changes -> {};
+    private volatile Consumer<Map<String, String>> publisher = _ -> {};
 
     /** For one node. */
     public ProviderPauses(InstantSource clock) {
@@ -37,7 +37,7 @@ public final class ProviderPauses {
     void onShared(Map<String, String> changes) {
         changes.forEach((provider, end) -> {
             if (end.isEmpty()) {
-                ends.computeIfPresent(provider, (any, known) -> known > clock.millis() ? known : null);
+                ends.computeIfPresent(provider, (_, known) -> known > clock.millis() ? known : null);
             } else {
                 ends.merge(provider, Math.min(Long.parseLong(end), clock.millis() + MAX_MILLIS), Math::max);
             }

@@ -66,11 +66,11 @@ class BudgetOnTheWireTest {
     private final LocalState state = new LocalState(InstantSource.system());
     private final List<Spending.Spend> spent = new CopyOnWriteArrayList<>();
     private final BudgetCounters counters =
-            new BudgetCounters((consumer, model, spend) -> spent.add(spend), InstantSource.system());
+            new BudgetCounters((_, _, spend) -> spent.add(spend), InstantSource.system());
 
     private TestGateway gateway(String first, String second, String policies) {
         return TestGateway.start(
-                ports -> ports.with(PolicyStates.class, policy -> state).with(BudgetCounters.class, counters),
+                ports -> ports.with(PolicyStates.class, _ -> state).with(BudgetCounters.class, counters),
                 DOCUMENT.formatted(first, second, policies));
     }
 
@@ -84,7 +84,7 @@ class BudgetOnTheWireTest {
     }
 
     private static TestBackend backend(int status, String headers, String body) {
-        return TestBackend.answering(request -> response(status, headers, body));
+        return TestBackend.answering(_ -> response(status, headers, body));
     }
 
     private static WireClient send(WireClient client, String path, String body) {
@@ -389,7 +389,7 @@ class BudgetOnTheWireTest {
                         ports -> ports.with(Thresholds.class, uses::add).with(BudgetCounters.class, counters),
                         DOCUMENT.formatted(backend.address(), backend.address(), "own")
                                 + "webhooks: [{ name: list }]")) {
-            IntStream.range(0, 10).forEach(i -> postAndSettle(gateway));
+            IntStream.range(0, 10).forEach(_ -> postAndSettle(gateway));
 
             assertThat(uses)
                     .extracting(use -> use.used() + " " + use.exhausted())
@@ -567,13 +567,12 @@ class BudgetOnTheWireTest {
         ClusterState cutOff = (ClusterState) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {ClusterState.class},
-                (proxy, method, arguments) -> method.getName().equals("reserve")
+                (_, method, arguments) -> method.getName().equals("reserve")
                         ? CompletableFuture.failedFuture(new IllegalStateException())
                         : method.invoke(state, arguments));
         try (TestBackend backend = backend(200, "", USAGE);
                 TestGateway gateway = TestGateway.start(
-                        ports ->
-                                ports.with(PolicyStates.class, policy -> cutOff).with(BudgetCounters.class, counters),
+                        ports -> ports.with(PolicyStates.class, _ -> cutOff).with(BudgetCounters.class, counters),
                         DOCUMENT.formatted(backend.address(), backend.address(), "own"))) {
             WireMessage response = post(gateway, CHAT, ASK);
 
@@ -588,7 +587,7 @@ class BudgetOnTheWireTest {
     void anUnreachableProviderCostsNothing() {
         try (TestBackend second = backend(200, "", USAGE);
                 TestGateway gateway =
-                        gateway("127.0.0.1:" + Ports.lasting(1).get(0), second.address(), "own, providers")) {
+                        gateway("127.0.0.1:" + Ports.lasting(1).getFirst(), second.address(), "own, providers")) {
             assertThat(post(gateway, CHAT, ASK).status()).isEqualTo(200);
 
             awaitCharged(1040);

@@ -3,7 +3,6 @@ package io.weir.node.budget;
 import static io.weir.node.admin.AdminClient.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.ConfigService.Live;
@@ -25,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The results of {@code /v1/budgets}, of top-ups, and of the budgets' part in the status. */
 @Tag("wire")
@@ -60,7 +60,7 @@ class BudgetResourceTest {
     }
 
     private LocalState state(String policy) {
-        return states.computeIfAbsent(policy, any -> new LocalState(InstantSource.system()));
+        return states.computeIfAbsent(policy, _ -> new LocalState(InstantSource.system()));
     }
 
     private ClusterState.Reservation reserve(String policy, String key, long amount) {

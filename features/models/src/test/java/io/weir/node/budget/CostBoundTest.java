@@ -1,13 +1,12 @@
 package io.weir.node.budget;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.models.ModelApi;
 import io.weir.node.models.ModelRequest;
 import io.weir.node.testkit.Allocations;
+import io.weir.protocol.json.DataFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 class CostBoundTest {
     /** An input token costs at most 2 millionths, an output token 1,000. */
@@ -314,7 +314,8 @@ class CostBoundTest {
         assertThat(bound.unbounded()).isEmpty();
         assertThat(bound.amount()).isEqualTo(6_000);
 
-        Usage usage = Usage.read(api, DataFormat.JSON.mapper().createObjectNode().put(field, "priority"));
+        Usage usage =
+                Usage.read(api, DataFormat.JSON.mapper().createObjectNode().put(field, "priority"));
         assertThat(usage.inWordsOf(price, api).tiers()).containsValue(priced);
     }
 

@@ -142,14 +142,14 @@ class SharedLimitsTest {
 
     private static TestBackend backend(int status) {
         String usage = "{\"usage\":{\"prompt_tokens\":1,\"completion_tokens\":100}}";
-        return TestBackend.answering(request -> "HTTP/1.1 " + status
+        return TestBackend.answering(_ -> "HTTP/1.1 " + status
                 + " X\r\nContent-Type: application/json\r\nContent-Length: " + usage.length() + "\r\n\r\n" + usage);
     }
 
     private TestGateway gateway(TestBackend backend, String plan, String policies) throws NoSuchAlgorithmException {
         Map<String, LocalState> states = new ConcurrentHashMap<>();
         PolicyStates byPolicy =
-                policy -> states.computeIfAbsent(policy.name(), any -> new LocalState(InstantSource.system()));
+                policy -> states.computeIfAbsent(policy.name(), _ -> new LocalState(InstantSource.system()));
         return TestGateway.start(
                 ports -> ports.with(PolicyStates.class, byPolicy).with(Limiter.Limiters.class, new Counters()),
                 CONFIG.formatted(backend.address(), hash("eager"), hash("quiet"), plan, policies));
@@ -162,7 +162,7 @@ class SharedLimitsTest {
     private long served(TestGateway gateway, String customer, int requests) {
         String body = "{\"model\":\"m\",\"max_tokens\":100}";
         return IntStream.range(0, requests)
-                .filter(any -> {
+                .filter(_ -> {
                     try (WireClient client = gateway.client()) {
                         client.send("POST /v1/chat/completions HTTP/1.1\r\nHost: x\r\nX-Api-Key: " + customer
                                 + "\r\nIdempotency-Key: k" + sent++

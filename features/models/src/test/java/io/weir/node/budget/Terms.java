@@ -14,7 +14,7 @@ final class Terms {
     static BudgetPolicy of(String fields) {
         String document = "weir: 1\npolicies: [{ name: b, budget: { key: all, balance: 1, " + fields + " } }]";
         return (BudgetPolicy)
-                ConfigReader.read(document, "test.yaml").orThrow().policies().get(0);
+                ConfigReader.read(document, "test.yaml").orThrow().policies().getFirst();
     }
 
     /** That of the model {@code m}. */

@@ -1,12 +1,12 @@
 package io.weir.node.budget;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.models.ModelApi;
 import io.weir.node.models.ModelResponse;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -231,6 +231,7 @@ class UsageShapesTest {
                 "EMBEDDINGS | {\"prompt_tokens\":5} | true"
             })
     void aMissingCountOfTheOutputIsNotZero(ModelApi api, String usage, boolean known) throws IOException {
-        assertThat(Usage.statesOutput(api, DataFormat.JSON.mapper().readTree(usage))).isEqualTo(known);
+        assertThat(Usage.statesOutput(api, DataFormat.JSON.mapper().readTree(usage)))
+                .isEqualTo(known);
     }
 }

@@ -4,7 +4,6 @@ import static io.weir.node.testkit.JsonText.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -42,6 +41,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 @ExtendWith(NoLeaks.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -371,8 +371,8 @@ class McpTest {
         respond(JSON, PAGE);
         try (TestGateway other = TestGateway.start(
                         AuthFakes.asking(
-                                call -> new CompletableFuture<>(),
-                                ref -> secret.getBytes(UTF_8),
+                                _ -> new CompletableFuture<>(),
+                                _ -> secret.getBytes(UTF_8),
                                 Revocations.NONE,
                                 Runnable::run),
                         document.formatted(backend.address()));

@@ -88,7 +88,7 @@ class QuestionsTest {
     @ParameterizedTest
     @CsvSource({"application/json, %s", "text/event-stream, data: %s~"})
     void aCallWithQuestionsCountsOnce(String type, String frame) {
-        Spending spending = (consumer, model, spend) -> spent.add(spend);
+        Spending spending = (_, _, spend) -> spent.add(spend);
         try (TestBackend server = TestBackend.answering(request -> {
                     String result = request.body().contains("second") ? "complete" : "input_required";
                     String body = frame.replace("~", "\n\n")

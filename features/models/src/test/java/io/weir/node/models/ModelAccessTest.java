@@ -117,8 +117,7 @@ class ModelAccessTest {
 
     @Test
     void filtersAListThatIsAnArray() {
-        try (TestBackend provider =
-                        TestBackend.answering(request -> TestBackend.ok("[{\"id\":\"x-1\"},{\"id\":\"x-9\"}]"));
+        try (TestBackend provider = TestBackend.answering(_ -> TestBackend.ok("[{\"id\":\"x-1\"},{\"id\":\"x-9\"}]"));
                 TestGateway gateway = TestGateway.start(DOCUMENT.formatted(
                         provider.address(),
                         Hashes.sha256("ann"),
@@ -213,7 +212,7 @@ class ModelAccessTest {
 
     @Test
     void aClientsKeyReachesOnlyTheFirstProviderOfItsModel() {
-        try (TestBackend first = TestBackend.answering(request -> "HTTP/1.1 503 X\r\nContent-Length: 0\r\n\r\n");
+        try (TestBackend first = TestBackend.answering(_ -> "HTTP/1.1 503 X\r\nContent-Length: 0\r\n\r\n");
                 TestBackend second = TestBackend.saying("{}");
                 TestGateway own = TestGateway.start("""
                         weir: 1

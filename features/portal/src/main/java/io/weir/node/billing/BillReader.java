@@ -66,8 +66,7 @@ final class BillReader {
 
     /** @param after the last name of the previous block; empty for the first */
     Block read(String after) {
-        return read(
-                new Names(after + ' ', "", BLOCK_ROWS, () -> stored.search("", after, BLOCK_ROWS, "", any -> true)));
+        return read(new Names(after + ' ', "", BLOCK_ROWS, () -> stored.search("", after, BLOCK_ROWS, "", _ -> true)));
     }
 
     /** The lines of one stored consumer, without those of others that have had its name. */
@@ -175,12 +174,12 @@ final class BillReader {
         }
 
         void count(YearMonth month, String plan, PlanCounts counted) {
-            counts.computeIfAbsent(month, any -> new TreeMap<>()).put(plan, counted);
+            counts.computeIfAbsent(month, _ -> new TreeMap<>()).put(plan, counted);
         }
 
         void billed(String month, List<Bill.Line> lines) {
             for (Bill.Line line : lines) {
-                billed.computeIfAbsent(line.corrects().isEmpty() ? month : line.corrects(), any -> new ArrayList<>())
+                billed.computeIfAbsent(line.corrects().isEmpty() ? month : line.corrects(), _ -> new ArrayList<>())
                         .add(line);
             }
         }

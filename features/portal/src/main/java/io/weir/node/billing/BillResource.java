@@ -74,7 +74,7 @@ record BillResource(BillReports bills, InstantSource clock) implements AdminExte
         }
         try {
             return YearMonth.parse(text);
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             throw AdminException.invalidValue("month", text, "a month such as 2027-01, current or last");
         }
     }

@@ -64,7 +64,7 @@ public final class BillingModule implements NodeModule {
                 .toList();
         return free.isEmpty()
                 ? List.of()
-                : List.of(free.get(0) + (free.size() == 1 ? " is" : " and " + (free.size() - 1) + " more are")
+                : List.of(free.getFirst() + (free.size() == 1 ? " is" : " and " + (free.size() - 1) + " more are")
                         + " in no plan, and so open without a quota or a charge to all consumers but those of a portal;"
                         + " name them in a plan or in its except, or give them an authorize policy");
     }

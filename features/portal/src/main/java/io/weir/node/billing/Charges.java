@@ -132,7 +132,7 @@ record Charges(
                 long requests = ofPlan.stream().mapToLong(Bill.Line::requests).sum();
                 long included = ofPlan.isEmpty()
                         ? closed.included(plan, days(plan, closed).any)
-                        : ofPlan.get(0).included();
+                        : ofPlan.getFirst().included();
                 BigDecimal usage = ofPlan.stream()
                         .map(line -> new BigDecimal(line.usage()))
                         .reduce(

@@ -85,7 +85,7 @@ final class ClusterBills implements BillReports {
             signal = texts.getOrDefault(OPEN, signal);
             wake();
         });
-        snapshots.onActivate(snapshot -> wake());
+        snapshots.onActivate(_ -> wake());
         Members.onChange(system, this::wake);
     }
 
@@ -171,7 +171,7 @@ final class ClusterBills implements BillReports {
     private <T> CompletionStage<T> report(Function<Ledger, T> report) {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    dueAt(clock.instant()).ifPresent(month -> log.log().publish(Command.of(List.of(reminder()))));
+                    dueAt(clock.instant()).ifPresent(_ -> log.log().publish(Command.of(List.of(reminder()))));
                     return report.apply(ledger());
                 },
                 blocking);
@@ -188,7 +188,7 @@ final class ClusterBills implements BillReports {
     @Override
     public synchronized CompletionStage<List<Statement>> statements(Consumer consumer) {
         CompletionStage<List<Statement>> next =
-                lastStatements.handleAsync((earlier, failure) -> readStatements(consumer), blocking);
+                lastStatements.handleAsync((_, _) -> readStatements(consumer), blocking);
         lastStatements = next;
         return next;
     }

@@ -31,7 +31,7 @@ final class CountingNodes {
     CountingNodes(NodeCalls calls, ClusterUsage usage, InstantSource clock) {
         this.calls = calls;
         this.usage = usage;
-        calls.serve(STATE, any -> CompletableFuture.completedFuture(new State(clock.millis(), usage.dropped() > 0)));
+        calls.serve(STATE, _ -> CompletableFuture.completedFuture(new State(clock.millis(), usage.dropped() > 0)));
     }
 
     /** A closed month is final, so one clock that is ahead must not close it. */

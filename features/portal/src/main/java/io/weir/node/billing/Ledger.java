@@ -1,11 +1,11 @@
 package io.weir.node.billing;
 
-import io.weir.protocol.json.DataFormat;
 import io.weir.node.events.BlockingLog;
 import io.weir.node.log.Change;
 import io.weir.node.log.Row;
 import io.weir.node.log.Rows;
 import io.weir.protocol.admin.Bill;
+import io.weir.protocol.json.DataFormat;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.YearMonth;

@@ -117,7 +117,7 @@ record MonthClosing(BlockingLog log, ClusterEvents events, Tariff tariff, BillRe
                 return;
             }
             log.write(Command.of(Ledger.put(rows)));
-            next = rows.get(rows.size() - 1).nextKey();
+            next = rows.getLast().nextKey();
         }
     }
 }

@@ -49,7 +49,7 @@ final class SavedBills implements BackupRules {
         Optional<Class<?>> type = table.equals(Ledger.TABLE) ? Ledger.typeOf(row) : Optional.of(Customer.class);
         try {
             return type.map(known -> Ledger.parse(row, known)).isPresent();
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             return false;
         }
     }

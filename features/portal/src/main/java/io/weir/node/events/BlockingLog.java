@@ -17,7 +17,7 @@ public record BlockingLog(ClusterLog log) {
                 .toCompletableFuture()
                 .join()
                 .rows()
-                .get(0)
+                .getFirst()
                 .value();
     }
 

@@ -1,6 +1,5 @@
 package io.weir.node.events;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Webhook;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Runs the feed and the deliveries on the node that leads. Without {@code webhooks}, nothing runs and nothing is sent. Thread-safe. */
 public final class ClusterEvents {
@@ -62,7 +62,7 @@ public final class ClusterEvents {
             used |= !texts.isEmpty();
             wake();
         });
-        snapshots.onActivate(snapshot -> wake());
+        snapshots.onActivate(_ -> wake());
         Members.onChange(system, this::wake);
     }
 

@@ -1,12 +1,12 @@
 package io.weir.node.events;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Consumer;
 import io.weir.protocol.hash.Sha256;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The events between two states of a consumer. No event has a secret, or the hash of one. Pure. */
 final class ConsumerEvents {

@@ -1,8 +1,5 @@
 package io.weir.node.events;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Consumer;
 import io.weir.node.consumers.ConsumerStore;
 import io.weir.node.consumers.StoredConsumers;
@@ -26,6 +23,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Makes the events of stored and of configured consumers, and of keys that are about to expire. */
 public final class ConsumerWatch implements ConsumerStore.Observer {
@@ -191,7 +191,7 @@ public final class ConsumerWatch implements ConsumerStore.Observer {
                     due.stream().map(row -> new Row(row.key(), Row.NONE)).toList())));
             return now;
         }
-        return rows.isEmpty() || next.isBefore(dueAt(rows.get(0))) ? next : dueAt(rows.get(0));
+        return rows.isEmpty() || next.isBefore(dueAt(rows.getFirst())) ? next : dueAt(rows.getFirst());
     }
 
     private static Instant dueAt(Row expiry) {

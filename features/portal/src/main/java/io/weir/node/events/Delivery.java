@@ -1,11 +1,11 @@
 package io.weir.node.events;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.node.log.Row;
 import io.weir.protocol.hash.Sha256;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * An event that one receiver has not accepted yet.

@@ -1,10 +1,10 @@
 package io.weir.node.events;
 
-import tools.jackson.databind.node.JsonNodeFactory;
 import io.weir.protocol.json.DataFormat;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Something that has happened, before it has its place in the feed. */
 record Event(String type, ObjectNode data) {

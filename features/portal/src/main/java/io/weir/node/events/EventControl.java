@@ -65,7 +65,7 @@ final class EventControl implements EventReports {
                 .map(receiver -> state(receiver).toCompletableFuture())
                 .toList();
         return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> new EventsReport.Webhooks(
+                .thenApply(_ -> new EventsReport.Webhooks(
                         all.stream().map(CompletableFuture::join).toList()));
     }
 
@@ -158,13 +158,13 @@ final class EventControl implements EventReports {
         Delivery due = before.restored();
         List<Row> rows = before.equals(due) ? List.of(due.row()) : List.of(before.removal(), due.row());
         return write(Rows.of(Delivery.table(receiver.name()), Rows.Op.PUT, rows))
-                .thenApply(done -> shown(due));
+                .thenApply(_ -> shown(due));
     }
 
     @Override
     public CompletionStage<EventsReport.Webhook> resume(String name) {
         Webhook receiver = receiver(name);
-        return write(new Hold(clock.millis(), 0).rows(receiver)).thenCompose(done -> state(receiver));
+        return write(new Hold(clock.millis(), 0).rows(receiver)).thenCompose(_ -> state(receiver));
     }
 
     /** Also wakes the node that delivers. */
@@ -174,7 +174,7 @@ final class EventControl implements EventReports {
 
     private CompletionStage<byte[]> value(String table, byte[] key) {
         return log.get(table, List.of(key))
-                .thenApply(found -> found.rows().get(0).value());
+                .thenApply(found -> found.rows().getFirst().value());
     }
 
     private static EventsReport.Delivery shown(Delivery delivery) {

@@ -1,6 +1,5 @@
 package io.weir.node.events;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Webhook;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Moves events from the {@link Outbox} into one sequence, and into the queue of each receiver. Each step is one conditional command,
@@ -88,7 +88,7 @@ final class EventFeed {
                     .filter(receiver -> receiver.url().isPresent()
                             && receiver.takes(event.path("type").asString("")))
                     .forEach(receiver -> deliveries
-                            .computeIfAbsent(receiver.name(), any -> new ArrayList<>())
+                            .computeIfAbsent(receiver.name(), _ -> new ArrayList<>())
                             .add(new Delivery(0, cursor, 0, "", event).row()));
         }
         feed.add(new Row(HEAD, Row.counts(cursors)));
@@ -113,10 +113,11 @@ final class EventFeed {
                                 rows.stream()
                                         .<Object>map(row -> Event.parse(row.value()))
                                         .toList(),
-                                Long.toString(rows.isEmpty() ? after : cursor(rows.get(rows.size() - 1))),
+                                Long.toString(rows.isEmpty() ? after : cursor(rows.getLast())),
                                 after > 0
                                         && after
-                                                < Row.columns(head.rows().get(0).value(), 2)[1])));
+                                                < Row.columns(
+                                                        head.rows().getFirst().value(), 2)[1])));
     }
 
     /** @param before 0 for the newest of all */
@@ -126,7 +127,7 @@ final class EventFeed {
                         rows.stream()
                                 .<Object>map(row -> Event.parse(row.value()))
                                 .toList(),
-                        Long.toString(rows.isEmpty() ? before : cursor(rows.get(rows.size() - 1))),
+                        Long.toString(rows.isEmpty() ? before : cursor(rows.getLast())),
                         false));
     }
 

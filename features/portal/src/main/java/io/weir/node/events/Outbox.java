@@ -1,6 +1,5 @@
 package io.weir.node.events;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Webhook;
 import io.weir.node.log.Change;
 import io.weir.node.log.Command;
@@ -20,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Adds events to the command that causes them, so that both are stored or neither. {@link EventFeed} takes them from there. Only the

@@ -1,6 +1,5 @@
 package io.weir.node.events;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.model.Webhook;
 import io.weir.node.log.Command;
 import io.weir.node.log.Row;
@@ -20,6 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /** Delivers the events of one receiver. It has its own thread while it works, so a slow receiver delays no other. */
 final class ReceiverQueue {
@@ -54,7 +54,7 @@ final class ReceiverQueue {
         static final Pause NONE = new Pause(0, 0);
 
         Pause doubled(long now) {
-            long next = Math.min(MAX_PAUSE_MILLIS, Math.max(250, 2 * millis));
+            long next = Math.clamp(2 * millis, 250, MAX_PAUSE_MILLIS);
             return new Pause(next, now + next);
         }
 
@@ -87,7 +87,7 @@ final class ReceiverQueue {
         if (head.isEmpty()) {
             return Instant.MAX;
         }
-        Delivery first = Delivery.of(head.get(0));
+        Delivery first = Delivery.of(head.getFirst());
         if (first.dueMillis() == 0) {
             start = first.key();
         }
@@ -177,7 +177,7 @@ final class ReceiverQueue {
         try {
             return sender.to(receiver);
         } catch (StagingException e) {
-            return event -> CompletableFuture.completedFuture(Attempt.withoutResponse(String.valueOf(e.getMessage())));
+            return _ -> CompletableFuture.completedFuture(Attempt.withoutResponse(String.valueOf(e.getMessage())));
         }
     }
 

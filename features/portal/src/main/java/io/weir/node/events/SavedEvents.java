@@ -35,7 +35,7 @@ final class SavedEvents implements BackupRules {
             return table.equals(EventFeed.TABLE) && !EventFeed.isEvent(row)
                     || (table.startsWith(Delivery.TABLES) ? Delivery.of(row).event() : Event.parse(row.value()))
                             .has("id");
-        } catch (BufferUnderflowException | UncheckedIOException | ClassCastException e) {
+        } catch (BufferUnderflowException | UncheckedIOException | ClassCastException _) {
             return false;
         }
     }

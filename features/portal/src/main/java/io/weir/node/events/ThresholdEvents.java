@@ -1,6 +1,5 @@
 package io.weir.node.events;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.state.Thresholds;
 import io.weir.policy.api.ConsumerPlan;
@@ -9,6 +8,7 @@ import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Makes the events of quotas and budgets. A mark in the log lets only the first node succeed. Thread-safe, never blocks. */
 final class ThresholdEvents implements Thresholds {
@@ -57,7 +57,7 @@ final class ThresholdEvents implements Thresholds {
             String text =
                     String.join("\n", type, mark.policy, mark.consumer, mark.route, mark.limit + " " + mark.periodEnd);
             log.writeRows(outbox.once(text, use.periodEnd(), new Event(type, data(use))), ClusterLog.PATIENCE)
-                    .whenComplete((done, failure) -> {
+                    .whenComplete((_, failure) -> {
                         writing.decrementAndGet();
                         if (failure != null) {
                             known.remove(mark);

@@ -1,6 +1,5 @@
 package io.weir.node.events;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.Webhook;
 import io.weir.config.parse.NamedFiles;
@@ -23,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import javax.crypto.Mac;
+import tools.jackson.databind.JsonNode;
 
 /** Signs and sends events as the Standard Webhooks specification says. Secrets are read for each batch. Thread-safe. */
 final class WebhookSender {
@@ -67,7 +67,7 @@ final class WebhookSender {
             return http.send(new HttpCalls.Call(
                             "POST", receiver.url().orElseThrow(), headers, body, TIMEOUT, MAX_RESPONSE_BYTES, trust))
                     .handle((reply, failure) -> failure != null
-                            ? Attempt.withoutResponse(Failures.ofCall(failure, cause -> Optional.empty()))
+                            ? Attempt.withoutResponse(Failures.ofCall(failure, _ -> Optional.empty()))
                             : Attempt.of(reply, clock.millis()))
                     .toCompletableFuture();
         };
@@ -87,7 +87,7 @@ final class WebhookSender {
                     .decode(NamedFiles.decodeAny(secrets.read(ref)).strip().replaceFirst("^whsec_", ""));
         } catch (IOException e) {
             throw new StagingException(place + e.getMessage());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             key = new byte[0];
         }
         if (key.length < MIN_KEY_BYTES) {

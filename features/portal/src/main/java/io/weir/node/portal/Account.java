@@ -251,7 +251,7 @@ record Account(Consumer consumer) {
         if (consumer.metadata().get(MARK) instanceof Map<?, ?> before) {
             facts.putAll(before);
         }
-        facts.compute(fact, (name, old) -> value.isEmpty() ? null : value);
+        facts.compute(fact, (_, _) -> value.isEmpty() ? null : value);
         Map<String, Object> metadata = new LinkedHashMap<>(consumer.metadata());
         metadata.put(MARK, facts);
         return copy(plan(), metadata);

@@ -1,8 +1,5 @@
 package io.weir.node.portal;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Consumer.ApiKey;
 import io.weir.config.model.Credential;
 import io.weir.config.model.EnumNames;
@@ -21,6 +18,9 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The calls for plans and keys. */
 final class AccountCalls {
@@ -162,7 +162,7 @@ final class AccountCalls {
 
         return newKey(
                 call,
-                account -> "created",
+                _ -> "created",
                 (account, hash) -> account.addKey(name.asString(""), hash, portal.maxKeys(), accounts.now()));
     }
 
@@ -210,7 +210,7 @@ final class AccountCalls {
                     }
                     return new Accounts.Change(seat.with(next), "all keys rotated");
                 })
-                .thenApply(seat -> Reply.json(201, json));
+                .thenApply(_ -> Reply.json(201, json));
     }
 
     private CompletionStage<Reply> newKey(
@@ -226,7 +226,7 @@ final class AccountCalls {
 
     private static ApiKey newest(Account account) {
         List<ApiKey> keys = account.consumer().apiKeys();
-        return keys.get(keys.size() - 1);
+        return keys.getLast();
     }
 
     CompletionStage<Reply> deleteKey(Call call, String id) {

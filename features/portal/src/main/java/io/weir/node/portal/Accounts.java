@@ -59,7 +59,7 @@ final class Accounts {
     CompletionStage<Seat> refresh(Call call) {
         Seat seat = require(call, rows());
         return seat.isOutdated() && !seat.isUnlisted()
-                ? record(call).exceptionallyCompose(failure -> read(call))
+                ? record(call).exceptionallyCompose(_ -> read(call))
                 : read(call);
     }
 

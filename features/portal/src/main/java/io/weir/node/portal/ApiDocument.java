@@ -1,10 +1,5 @@
 package io.weir.node.portal;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.MissingNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Credential;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.Route.Match.FieldMatch;
@@ -23,6 +18,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** An OpenAPI or Swagger description, cut down to the operations that one plan opens. Immutable. */
 final class ApiDocument {
@@ -67,7 +67,7 @@ final class ApiDocument {
     /** For routes without a file, from their paths and methods. */
     static ApiDocument ofRoutes(List<Catalog.Entry> entries, String plan) {
         ObjectNode file = JSON.objectNode().put("openapi", "3.0.3");
-        String version = entries.get(0).version();
+        String version = entries.getFirst().version();
         file.putObject("info")
                 .put("title", version.isEmpty() ? "Routes" : version)
                 .put("version", "1");
@@ -251,7 +251,7 @@ final class ApiDocument {
         Stream.of("openapi", "swagger", "info", "jsonSchemaDialect", "externalDocs", "consumes", "produces")
                 .filter(source::has)
                 .forEach(field -> file.set(field, source.get(field)));
-        String origin = origins.apply(operations.get(0).entry);
+        String origin = origins.apply(operations.getFirst().entry);
         if (swagger) {
             file.put("host", origin.replaceFirst(".*://", "")).put("basePath", base.isEmpty() ? "/" : base);
             file.putArray("schemes").add(origin.replaceFirst("://.*", ""));
@@ -267,8 +267,7 @@ final class ApiDocument {
                     .forEach(field -> node.set(field.getKey(), field.getValue()));
             node.putArray("parameters").addAll(operation.parameters);
             String scheme = schemes.computeIfAbsent(
-                    securityScheme(operation.entry.key()),
-                    any -> "key" + (schemes.isEmpty() ? "" : schemes.size() + 1));
+                    securityScheme(operation.entry.key()), _ -> "key" + (schemes.isEmpty() ? "" : schemes.size() + 1));
             node.putArray("security").addObject().putArray(scheme);
             if (!swagger && !origins.apply(operation.entry).equals(origin)) {
                 node.putArray("servers").addObject().put("url", origins.apply(operation.entry) + base);

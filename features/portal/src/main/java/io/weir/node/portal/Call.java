@@ -1,13 +1,13 @@
 package io.weir.node.portal;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-import io.weir.protocol.json.DataFormat;
-import tools.jackson.databind.JsonNode;
 import io.weir.node.state.PublicAddress;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * A request to the JSON API.
@@ -31,12 +31,13 @@ record Call(Optional<Login> caller, String address, byte[] body, PublicAddress s
     /** The body, which is an object with at most these fields. */
     JsonNode fields(String... names) {
         try {
-            JsonNode json = body.length == 0 ? JsonNodeFactory.instance.objectNode() : DataFormat.STRICT_JSON.readTree(body);
+            JsonNode json =
+                    body.length == 0 ? JsonNodeFactory.instance.objectNode() : DataFormat.STRICT_JSON.readTree(body);
             if (json.isObject()
                     && json.size() == Stream.of(names).filter(json::has).count()) {
                 return json;
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Reported below.
         }
         throw Refusal.invalid(

@@ -1,6 +1,5 @@
 package io.weir.node.portal;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Api;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
@@ -32,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What the plans of one revision open and count. Thread-safe. */
 final class Catalog {
@@ -159,7 +159,7 @@ final class Catalog {
         configuration
                 .plans()
                 .forEach(plan -> opened.apply(plan)
-                        .forEach(name -> plans.computeIfAbsent(name, any -> new HashSet<>())
+                        .forEach(name -> plans.computeIfAbsent(name, _ -> new HashSet<>())
                                 .add(plan.name())));
         return plans;
     }
@@ -261,15 +261,16 @@ final class Catalog {
                         List.of(
                                 entry.version,
                                 entry.described().map(Policy::name).orElse("")),
-                        any -> new ArrayList<>())
+                        _ -> new ArrayList<>())
                 .add(entry));
         List<ApiDocument> all = new ArrayList<>();
         // The page shows the first command with a new key, and those from files are the most likely to work.
         List<List<Entry>> filesFirst = new ArrayList<>(groups.values());
-        filesFirst.sort(Comparator.comparing(group -> group.get(0).described().isEmpty()));
+        filesFirst.sort(
+                Comparator.comparing(group -> group.getFirst().described().isEmpty()));
         for (List<Entry> group : filesFirst) {
             if (group.stream().anyMatch(entry -> entry.plans.contains(plan))) {
-                all.add(group.get(0)
+                all.add(group.getFirst()
                         .described()
                         .map(policy -> ApiDocument.of(
                                 Objects.requireNonNull(files.get(policy.name())),
@@ -290,7 +291,7 @@ final class Catalog {
     /** That of the portal, unless the route requires another host or listener. */
     private String origin(Entry entry, PublicAddress site) {
         List<String> hosts = entry.match.possibleHosts();
-        String host = site.hostAmong(hosts).orElseGet(() -> hosts.get(0).replace("*", "api"));
+        String host = site.hostAmong(hosts).orElseGet(() -> hosts.getFirst().replace("*", "api"));
         return site.originOf(entry.match, host, configuration.listeners());
     }
 }

@@ -31,7 +31,7 @@ final class CorsAdvice {
                     .findFirst();
             if (!normalize(origins.apply(entry)).equals(page)
                     && cors.filter(one -> allows(one, entry, page)).isEmpty()) {
-                byPolicy.computeIfAbsent(cors.map(Policy::name), any -> new LinkedHashSet<>())
+                byPolicy.computeIfAbsent(cors.map(Policy::name), _ -> new LinkedHashSet<>())
                         .add(entry.name());
             }
         }

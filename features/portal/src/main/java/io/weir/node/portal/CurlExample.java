@@ -1,6 +1,5 @@
 package io.weir.node.portal;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.model.Credential;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /** Writes a command for a POSIX shell with the required parameters of an operation. The key is the variable {@code API_KEY}. */
 record CurlExample(Schemas schemas) {

@@ -82,7 +82,7 @@ record Login(
 
     /** Empty unless it is one text or number, alone or in a list. */
     private static String single(@Nullable Object claim) {
-        Object value = claim instanceof List<?> list && list.size() == 1 ? list.get(0) : claim;
+        Object value = claim instanceof List<?> list && list.size() == 1 ? list.getFirst() : claim;
         return value instanceof String || value instanceof Number ? Claims.scalar(value) : "";
     }
 

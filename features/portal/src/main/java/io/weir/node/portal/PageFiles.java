@@ -23,7 +23,7 @@ final class PageFiles {
             + " frame-ancestors 'self'; connect-src ";
 
     private static final String VENDOR = "/io/weir/node/admin/ui/vendor/";
-private static final Map<String, String> TYPES =
+    private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "js", "text/javascript", "css", "text/css");
     private static final Set<String> OWN = Set.of(
             "/portal.css",
@@ -59,7 +59,7 @@ private static final Map<String, String> TYPES =
     static Reply load(String path) {
         return LOADED.computeIfAbsent(
                 path,
-                any -> read(OTHERS.getOrDefault(path, path.substring(1)), PAGE_POLICY)
+                _ -> read(OTHERS.getOrDefault(path, path.substring(1)), PAGE_POLICY)
                         .compressed()
                         .cacheable());
     }

@@ -33,29 +33,29 @@ final class PortalApi {
         this.services = services;
         Accounts accounts = new Accounts(services, catalog, revocations);
         AccountCalls account = new AccountCalls(portal, catalog, accounts, revocations);
-        open("portal", (call, path) -> account.portal(call, oidc));
-        add("GET", "account", (call, path) -> accounts.refresh(call).thenApply(account::show));
-        add("PUT", "plan", (call, path) -> account.choose(call));
-        add("DELETE", "plan", (call, path) -> account.leave(call));
-        add("POST", "keys", (call, path) -> account.addKey(call));
-        add("POST", "keys/rotate", (call, path) -> account.rotateAll(call));
+        open("portal", (call, _) -> account.portal(call, oidc));
+        add("GET", "account", (call, _) -> accounts.refresh(call).thenApply(account::show));
+        add("PUT", "plan", (call, _) -> account.choose(call));
+        add("DELETE", "plan", (call, _) -> account.leave(call));
+        add("POST", "keys", (call, _) -> account.addKey(call));
+        add("POST", "keys/rotate", (call, _) -> account.rotateAll(call));
         add("POST", "keys/([^/]+)/rotate", (call, path) -> account.rotateKey(call, path.group(1)));
         add("DELETE", "keys/([^/]+)", (call, path) -> account.deleteKey(call, path.group(1)));
 
         UsageCalls usage = new UsageCalls(catalog, services);
-        add("GET", "usage", (call, path) -> accounts.read(call).thenCompose(seat -> usage.usage(seat.account())));
-        add("GET", "bills", (call, path) -> accounts.read(call).thenCompose(seat -> usage.bills(seat.account())));
-        add("GET", "errors", (call, path) -> accounts.read(call).thenCompose(seat -> usage.errors(seat.account())));
+        add("GET", "usage", (call, _) -> accounts.read(call).thenCompose(seat -> usage.usage(seat.account())));
+        add("GET", "bills", (call, _) -> accounts.read(call).thenCompose(seat -> usage.bills(seat.account())));
+        add("GET", "errors", (call, _) -> accounts.read(call).thenCompose(seat -> usage.errors(seat.account())));
 
         TeamCalls team = new TeamCalls(portal.realm(), accounts);
-        add("GET", "team", (call, path) -> accounts.read(call).thenApply(team::show));
-        add("PUT", "team", (call, path) -> team.rename(call));
+        add("GET", "team", (call, _) -> accounts.read(call).thenApply(team::show));
+        add("PUT", "team", (call, _) -> team.rename(call));
         add("PUT", "team/members/([^/]+)", (call, path) -> team.setRole(call, path.group(1)));
         add("DELETE", "team/members/([^/]+)", (call, path) -> team.remove(call, path.group(1)));
-        add("POST", "team/invitations", (call, path) -> team.invite(call));
+        add("POST", "team/invitations", (call, _) -> team.invite(call));
         add("DELETE", "team/invitations/([^/]+)", (call, path) -> team.withdraw(call, path.group(1)));
-        add("POST", "invitation/preview", (call, path) -> CompletableFuture.completedFuture(team.preview(call)));
-        add("POST", "invitation/accept", (call, path) -> team.accept(call).thenApply(account::show));
+        add("POST", "invitation/preview", (call, _) -> CompletableFuture.completedFuture(team.preview(call)));
+        add("POST", "invitation/accept", (call, _) -> team.accept(call).thenApply(account::show));
 
         ReferenceCalls reference = new ReferenceCalls(portal, catalog, accounts);
         open("plans/([^/]+)/apis", (call, path) -> reference.apis(call, path.group(1)));
@@ -98,7 +98,7 @@ final class PortalApi {
                 CompletionStage<Reply> reply = endpoint.handler.apply(call, matcher);
                 return reply.handle((done, failure) -> failure == null ? done.status() : 503)
                         .thenCompose(status ->
-                                audit(call, method, base + path, status).thenCompose(written -> reply));
+                                audit(call, method, base + path, status).thenCompose(_ -> reply));
             }
         }
         throw new IllegalArgumentException(method);

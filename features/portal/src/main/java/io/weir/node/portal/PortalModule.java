@@ -98,7 +98,7 @@ public final class PortalModule implements NodeModule {
         if (!gateway.configuration().hasPortal()) {
             return;
         }
-        filters.perPolicy(Stage.REQUEST_ID, PortalPolicy.class, portal -> new VisitorFilter());
+        filters.perPolicy(Stage.REQUEST_ID, PortalPolicy.class, _ -> new VisitorFilter());
         BiFunction<PortalPolicy, CoreRoute, PortalFilter> create = (portal, route) -> {
             GatewayConfig configuration = gateway.configuration();
             List<Policy> policies = gateway.policies(route.policies(), Policy.class);
@@ -125,7 +125,7 @@ public final class PortalModule implements NodeModule {
         };
         Map<String, PortalFilter> created = new HashMap<>();
         BiFunction<PortalPolicy, CoreRoute, PortalFilter> target =
-                (portal, route) -> created.computeIfAbsent(portal.name(), name -> create.apply(portal, route));
+                (portal, route) -> created.computeIfAbsent(portal.name(), _ -> create.apply(portal, route));
         filters.withRoute(
                 Stage.PROTECT,
                 PortalPolicy.class,

@@ -65,8 +65,7 @@ public record PortalPolicy(
                                 "name",
                                 ValueType.text(
                                         "text",
-                                        text -> Optional.of(text)
-                                                .filter(any -> !text.isBlank() && text.length() <= 100),
+                                        text -> Optional.of(text).filter(_ -> !text.isBlank() && text.length() <= 100),
                                         "text of at most 100 characters"),
                                 "API portal"),
                 fields.about("An image on each node, of at most 256 KiB: `.svg`, `.png`, `.jpg` or `.webp`.")

@@ -42,8 +42,8 @@ final class PortalWarnings {
         if (credentials.stream().anyMatch(Credential.Anonymous.class::isInstance)
                 && oidc.filter(login -> !login.login().startsWith(prefix + "/")).isPresent()
                 && configuration.routes().stream()
-                                .filter(one ->
-                                        one.policies().contains(logins.get(0).name()))
+                                .filter(one -> one.policies()
+                                        .contains(logins.getFirst().name()))
                                 .count()
                         == 1) {
             warnings.add("visitors cannot log in; give oidc login: " + prefix + "/login");
@@ -70,7 +70,7 @@ final class PortalWarnings {
                 .toList();
         if (!advice.isEmpty() && advice.stream().allMatch(Optional::isPresent)) {
             warnings.add("the API reference cannot send requests to another origin; "
-                    + advice.get(0).orElseThrow());
+                    + advice.getFirst().orElseThrow());
         }
         return warnings.stream()
                 .map(warning -> "route \"" + route.name() + "\": " + warning)

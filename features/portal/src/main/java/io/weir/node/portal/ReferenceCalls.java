@@ -1,11 +1,11 @@
 package io.weir.node.portal;
 
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.util.List;
 import java.util.function.Function;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The calls that describe the APIs of a plan. Visitors of a public portal can make them, so the large responses are kept. */
 final class ReferenceCalls {
@@ -13,7 +13,7 @@ final class ReferenceCalls {
 
     private final Cache<List<?>, Reply> kept = Caffeine.newBuilder()
             .maximumWeight(MAX_KEPT_BYTES)
-            .<List<?>, Reply>weigher((key, reply) -> 1024 + reply.body().length + reply.gzipped().length)
+            .<List<?>, Reply>weigher((_, reply) -> 1024 + reply.body().length + reply.gzipped().length)
             .softValues()
             .build();
     private final PortalPolicy portal;
@@ -29,7 +29,7 @@ final class ReferenceCalls {
     private List<ApiDocument> documents(Call call, String plan) {
         if (!portal.plans().contains(plan)
                 && call.caller()
-                        .flatMap(login -> accounts.find(call, accounts.rows()))
+                        .flatMap(_ -> accounts.find(call, accounts.rows()))
                         .filter(seat -> seat.account().plan().equals(plan))
                         .isEmpty()) {
             throw Refusal.notFound("There is no such plan.");
@@ -72,7 +72,7 @@ final class ReferenceCalls {
 
     private Reply list(Call call, String plan, String kind, Function<ApiDocument, ObjectNode> view) {
         List<ApiDocument> documents = documents(call, plan);
-        return kept.get(List.of(kind, plan, call.site()), key -> {
+        return kept.get(List.of(kind, plan, call.site()), _ -> {
             ObjectNode json = Reply.object();
             ArrayNode apis = json.putArray("apis");
             documents.forEach(document -> apis.add(
@@ -85,7 +85,7 @@ final class ReferenceCalls {
         ApiDocument document = document(call, plan, index);
         return kept.get(
                 List.of(document, call.site()),
-                key -> Reply.json(200, document.download(origins(call))).compressed());
+                _ -> Reply.json(200, document.download(origins(call))).compressed());
     }
 
     Reply frame(Call call, String plan, int index) {

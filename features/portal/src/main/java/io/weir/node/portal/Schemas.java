@@ -1,10 +1,5 @@
 package io.weir.node.portal;
 
-import tools.jackson.core.JsonPointer;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.MissingNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -22,6 +17,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads the references and schemas of one OpenAPI file, which it never changes. */
 record Schemas(ObjectNode root) {
@@ -98,7 +98,10 @@ record Schemas(ObjectNode root) {
     String typeText(JsonNode schema) {
         List<JsonNode> parts = parts(schema);
         if (!keyword(parts, "enum").isEmpty()) {
-            return keyword(parts, "enum").valueStream().map(each -> each.asString("")).collect(Collectors.joining(" | "));
+            return keyword(parts, "enum")
+                    .valueStream()
+                    .map(each -> each.asString(""))
+                    .collect(Collectors.joining(" | "));
         }
         String items = type(parts(keyword(parts, "items")));
         return type(parts) + (items.isEmpty() ? "" : " of " + items);
@@ -166,7 +169,7 @@ record Schemas(ObjectNode root) {
                 int length = Math.max(
                         keyword(parts, "minLength").asInt(0),
                         Math.min(4, keyword(parts, "maxLength").asInt(4)));
-                String text = "text".repeat(64).substring(0, Math.max(0, Math.min(256, length)));
+                String text = "text".repeat(64).substring(0, Math.clamp(length, 0, 256));
                 yield JSON.stringNode(
                         FORMATS.getOrDefault(keyword(parts, "format").asString(""), text));
             }

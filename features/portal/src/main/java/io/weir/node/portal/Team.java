@@ -1,7 +1,7 @@
 package io.weir.node.portal;
 
-import io.weir.protocol.json.DataFormat;
 import io.weir.config.adapt.JsonBody;
+import io.weir.protocol.json.DataFormat;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +20,6 @@ record Team(List<Member> members, List<Invitation> invitations) {
     static final int MAX_INVITATIONS = 20;
     static final String OWNER = "owner";
     static final String MEMBER = "member";
-
 
     /** @param byClaim it is a member only while its login has the company's claim */
     record Member(

@@ -1,8 +1,5 @@
 package io.weir.node.portal;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Consumer;
 import io.weir.node.consumers.PortalRows;
 import io.weir.protocol.hash.Sha256;
@@ -14,6 +11,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The calls for the members of an account and its invitations. */
 final class TeamCalls {

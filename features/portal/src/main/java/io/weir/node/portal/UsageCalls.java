@@ -1,7 +1,5 @@
 package io.weir.node.portal;
 
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.model.Consumer.ApiKey;
 import io.weir.config.model.Policy;
@@ -14,6 +12,8 @@ import java.time.ZoneOffset;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The calls that report on an account's requests. */
 final class UsageCalls {
@@ -36,7 +36,7 @@ final class UsageCalls {
         // One after the other, so that requests for leases do not queue behind them.
         CompletionStage<?> done = CompletableFuture.completedFuture(json);
         for (Policy.RateLimit limit : catalog.quotas(account.plan())) {
-            done = done.thenCompose(before -> services.reports.limit(limit, consumer))
+            done = done.thenCompose(_ -> services.reports.limit(limit, consumer))
                     .thenApply(view -> Objects.requireNonNull(view.quota()))
                     .thenAccept(quota -> quotas.addObject()
                             .put("policy", limit.counter())
@@ -46,7 +46,7 @@ final class UsageCalls {
                             .put("resetsAt", quota.resetsAt()));
         }
         for (BudgetPolicy policy : catalog.budgets(account.plan())) {
-            done = done.thenCompose(before -> services.reports.budget(policy, consumer, account.plan()))
+            done = done.thenCompose(_ -> services.reports.budget(policy, consumer, account.plan()))
                     .thenAccept(budget -> budgets.addObject()
                             .put("policy", budget.policy())
                             .put("amount", budget.amount())
@@ -60,30 +60,29 @@ final class UsageCalls {
         ArrayNode spending = json.putArray("spending");
         // Without a budget of the customer's own, what its requests cost is the operator's business.
         if (!catalog.budgets(account.plan()).isEmpty()) {
-            done = done.thenCompose(before -> services.reports.spending(consumer, from, from.plusDays(DAYS)))
+            done = done.thenCompose(_ -> services.reports.spending(consumer, from, from.plusDays(DAYS)))
                     .thenAccept(days -> days.forEach(
                             day -> spending.addObject().put("day", day.day()).put("amount", day.cost())));
         }
-        return done.thenCompose(before -> services.reports.history(consumer, from))
-                .thenApply(history -> {
-                    ArrayNode days = json.putArray("days");
-                    history.days()
-                            .forEach((day, counts) -> days.addObject()
-                                    .put("day", day.toString())
-                                    .put("requests", counts.requests())
-                                    .put("denied", counts.denied())
-                                    .put("errors", counts.errors()));
-                    ObjectNode lastUsed = json.putObject("lastUsed");
-                    for (ApiKey key : account.consumer().apiKeys()) {
-                        DailyUsage.KeyUse use = history.keys().get(key.id());
-                        if (use != null && use.lastUsed() > 0) {
-                            lastUsed.put(
-                                    Account.id(key),
-                                    Instant.ofEpochSecond(use.lastUsed()).toString());
-                        }
-                    }
-                    return Reply.json(200, json);
-                });
+        return done.thenCompose(_ -> services.reports.history(consumer, from)).thenApply(history -> {
+            ArrayNode days = json.putArray("days");
+            history.days()
+                    .forEach((day, counts) -> days.addObject()
+                            .put("day", day.toString())
+                            .put("requests", counts.requests())
+                            .put("denied", counts.denied())
+                            .put("errors", counts.errors()));
+            ObjectNode lastUsed = json.putObject("lastUsed");
+            for (ApiKey key : account.consumer().apiKeys()) {
+                DailyUsage.KeyUse use = history.keys().get(key.id());
+                if (use != null && use.lastUsed() > 0) {
+                    lastUsed.put(
+                            Account.id(key),
+                            Instant.ofEpochSecond(use.lastUsed()).toString());
+                }
+            }
+            return Reply.json(200, json);
+        });
     }
 
     /** Without what the operator has noted about the customer. */

@@ -73,14 +73,13 @@ class ChargesTest {
         for (Rows rows : counts.rows()) {
             Map<String, long[]> sums = new TreeMap<>();
             for (Row row : Row.unpack(rows.packed())) {
-                long[] sum = sums.computeIfAbsent(
-                        Ledger.text(row).substring("acme ".length()), any -> new long[rows.width()]);
+                long[] sum =
+                        sums.computeIfAbsent(Ledger.text(row).substring("acme ".length()), _ -> new long[rows.width()]);
                 long[] more = Row.columns(row.value(), rows.width());
                 Arrays.setAll(sum, column -> sum[column] + more[column]);
             }
-            sums.forEach(
-                    (name, sum) -> byMonth.computeIfAbsent(PlanCounts.monthOf(rows.table()), any -> new TreeMap<>())
-                            .put(name, PlanCounts.of(Row.counts(sum))));
+            sums.forEach((name, sum) -> byMonth.computeIfAbsent(PlanCounts.monthOf(rows.table()), _ -> new TreeMap<>())
+                    .put(name, PlanCounts.of(Row.counts(sum))));
         }
         return new Charges(new Customer("acme", plan, "", "", ""), "acme", byMonth, revoked);
     }

@@ -120,11 +120,7 @@ class ClusterBillsTest {
                     () -> snapshots.current().document().consumers();
             ConsumerKeys keys = new ConsumerKeys(stored, configured);
             store = new ConsumerStore(
-                    stored,
-                    ConsumerStore.Log.of(shared),
-                    configured,
-                    key -> Optional.empty(),
-                    ForkJoinPool.commonPool());
+                    stored, ConsumerStore.Log.of(shared), configured, _ -> Optional.empty(), ForkJoinPool.commonPool());
             try {
                 usage = new ClusterUsage(
                         folder, 1 << 24, calls, clock, Optional.of(new DailyUsage(folder, shared, clock)), keys, "");
@@ -132,7 +128,7 @@ class ClusterBillsTest {
                 throw new UncheckedIOException(e);
             }
             events = new ClusterEvents(
-                    system, snapshots, stored, call -> new CompletableFuture<>(), ref -> new byte[0], clock);
+                    system, snapshots, stored, _ -> new CompletableFuture<>(), _ -> new byte[0], clock);
             events.start(shared::caughtUp);
             counting = new CountingNodes(calls, usage, clock);
             bills = new ClusterBills(
@@ -183,7 +179,7 @@ class ClusterBillsTest {
         }
 
         Bill page(YearMonth month, String after, int limit) {
-            return await(bills.page(new BillReports.Query(month, after, limit, line -> true)))
+            return await(bills.page(new BillReports.Query(month, after, limit, _ -> true)))
                     .orElseThrow();
         }
 
@@ -242,7 +238,7 @@ class ClusterBillsTest {
         nodes.forEach(node -> node.snapshots.activate(new SnapshotCompiler(FakePorts.compiler(
                         new EndpointStatus.EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.NONE))
                 .compile(revision, "", document)));
-        await(nodes.get(0).bills.months());
+        await(nodes.getFirst().bills.months());
     }
 
     private void goTo(YearMonth month, int day) {
@@ -270,7 +266,7 @@ class ClusterBillsTest {
     @Test
     @Order(1)
     void nothingIsStoredWithoutAPrice() {
-        Node node = nodes.get(0);
+        Node node = nodes.getFirst();
         node.store(IntStream.range(0, MANY)
                 .mapToObj(number -> "{'name':'many-" + number + "','plan':'gold'}")
                 .toArray(String[]::new));
@@ -298,7 +294,10 @@ class ClusterBillsTest {
         Stream.of(200, 429, 503).forEach(status -> nodes.get(0).request("acme", "/sold", false, status, 1));
         nodes.get(1).delete("twice");
         nodes.get(1).store("{'name':'twice','plan':'free'}");
-        nodes.get(0).store.takeOver(nodes.get(0).snapshots.current().document().consumers().subList(0, 1));
+        nodes.get(0)
+                .store
+                .takeOver(
+                        nodes.get(0).snapshots.current().document().consumers().subList(0, 1));
         configure(30, "{ name: added, plan: gold }");
 
         april = nodes.get(1).lines(APRIL);
@@ -347,7 +346,7 @@ class ClusterBillsTest {
                 () -> "the other lines are deleted",
                 () -> unfinished.stream().allMatch(row -> node.log.get(Ledger.TABLE, row.key()).length == 0));
         assertThat(Await.result(
-                        none -> "an event",
+                        _ -> "an event",
                         () -> await(node.events.reports().page(0, 10)).events(),
                         events -> !events.isEmpty()))
                 .singleElement()
@@ -388,7 +387,7 @@ class ClusterBillsTest {
     @Test
     @Order(6)
     void restoringABackupTwiceChangesNothing() {
-        Node node = nodes.get(0);
+        Node node = nodes.getFirst();
         List<String> may = node.lines(MAY);
         SavedBills rules = new SavedBills();
         Map<String, List<Row>> saved = new TreeMap<>();
@@ -415,7 +414,7 @@ class ClusterBillsTest {
     @Test
     @Order(7)
     void theContactOutlastsASecondSignUpAndARestore() {
-        Node node = nodes.get(0);
+        Node node = nodes.getFirst();
         String name = Consumer.SIGNED_UP_PREFIX + "a".repeat(Consumer.SIGNED_UP_DIGITS);
         node.store("{'name':'" + name + "','plan':'gold','external-id':'cus_1'}");
         node.delete(name);
@@ -449,7 +448,7 @@ class ClusterBillsTest {
         cluster.silence(away);
         Await.until(
                 () -> "a new leader of the log",
-                () -> await(node.bills.months().handle((months, failure) -> failure == null)));
+                () -> await(node.bills.months().handle((_, failure) -> failure == null)));
         goTo(JUNE, 1);
 
         assertThat(node.awaitClosed(2).missing()).contains(name);

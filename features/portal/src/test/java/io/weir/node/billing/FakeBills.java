@@ -54,13 +54,13 @@ public final class FakeBills implements BillReports {
                 JANUARY.missing(),
                 List.of());
         return CompletableFuture.completedFuture(
-                Optional.of(page).filter(any -> query.month().toString().equals(page.month())));
+                Optional.of(page).filter(_ -> query.month().toString().equals(page.month())));
     }
 
     @Override
     public CompletionStage<List<Statement>> statements(Consumer stored) {
         return CompletableFuture.completedFuture(
-                List.of(new Statement(YearMonth.parse(JANUARY.month()), true, PAGES.get(0))));
+                List.of(new Statement(YearMonth.parse(JANUARY.month()), true, PAGES.getFirst())));
     }
 
     @Override

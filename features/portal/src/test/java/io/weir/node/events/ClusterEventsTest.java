@@ -2,7 +2,6 @@ package io.weir.node.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ConsumerJson;
@@ -52,6 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Three nodes, whose receivers are functions. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -88,13 +88,13 @@ class ClusterEventsTest {
             Snapshots snapshots = new Snapshots();
             StoredConsumers stored = new StoredConsumers(() -> log.table(StoredConsumers.TABLE), log::tableVersion);
             ClusterEvents events = new ClusterEvents(
-                    system, snapshots, stored, this::receive, ref -> SECRET.getBytes(StandardCharsets.UTF_8), clock);
+                    system, snapshots, stored, this::receive, _ -> SECRET.getBytes(StandardCharsets.UTF_8), clock);
             events.start(log::caughtUp);
             ConsumerStore store = new ConsumerStore(
                     stored,
                     ConsumerStore.Log.of(log),
                     () -> snapshots.current().document().consumers(),
-                    key -> Optional.empty(),
+                    _ -> Optional.empty(),
                     ForkJoinPool.commonPool());
             nodes.add(new Node(snapshots, events, store.observedBy(events.ofConsumers())));
         });
@@ -165,7 +165,7 @@ class ClusterEventsTest {
         store(0, "{'name':'moved'}");
         configure("{ name: moved }, { name: after }");
         typesOf("after", 1);
-        assertThat(nodes.get(0)
+        assertThat(nodes.getFirst()
                         .events
                         .reports()
                         .page(0, 100)
@@ -215,7 +215,7 @@ class ClusterEventsTest {
         nodes.forEach(
                 node -> node.events.thresholds().reached(new Thresholds.Use("quota", "p", subject, 10, 10, true, end)));
         typesOf("busy", 2);
-        nodes.get(0).events.thresholds().reached(new Thresholds.Use("quota", "p", subject, 80, 100, false, end));
+        nodes.getFirst().events.thresholds().reached(new Thresholds.Use("quota", "p", subject, 80, 100, false, end));
 
         assertThat(typesOf("busy", 3)).containsExactly("quota.warning", "quota.exhausted", "quota.warning");
     }
@@ -233,7 +233,7 @@ class ClusterEventsTest {
                 .toCompletableFuture()
                 .join()
                 .webhooks()
-                .get(0)
+                .getFirst()
                 .pending();
         down = true;
         store(nodes.indexOf(survivor), "{'name':'never'}");

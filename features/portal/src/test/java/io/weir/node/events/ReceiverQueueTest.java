@@ -80,7 +80,7 @@ class ReceiverQueueTest {
 
     private void changeNode() {
         queue = new ReceiverQueue(
-                receiver.name(), log, new WebhookSender(this::receive, ref -> new byte[0], clock), clock);
+                receiver.name(), log, new WebhookSender(this::receive, _ -> new byte[0], clock), clock);
     }
 
     private CompletionStage<HttpCalls.Reply> receive(HttpCalls.Call call) {
@@ -113,7 +113,7 @@ class ReceiverQueueTest {
     }
 
     private EventsReport.Webhook state() {
-        return done(control.webhooks()).webhooks().get(0);
+        return done(control.webhooks()).webhooks().getFirst();
     }
 
     @ParameterizedTest

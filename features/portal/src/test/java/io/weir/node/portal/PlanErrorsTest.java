@@ -43,10 +43,7 @@ class PlanErrorsTest {
         try (TestIssuer issuer = TestIssuer.start();
                 TestGateway gateway = TestGateway.start(
                         AuthFakes.asking(
-                                new OutboundCalls(new TestClock()),
-                                ref -> new byte[32],
-                                Revocations.NONE,
-                                Runnable::run),
+                                new OutboundCalls(new TestClock()), _ -> new byte[32], Revocations.NONE, Runnable::run),
                         DOCUMENT.formatted(issuer.issuer(), login, match, plans, Sha256.hex("k")));
                 WireClient client = gateway.client()) {
             client.send("GET /b HTTP/1.1\r\nHost: api.test:81\r\nX-Key: k\r\n\r\n");

@@ -3,7 +3,6 @@ package io.weir.node.portal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Contact;
@@ -68,6 +67,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** The portal on two gateways that share their consumers, with quotas in a real log. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -153,7 +153,7 @@ class PortalTest {
             gateways.add(TestGateway.start(
                     ports -> AuthFakes.asking(
                                     new OutboundCalls(new TestClock()),
-                                    ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
+                                    _ -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
                                     Revocations.NONE,
                                     ForkJoinPool.commonPool())
                             .apply(ports)
@@ -270,7 +270,7 @@ class PortalTest {
     private void edit(String consumer, UnaryOperator<String> json) {
         byte[] next = json.apply(new String(consumers.stored.json(consumer), StandardCharsets.UTF_8))
                 .getBytes(StandardCharsets.UTF_8);
-        operator.update(consumer, before -> ConsumerJson.read(next))
+        operator.update(consumer, _ -> ConsumerJson.read(next))
                 .toCompletableFuture()
                 .join();
     }
@@ -348,12 +348,12 @@ class PortalTest {
         assertThat(call("dee", "GET errors", "", 200).at("/errors/0").toString())
                 .isEqualTo("{\"status\":502,\"requestId\":\"" + consumer + "\"}");
         call(consumer, "GET account", "", 403);
-        try (WireClient client = gateways.get(0).client()) {
+        try (WireClient client = gateways.getFirst().client()) {
             assertThat(client.get("/api/account", "X-Key: " + key.path("key").asString() + "\r\n")
                             .status())
                     .isEqualTo(403);
         }
-        edit(consumer, json -> "{\"name\":\"" + consumer + "\"}");
+        edit(consumer, _ -> "{\"name\":\"" + consumer + "\"}");
         Stream.of("GET account", "GET usage", "GET errors", "POST keys", "DELETE plan")
                 .forEach(line -> call("dee", line, "", 409));
     }
@@ -555,8 +555,8 @@ class PortalTest {
         assertThat(List.of(order(first), order(second), order(third))).containsExactly(401, 401, 200);
         signUp("mia"); // changes nothing
         assertThat(audit.stream()
-                        .filter(event -> event.changes().get(0).contains(consumer))
-                        .map(event -> (event.who() + event.changes().get(0))
+                        .filter(event -> event.changes().getFirst().contains(consumer))
+                        .map(event -> (event.who() + event.changes().getFirst())
                                 .replace("consumer " + consumer, "")
                                 .replaceAll("\\p{XDigit}{16,24} |@example.com", "")))
                 .containsExactly(

@@ -2,7 +2,6 @@ package io.weir.node.portal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.ConfigService;
@@ -11,6 +10,7 @@ import java.net.http.HttpRequest;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 @Tag("wire")
 class SignUpResourceTest {

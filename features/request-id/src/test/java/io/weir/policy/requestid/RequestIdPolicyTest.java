@@ -44,14 +44,14 @@ class RequestIdPolicyTest {
             """)
     void backendClientAndLogGetOneId(String policy, String sent, String header, String id) {
         try (TestBackend backend = TestBackend.answering(
-                        request -> "HTTP/1.1 200 OK\r\n" + header + ": of-the-backend\r\nContent-Length: 0\r\n\r\n");
+                        _ -> "HTTP/1.1 200 OK\r\n" + header + ": of-the-backend\r\nContent-Length: 0\r\n\r\n");
                 TestGateway gateway = gateway(backend, policy);
                 WireClient client = gateway.client()) {
             WireMessage response = client.send("GET /r/x HTTP/1.1\r\nHost: a\r\n" + sent + "\r\n\r\n")
                     .answer();
 
             assertThat(response.values(header)).singleElement().asString().matches(id);
-            String known = response.values(header).get(0);
+            String known = response.values(header).getFirst();
             WireMessage forwarded = backend.request();
             assertThat(forwarded.values(header)).containsExactly(known);
             Await.until(() -> "recorded", () -> !gateway.ended().isEmpty());

@@ -1,7 +1,5 @@
 package io.weir.node.alerts;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.Alert;
@@ -52,6 +50,8 @@ import org.eclipse.angus.mail.smtp.SMTPSendFailedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Sends one notification by webhook or SMTP. Secrets are read for each attempt. Thread-safe. */
 public final class AlertSender {
@@ -96,10 +96,9 @@ public final class AlertSender {
     private void checkReceiver(Alert.Receiver receiver) {
         receiver.trust().ifPresent(this::certificates);
         switch (receiver) {
-case Alert.Webhook webhook -> url(webhook);
-case Alert.Email email -> email.smtp().password().ifPresent(this::secret);
-
-}
+            case Alert.Webhook webhook -> url(webhook);
+            case Alert.Email email -> email.smtp().password().ifPresent(this::secret);
+        }
     }
 
     /** Completes with the reason of the failure, which has no secrets, or with the empty text. */
@@ -238,7 +237,7 @@ case Alert.Email email -> email.smtp().password().ifPresent(this::secret);
         } finally {
             try {
                 transport.close();
-            } catch (MessagingException e) {
+            } catch (MessagingException _) {
                 LOG.debug("the SMTP connection did not close in order");
             }
         }
@@ -257,7 +256,7 @@ case Alert.Email email -> email.smtp().password().ifPresent(this::secret);
         try {
             String own = InetAddress.getLocalHost().getHostName();
             return own.contains(".") ? own : own + "." + domain;
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return "weir." + domain;
         }
     }
@@ -306,14 +305,18 @@ case Alert.Email email -> email.smtp().password().ifPresent(this::secret);
 
     private static Optional<String> known(Throwable cause) {
         return switch (cause) {
-case StagingException _ -> Optional.ofNullable(cause.getMessage());
-case AuthenticationFailedException _ -> Optional.of("the mail server rejected the username or password");
-case SMTPAddressFailedException rejected -> Optional.of("the mail server rejected a recipient with code " + rejected.getReturnCode());
-case SMTPSendFailedException rejected -> Optional.of("the mail server rejected the mail with code " + rejected.getReturnCode());
-case MessagingException _ when String.valueOf(cause.getMessage()).startsWith("STARTTLS is required") -> Optional.of("the mail server does not offer STARTTLS");
-default -> Optional.empty();
-};
-}
+            case StagingException _ -> Optional.ofNullable(cause.getMessage());
+            case AuthenticationFailedException _ -> Optional.of("the mail server rejected the username or password");
+            case SMTPAddressFailedException rejected ->
+                Optional.of("the mail server rejected a recipient with code " + rejected.getReturnCode());
+            case SMTPSendFailedException rejected ->
+                Optional.of("the mail server rejected the mail with code " + rejected.getReturnCode());
+            case MessagingException _
+            when String.valueOf(cause.getMessage()).startsWith("STARTTLS is required") ->
+                Optional.of("the mail server does not offer STARTTLS");
+            default -> Optional.empty();
+        };
+    }
 
     private URI url(Alert.Webhook webhook) {
         return ServerUrls.any(secret(webhook.url()).strip())

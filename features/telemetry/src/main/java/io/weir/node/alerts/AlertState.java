@@ -59,7 +59,7 @@ record AlertState(Level level, long since, List<Delivery> deliveries, List<Firin
             if (failure.isEmpty()) {
                 return new Delivery(notice, Status.SENT, attempts, 0, "");
             }
-            long delay = Math.min(MAX_RETRY_MILLIS, FIRST_RETRY_MILLIS << Math.min(10, Math.max(0, attempts - 1)));
+            long delay = Math.min(MAX_RETRY_MILLIS, FIRST_RETRY_MILLIS << Math.clamp(attempts - 1, 0, 10));
             return new Delivery(
                     notice,
                     now - notice.time() < GIVE_UP.toMillis() ? Status.PENDING : Status.FAILED,
@@ -138,7 +138,7 @@ record AlertState(Level level, long since, List<Delivery> deliveries, List<Firin
         return all.stream()
                 .filter(delivery -> delivery.status() != Status.PENDING)
                 .findFirst()
-                .orElse(all.get(0));
+                .orElse(all.getFirst());
     }
 
     /** @param results the failure of each finished attempt by id, empty for a success */
@@ -244,11 +244,11 @@ record AlertState(Level level, long since, List<Delivery> deliveries, List<Firin
 
     private String valueAtStart() {
         if (!history.isEmpty()) {
-            return history.get(0).value();
+            return history.getFirst().value();
         }
         return deliveries.isEmpty()
                 ? "not measured yet"
-                : deliveries.get(deliveries.size() - 1).notice().value();
+                : deliveries.getLast().notice().value();
     }
 
     private static String time(long millis) {

@@ -76,7 +76,7 @@ public final class AlertsModule implements NodeModule {
                 "errors",
                 () -> node.clock()
                         .completeOnTimeout(
-                                errors.handOver().thenCombine(alerts.handOver(), (missing, done) -> true),
+                                errors.handOver().thenCombine(alerts.handOver(), (_, _) -> true),
                                 false,
                                 Duration.ofSeconds(4)));
     }

@@ -114,7 +114,7 @@ public final class ClusterAlerts implements AutoCloseable {
         startedMillis = clock.millis();
         election = new Election<>(calls, candidate -> candidate.revision() > 0, RANK);
         this.states = states;
-        calls.serve(ELECT, any -> CompletableFuture.completedFuture(new Reply(candidate())));
+        calls.serve(ELECT, _ -> CompletableFuture.completedFuture(new Reply(candidate())));
     }
 
     private Candidate candidate() {
@@ -137,7 +137,7 @@ public final class ClusterAlerts implements AutoCloseable {
     /** One evaluation, with the results of its attempts stored. */
     CompletionStage<Void> round() {
         return CompletableFuture.runAsync(this::evaluate, worker.executor())
-                .thenCompose(done -> CompletableFuture.allOf(attempts.values().toArray(CompletableFuture<?>[]::new)))
+                .thenCompose(_ -> CompletableFuture.allOf(attempts.values().toArray(CompletableFuture<?>[]::new)))
                 .thenRunAsync(this::storeResults, worker.executor());
     }
 
@@ -181,12 +181,12 @@ public final class ClusterAlerts implements AutoCloseable {
         return calls.gather(calls.cores(), node -> calls.call(node, ELECT, Long.MAX_VALUE, CALL_TIMEOUT))
                 .thenCombine(
                         states.catchUp(),
-                        (replies, caughtUp) -> election.count(
+                        (replies, _) -> election.count(
                                 replies.byNode().values().stream()
                                         .map(Reply::candidate)
                                         .toList(),
                                 replies.missing().size()))
-                .exceptionally(failure -> new Election.Result<>(false, false, Optional.empty()));
+                .exceptionally(_ -> new Election.Result<>(false, false, Optional.empty()));
     }
 
     private static Map<String, AlertState> decode(Map<String, String> texts) {
@@ -207,7 +207,7 @@ public final class ClusterAlerts implements AutoCloseable {
         });
         return changes.isEmpty()
                 || states.replace(before, changes)
-                        .exceptionally(failure -> false)
+                        .exceptionally(_ -> false)
                         .toCompletableFuture()
                         .join();
     }
@@ -254,7 +254,7 @@ public final class ClusterAlerts implements AutoCloseable {
                     && state.since() < startedMillis
                     && now - startedMillis < WARM_UP.toMillis();
             return early ? state : state.observe(rule, reading, now);
-        } catch (CompletionException e) {
+        } catch (CompletionException _) {
             values.put(rule.name(), "the figures cannot be read");
             return state;
         }
@@ -295,14 +295,14 @@ public final class ClusterAlerts implements AutoCloseable {
         });
         if (results.isEmpty()
                 || !states.catchUp()
-                        .handle((done, failure) -> failure == null)
+                        .handle((_, failure) -> failure == null)
                         .toCompletableFuture()
                         .join()) {
             return;
         }
         Map<String, String> before = states.local();
         Map<String, AlertState> next = decode(before);
-        next.replaceAll((name, state) -> state.finished(results, clock.millis()));
+        next.replaceAll((_, state) -> state.finished(results, clock.millis()));
         if (store(before, next)) {
             attempts.keySet().removeAll(results.keySet());
         }
@@ -349,7 +349,7 @@ public final class ClusterAlerts implements AutoCloseable {
                                 failure)))
                 .toList();
         return CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> new AlertsReport.Test(
+                .thenApply(_ -> new AlertsReport.Test(
                         rule.name(),
                         sent.stream().map(each -> each.join().report()).toList()));
     }

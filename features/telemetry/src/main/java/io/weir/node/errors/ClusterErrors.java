@@ -243,20 +243,20 @@ public final class ClusterErrors implements AutoCloseable {
     public CompletionStage<Optional<Detail>> change(String id, Action action, String by, String text, Duration length) {
         Change change = new Change(id, clock.millis(), action, by, text, length);
         // An edge node cannot tell why a core node has failed, so it tries the log itself first.
-        return notes.catchUp().thenCompose(done -> changing.apply(change)).thenApply(Found::detail);
+        return notes.catchUp().thenCompose(_ -> changing.apply(change)).thenApply(Found::detail);
     }
 
     private CompletionStage<Found> changeHere(Change change) {
         return copies.pullAll(false)
-                .thenCompose(missing -> write(change))
-                .thenCompose(done -> handOver())
+                .thenCompose(_ -> write(change))
+                .thenCompose(_ -> handOver())
                 .thenCompose(missing -> detail(change.id(), missing));
     }
 
     /** Starts again if another change of the same entries comes first. */
     private CompletionStage<Void> write(Change change) {
         return notes.catchUp()
-                .thenComposeAsync(done -> tryWrite(change), worker.executor())
+                .thenComposeAsync(_ -> tryWrite(change), worker.executor())
                 .thenCompose(written -> written ? CompletableFuture.completedFuture(null) : write(change));
     }
 

@@ -255,7 +255,7 @@ final class ErrorCollector implements Consumer<ExchangeRecord> {
             if (counts.size() > ErrorGroup.MAX_CONSUMERS && !consumer.equals(ClusterUsage.OTHER)) {
                 return counter(ClusterUsage.OTHER);
             }
-            return counts.computeIfAbsent(consumer, name -> new AtomicLong());
+            return counts.computeIfAbsent(consumer, _ -> new AtomicLong());
         }
 
         /** An error that is counted meanwhile is in this batch, or queues the cell again. */

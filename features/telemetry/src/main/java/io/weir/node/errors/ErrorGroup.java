@@ -83,7 +83,7 @@ record ErrorGroup(
     /** The notes of a group in the log, the oldest first. Not empty. */
     record Notes(List<Note> notes) {
         long latest() {
-            return notes.get(notes.size() - 1).time();
+            return notes.getLast().time();
         }
     }
 
@@ -175,10 +175,10 @@ record ErrorGroup(
                 .toList();
         return new ErrorGroup(
                 key,
-                seen.get(0),
-                seen.get(seen.size() - 1),
+                seen.getFirst(),
+                seen.getLast(),
                 seen.stream().filter(each -> each.time() > resolved).findFirst().orElse(null),
-                mergeTallies(other, seen.get(seen.size() - 1).time()),
+                mergeTallies(other, seen.getLast().time()),
                 kept(Stream.concat(samples.stream(), other.samples.stream())
                         .distinct()
                         .sorted(Comparator.comparing(Sample::time)
@@ -262,13 +262,13 @@ record ErrorGroup(
                 .toList());
         Optional<Note> decision = decision(all);
         while (all.size() > MAX_NOTES) {
-            all.remove(decision.equals(Optional.of(all.get(0))) ? 1 : 0);
+            all.remove(decision.equals(Optional.of(all.getFirst())) ? 1 : 0);
         }
         return List.copyOf(all);
     }
 
     private static Optional<Note> decision(List<Note> notes) {
-        return notes.stream().filter(note -> note.action() != Action.COMMENT).reduce((earlier, later) -> later);
+        return notes.stream().filter(note -> note.action() != Action.COMMENT).reduce((_, later) -> later);
     }
 
     /**
@@ -294,8 +294,7 @@ record ErrorGroup(
     }
 
     long touched() {
-        return Math.max(
-                last.time(), notes.isEmpty() ? 0 : notes.get(notes.size() - 1).time());
+        return Math.max(last.time(), notes.isEmpty() ? 0 : notes.getLast().time());
     }
 
     private Optional<Note> mute(long now) {

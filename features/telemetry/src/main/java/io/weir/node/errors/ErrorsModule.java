@@ -44,7 +44,7 @@ public final class ErrorsModule implements NodeModule {
 
     @Override
     public void addWarmUp(WarmUpParts parts) {
-        parts.observers().observe(() -> new ErrorCollector("", parts.clock(), () -> 0, cell -> {}));
+        parts.observers().observe(() -> new ErrorCollector("", parts.clock(), () -> 0, _ -> {}));
     }
 
     @Override

@@ -57,7 +57,7 @@ final class AccessLogFormatter {
 
     private List<Field> usualFields() {
         return List.of(
-                new Field("time", exchange -> time.write(epochMillis, line)),
+                new Field("time", _ -> time.write(epochMillis, line)),
                 ofSender("listener", head -> line.text(head.listener())),
                 ofSender("client", head -> AddressFormatter.write(head.clientAddress(), line)),
                 ofHead("method", this::method),
@@ -122,7 +122,7 @@ final class AccessLogFormatter {
                                 head.clientLocation().asn() == 0
                                         ? -1
                                         : head.clientLocation().asn())),
-                text("commonTime", exchange -> commonTime())));
+                text("commonTime", _ -> commonTime())));
         if (!json) {
             all.add(new Field("requestLine", this::requestLine));
         }

@@ -43,7 +43,7 @@ final class BackgroundOutput extends OutputStream {
             while (true) {
                 tasks.take().run();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -78,7 +78,7 @@ final class BackgroundOutput extends OutputStream {
         tasks.add(written::countDown);
         try {
             var _ = written.await(limit.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -71,7 +71,7 @@ final class Instruments {
     }
 
     private static <V> Map<TagSet, V> series(Map<Family, Map<TagSet, V>> all, Family family) {
-        return all.computeIfAbsent(family, absent -> new LinkedHashMap<>());
+        return all.computeIfAbsent(family, _ -> new LinkedHashMap<>());
     }
 
     void count(Metric metric, TagSet tags, long total) {
@@ -92,8 +92,8 @@ final class Instruments {
 
     /** @param bucket of {@link LatencyBuckets} */
     void record(Metric metric, TagSet tags, int bucket, long count) {
-        series(histograms, Family.of(metric))
-                .computeIfAbsent(tags, absent -> new long[LatencyBuckets.BUCKETS])[bucket] += count;
+        series(histograms, Family.of(metric)).computeIfAbsent(tags, _ -> new long[LatencyBuckets.BUCKETS])[bucket] +=
+                count;
     }
 
     /** The cumulative counters and histograms, and the current gauges. */

@@ -75,7 +75,7 @@ final class LineWriter implements Runnable {
         LockSupport.unpark(thread);
         try {
             thread.join(millis);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

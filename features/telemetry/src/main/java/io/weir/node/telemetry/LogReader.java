@@ -1,14 +1,10 @@
 package io.weir.node.telemetry;
 
-import io.weir.protocol.json.DataFormat;
-import tools.jackson.core.json.JsonWriteFeature;
-import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.state.RecentRequests;
 import io.weir.node.state.RecentRequests.Cursor;
 import io.weir.node.state.RecentRequests.Request;
+import io.weir.protocol.json.DataFormat;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -22,6 +18,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One node's part of {@code /v1/logs}: filters and formats its recent requests. It keeps nothing for a reader. */
 public record LogReader(String node, RecentRequests recent) {
@@ -145,8 +145,9 @@ public record LogReader(String node, RecentRequests recent) {
                 .put("cachedTokens", request.model().cachedTokens())
                 .put("outputTokens", request.model().outputTokens())
                 .put("cost", request.model().costText())
-                .removeIf(value ->
-                        value.isNumber() ? value.asLong(0) < 0 : value.asString("").isEmpty());
+                .removeIf(value -> value.isNumber()
+                        ? value.asLong(0) < 0
+                        : value.asString("").isEmpty());
     }
 
     static String json(ObjectNode fields) {

@@ -176,7 +176,7 @@ public final class LogResource implements AdminExtension {
         /** {@code AdminStreams} ends it with its credential. */
         Source<ByteString, ?> follow(String first) {
             return Source.tick(Duration.ZERO, CHECK_INTERVAL, NotUsed.getInstance())
-                    .mapConcat(tick -> calls.members())
+                    .mapConcat(_ -> calls.members())
                     .filter(followed::add)
                     .flatMapMerge(MAX_NODES, this::polls)
                     .prepend(Source.single(first))
@@ -185,7 +185,7 @@ public final class LogResource implements AdminExtension {
                     .map(ByteString::fromString)
                     .watchTermination((_, ended) -> {
                         streams.incrementAndGet();
-                        return ended.whenComplete((done, failure) -> streams.decrementAndGet());
+                        return ended.whenComplete((_, _) -> streams.decrementAndGet());
                     });
         }
 
@@ -209,7 +209,7 @@ public final class LogResource implements AdminExtension {
                     .thenComposeAsync(
                             query -> calls.call(node, LogReader.TOPIC, query, TIMEOUT),
                             CompletableFuture.delayedExecutor(at.pauseMillis, TimeUnit.MILLISECONDS, executor))
-                    .handle((reply, failure) -> {
+                    .handle((reply, _) -> {
                         if (reply == null) {
                             positions.put(node, new Position(at.cursor, CHECK_INTERVAL.toMillis(), true));
                             return at.missing ? "" : missing(node);

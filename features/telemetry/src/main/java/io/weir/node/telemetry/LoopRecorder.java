@@ -449,7 +449,7 @@ final class LoopRecorder implements TrafficRecorder {
         Meter meter = known == null ? null : known.get(upstream);
         if (meter == null) {
             meter = new Meter(limited(Limit.NAMES, Series.TCP, listener, upstream));
-            tcp.computeIfAbsent(listener, any -> new HashMap<>()).put(upstream, meter);
+            tcp.computeIfAbsent(listener, _ -> new HashMap<>()).put(upstream, meter);
         }
         return meter;
     }

@@ -25,7 +25,7 @@ final class OtlpCertificates implements UsedCertificates.Source {
         static Loaded read(Path file) {
             try {
                 return new Loaded(file, PemText.certificatesIn(OtlpExporters.pem("certificate", file)));
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return new Loaded(file, List.of());
             }
         }

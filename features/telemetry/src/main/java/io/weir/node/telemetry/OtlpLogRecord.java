@@ -1,9 +1,5 @@
 package io.weir.node.telemetry;
 
-import tools.jackson.databind.node.MissingNode;
-import java.io.IOException;
-import io.weir.protocol.json.DataFormat;
-import tools.jackson.databind.JsonNode;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.common.AttributesBuilder;
 import io.opentelemetry.api.logs.Severity;
@@ -13,10 +9,14 @@ import io.opentelemetry.api.trace.TraceState;
 import io.opentelemetry.sdk.common.InstrumentationScopeInfo;
 import io.opentelemetry.sdk.logs.data.LogRecordData;
 import io.opentelemetry.sdk.resources.Resource;
+import io.weir.protocol.json.DataFormat;
+import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** A line of the access log as a log record. The components are named after the methods that they implement. */
 record OtlpLogRecord(
@@ -52,7 +52,7 @@ record OtlpLogRecord(
     private static JsonNode fields(String line) {
         try {
             return line.startsWith("{") ? DataFormat.JSON.readTree(line) : MissingNode.getInstance();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return MissingNode.getInstance(); // a template that only looks like JSON
         }
     }
@@ -63,7 +63,7 @@ record OtlpLogRecord(
             return text.isEmpty()
                     ? 0
                     : TimeUnit.MILLISECONDS.toNanos(Instant.parse(text).toEpochMilli());
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             return 0;
         }
     }

@@ -92,7 +92,7 @@ final class OtlpMetrics {
                 room = MAX_POINTS;
             }
             room -= part.size();
-            batches.get(batches.size() - 1)
+            batches.getLast()
                     .add(new Converted(
                             resource,
                             OtlpExport.SCOPE,

@@ -1,9 +1,9 @@
 package io.weir.node.telemetry;
 
-import io.weir.node.support.NativeBlock;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.weir.node.support.CollectorPauses;
+import io.weir.node.support.NativeBlock;
 import io.weir.node.support.OpenFiles;
 import io.weir.node.telemetry.Measure.LatencyBuckets;
 import java.lang.management.BufferPoolMXBean;
@@ -47,8 +47,10 @@ final class ProcessMetrics {
 
     private static long directMemory() {
         return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
-                .filter(pool -> pool.getName().equals("direct"))
-                .mapToLong(BufferPoolMXBean::getMemoryUsed).sum() + NativeBlock.total();
+                        .filter(pool -> pool.getName().equals("direct"))
+                        .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                        .sum()
+                + NativeBlock.total();
     }
 
     private static void set(Instruments to, Metric metric, long value) {

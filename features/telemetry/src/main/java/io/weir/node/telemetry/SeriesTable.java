@@ -84,7 +84,7 @@ final class SeriesTable {
     }
 
     private Row add(Key key, Limit limit) {
-        return rows.computeIfAbsent(key, absent -> {
+        return rows.computeIfAbsent(key, _ -> {
             Row earlier = removed.remove(key);
             Row row = earlier == null ? new Row(limit) : earlier;
             size(row.limit).increment();
@@ -96,12 +96,12 @@ final class SeriesTable {
         SeriesCounters known = row.byLoop.get(loop);
         return known != null
                 ? known
-                : row.byLoop.computeIfAbsent(loop, absent -> new SeriesCounters(key.series, key.labels));
+                : row.byLoop.computeIfAbsent(loop, _ -> new SeriesCounters(key.series, key.labels));
     }
 
     private LongAdder size(Limit limit) {
         LongAdder known = sizes.get(limit);
-        return known != null ? known : sizes.computeIfAbsent(limit, absent -> new LongAdder());
+        return known != null ? known : sizes.computeIfAbsent(limit, _ -> new LongAdder());
     }
 
     /** Changes when series were removed. Loops then look up theirs again. */
@@ -116,7 +116,7 @@ final class SeriesTable {
             if (!key.series.isInUse(key.labels, inUse)) {
                 boolean gone = remove(key, nowNanos);
                 changed |= gone;
-                if (!gone && !key.labels.get(0).equals(PeerPlan.NAME)) {
+                if (!gone && !key.labels.getFirst().equals(PeerPlan.NAME)) {
                     inUse.callAgain();
                 }
             }
@@ -132,7 +132,7 @@ final class SeriesTable {
     }
 
     private boolean remove(Key key, long nowNanos) {
-        return rows.computeIfPresent(key, (same, row) -> {
+        return rows.computeIfPresent(key, (_, row) -> {
                     if (row.hasOpenItems()) {
                         return row;
                     }

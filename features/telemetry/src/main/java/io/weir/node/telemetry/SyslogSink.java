@@ -72,7 +72,7 @@ final class SyslogSink implements LineWriter.LineSink {
     private static String hostName() {
         try {
             return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return "-";
         }
     }
@@ -87,7 +87,7 @@ final class SyslogSink implements LineWriter.LineSink {
                     send(lines, kept);
                     return;
                 }
-            } catch (PortUnreachableException e) {
+            } catch (PortUnreachableException _) {
                 onRefusedDatagram();
             } catch (IOException e) {
                 LOG.debug("access log: the connection to {} has failed, and is replaced", name(), e);

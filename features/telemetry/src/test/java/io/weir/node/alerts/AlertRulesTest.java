@@ -111,7 +111,7 @@ class AlertRulesTest {
         return new AlertSignals(
                         usage,
                         TestUsage.NO_SPENDING,
-                        (policy, window) -> CompletableFuture.completedFuture(
+                        (_, _) -> CompletableFuture.completedFuture(
                                 new ClusterErrors.Denials(8, List.of("a", "b", "c", "d"))),
                         () -> endpoints,
                         () -> CompletableFuture.completedFuture(Map.of("shop", 10.0, "api", 80.0)),

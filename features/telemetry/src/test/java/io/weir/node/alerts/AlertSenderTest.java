@@ -1,10 +1,8 @@
 package io.weir.node.alerts;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.model.Alert;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.LocalSecrets;
@@ -12,6 +10,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestClock;
 import io.weir.node.testkit.TestErrors;
+import io.weir.protocol.json.DataFormat;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
@@ -30,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.subethamail.smtp.auth.EasyAuthenticationHandlerFactory;
 import org.subethamail.smtp.auth.LoginFailedException;
 import org.subethamail.smtp.server.SMTPServer;
+import tools.jackson.databind.JsonNode;
 
 class AlertSenderTest {
     private static final TestCa CA = TestCa.root("mail");
@@ -100,12 +100,12 @@ class AlertSenderTest {
                 .hostName("localhost")
                 .insertReceivedHeaders(false)
                 .requireAuth(!password.isEmpty())
-                .authenticationHandlerFactory(new EasyAuthenticationHandlerFactory((user, secret, context) -> {
+                .authenticationHandlerFactory(new EasyAuthenticationHandlerFactory((user, secret, _) -> {
                     if (!user.equals("weir") || !secret.equals("s3cret")) {
                         throw new LoginFailedException();
                     }
                 }))
-                .messageHandler((context, from, to, data) -> mails.add(new String(data, StandardCharsets.UTF_8)));
+                .messageHandler((_, _, _, data) -> mails.add(new String(data, StandardCharsets.UTF_8)));
         if (offered.equals("starttls")) {
             builder.enableTLS().requireTLS().startTlsSocketFactory(tls, false);
         } else if (offered.equals("implicit")) {
@@ -175,7 +175,7 @@ class AlertSenderTest {
             assertThat(sender.send(rule, notice, Duration.ofMinutes(1)).join()).contains("deferred 1");
             assertThat(sender.send(rule, notice, Duration.ofMinutes(1)).join()).isEmpty();
             assertThat(accepted).containsExactly("archive", "oncall");
-            assertThat(greetings.get(0)).matches(greeting);
+            assertThat(greetings.getFirst()).matches(greeting);
         }
     }
 }

@@ -48,7 +48,7 @@ class ClusterAlertsTest {
             calls.put(name, first.join(name));
             AlertSender sender = new AlertSender(
                     call -> receive(name, call),
-                    ref -> Octets.ascii("http://127.0.0.1/hook"),
+                    _ -> Octets.ascii("http://127.0.0.1/hook"),
                     Optional.empty(),
                     new TestClock());
             nodes.put(
@@ -57,7 +57,7 @@ class ClusterAlertsTest {
                             log.on(Objects.requireNonNull(calls.get(name))),
                             calls.get(name),
                             () -> new ClusterAlerts.Rules(1, true, List.of(rule)),
-                            any -> new AlertSignals.Reading(met, "7%"),
+                            _ -> new AlertSignals.Reading(met, "7%"),
                             sender,
                             () -> Instant.ofEpochSecond(now.get())));
         }
@@ -118,7 +118,7 @@ class ClusterAlertsTest {
         assertThat(received).containsExactly("b firing 200");
         AlertsReport report = node("c").report().toCompletableFuture().join();
         assertThat(report.decidedBy()).isEqualTo("a");
-        assertThat(report.alerts().get(0)).extracting("state", "value").containsExactly("firing", "7%");
+        assertThat(report.alerts().getFirst()).extracting("state", "value").containsExactly("firing", "7%");
     }
 
     @Test
@@ -206,7 +206,7 @@ class ClusterAlertsTest {
                         .toCompletableFuture()
                         .join()
                         .alerts()
-                        .get(0)
+                        .getFirst()
                         .notifications())
                 .singleElement()
                 .extracting("status", "attempts", "error")

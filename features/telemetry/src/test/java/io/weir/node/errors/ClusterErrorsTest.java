@@ -89,7 +89,7 @@ class ClusterErrorsTest {
     }
 
     private static ErrorsReport.Detail change(ClusterErrors node, Action action, Duration length) {
-        return node.change(groups(node).get(0).id(), action, "ann", "", length)
+        return node.change(groups(node).getFirst().id(), action, "ann", "", length)
                 .toCompletableFuture()
                 .join()
                 .orElseThrow();
@@ -143,7 +143,7 @@ class ClusterErrorsTest {
                 .as("ten of the busy consumer, and the last of the other")
                 .hasSize(11);
         assertThat(detail.of("acme").samples()).hasSize(1);
-        assertThat(detail.of("acme").group().consumers().get(0))
+        assertThat(detail.of("acme").group().consumers().getFirst())
                 .extracting("consumer", "count")
                 .containsExactly("acme", detail.of("acme").group().countOfConsumer());
         assertThat(detail.group().minutes()).hasSize(60).endsWith(0L, 42L);
@@ -151,7 +151,7 @@ class ClusterErrorsTest {
         callsOfA.remove();
         ClusterErrors restarted = open(callsOfA.join("b"));
         fail(restarted, "zeta", 1);
-        assertThat(groups(restarted).get(0).consumers())
+        assertThat(groups(restarted).getFirst().consumers())
                 .map(one -> one.consumer() + " " + one.count())
                 .containsExactly("acme 30", "zeta 13");
     }
@@ -163,7 +163,7 @@ class ClusterErrorsTest {
         Files.writeString(folder.resolve("b/groups-" + id.charAt(0)), "damaged");
         ClusterErrors restarted = open(callsOfA.join("b"));
         fail(restarted, "", 1);
-        assertThat(groups(restarted).get(0).count()).isEqualTo(6);
+        assertThat(groups(restarted).getFirst().count()).isEqualTo(6);
     }
 
     @Test
@@ -214,9 +214,9 @@ class ClusterErrorsTest {
             change(b, Action.COMMENT, Duration.ZERO);
         }
         fail(b, "", 9);
-        assertThat(groups(a).get(0).state()).isEqualTo("muted");
+        assertThat(groups(a).getFirst().state()).isEqualTo("muted");
         now.addAndGet(3_600_000);
-        assertThat(groups(a).get(0).state()).isEqualTo("open");
+        assertThat(groups(a).getFirst().state()).isEqualTo("open");
         now.addAndGet(Duration.ofDays(30).toMillis());
         assertThat(groups(a)).isEmpty();
     }
@@ -233,7 +233,7 @@ class ClusterErrorsTest {
     @Test
     void concurrentChangesOutliveAllCopiesOfTheirGroup() {
         fail(a, "", 1);
-        String id = groups(b).get(0).id();
+        String id = groups(b).getFirst().id();
         ErrorGroup.Note other = new ErrorGroup.Note(now.get(), "bob", Action.MUTE, "", 0);
         log.beforeNextWrite(() -> log.on(callsOfA)
                 .replace(Map.of(), Map.of(id, RecordTexts.encode(new ErrorGroup.Notes(List.of(other))))));
@@ -359,7 +359,7 @@ class ClusterErrorsTest {
                                 .groups()
                                 .isEmpty()))
                 .containsExactly("later");
-        ErrorsReport.Group group = groups(a).get(0);
+        ErrorsReport.Group group = groups(a).getFirst();
         assertThat(group.consumers())
                 .containsExactly(
                         new ErrorsReport.Affected("earlier", 1, group.first()),

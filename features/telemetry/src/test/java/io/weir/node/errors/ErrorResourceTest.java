@@ -2,7 +2,6 @@ package io.weir.node.errors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.state.ExchangeRecord;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @Tag("wire")
 class ErrorResourceTest {
@@ -118,7 +118,7 @@ class ErrorResourceTest {
             assertThat(detail.at("/group/endpoint").asString()).isEqualTo(backend.address());
             assertThat(detail.path("samples").findValuesAsString("user-agent")).containsExactly("curl", "curl");
             assertThat(detail.toString())
-                    .contains(gateway.ended().get(0).requestId(), "x-own")
+                    .contains(gateway.ended().getFirst().requestId(), "x-own")
                     .doesNotContain("s3cret");
         }
     }

@@ -1,11 +1,8 @@
 package io.weir.node.telemetry;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.ModelUse;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
@@ -17,6 +14,7 @@ import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.RequestParser;
+import io.weir.protocol.json.DataFormat;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 class AccessLogFormatterTest {
     private static final long TIME = Instant.parse("2026-11-01T12:34:56.789Z").toEpochMilli();

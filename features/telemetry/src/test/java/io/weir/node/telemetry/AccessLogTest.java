@@ -109,7 +109,7 @@ class AccessLogTest {
     private static long size(Path path) {
         try {
             return Files.exists(path) ? Files.size(path) : 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return 0;
         }
     }

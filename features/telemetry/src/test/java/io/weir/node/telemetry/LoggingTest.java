@@ -1,11 +1,10 @@
 package io.weir.node.telemetry;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** In processes of their own: the form is chosen once in a process. */
 @Tag("process")

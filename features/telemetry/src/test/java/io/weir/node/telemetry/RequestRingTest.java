@@ -39,7 +39,7 @@ class RequestRingTest {
     void keepsTheLastTenThousandEvenOfOneLoopAmongSeveral() {
         ring.forLoop();
         write(ring.forLoop(), 0, 25_000);
-        Page page = ring.after(Cursor.START, request -> true, Integer.MAX_VALUE);
+        Page page = ring.after(Cursor.START, _ -> true, Integer.MAX_VALUE);
         assertThat(page.requests()).hasSizeBetween(10_000, 10_200);
         assertThat(page.requests().stream().mapToLong(Request::bytesOut).toArray())
                 .isEqualTo(LongStream.range(page.lost(), 25_000).toArray());
@@ -53,7 +53,7 @@ class RequestRingTest {
         Set<Long> seen = new HashSet<>();
         long lost = 0;
         for (Cursor at = Cursor.START; !writing.isDone() || !at.equals(ring.end()); ) {
-            Page page = ring.after(at, request -> true, 100);
+            Page page = ring.after(at, _ -> true, 100);
             assertThat(page.requests())
                     .allMatch(
                             request -> request.path().equals(path(request.bytesOut())) && seen.add(request.bytesOut()));
@@ -73,8 +73,8 @@ class RequestRingTest {
                 "key=1",
                 HexFormat.of().parseHex("20010db8000000000000000000000001"));
         ring.forLoop().add(exchange);
-        assertThat(ring.all().get(0).path()).hasSize(RecentRequests.MAX_PATH);
-        assertThat(ring.all().get(0).client()).isEqualTo("2001:db8::1");
+        assertThat(ring.all().getFirst().path()).hasSize(RecentRequests.MAX_PATH);
+        assertThat(ring.all().getFirst().client()).isEqualTo("2001:db8::1");
     }
 
     @Test

@@ -185,7 +185,7 @@ class RotatingFileTest {
     private static boolean leadsTo(Path link, Path file) {
         try {
             return Files.readSymbolicLink(link).equals(file);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // closed meanwhile
         }
     }

@@ -55,7 +55,7 @@ class SyslogSinkTest {
 
     @Test
     void aRefusedDatagramIsCountedAndTheNextOneArrives() throws Exception {
-        try (DatagramSocket server = new DatagramSocket(Ports.lasting(1).get(0), LOOPBACK);
+        try (DatagramSocket server = new DatagramSocket(Ports.lasting(1).getFirst(), LOOPBACK);
                 SyslogSink sink = sink("syslog", server.getLocalPort())) {
             server.connect(server.getLocalSocketAddress()); // keeps the port, and refuses other senders
             write(sink, "lost");
@@ -69,7 +69,7 @@ class SyslogSinkTest {
     @Test
     void followsTheNameToItsAddressesAndOutlastsAFailedLookUp() throws Exception {
         InetAddress other = InetAddress.getByName("127.0.0.2");
-        try (ServerSocket old = new ServerSocket(Ports.lasting(1).get(0), 2, LOOPBACK);
+        try (ServerSocket old = new ServerSocket(Ports.lasting(1).getFirst(), 2, LOOPBACK);
                 ServerSocket moved = new ServerSocket(old.getLocalPort(), 2, other);
                 SyslogSink sink = sink("syslog+tcp", old.getLocalPort())) {
             moved.setSoTimeout(Await.MILLIS);

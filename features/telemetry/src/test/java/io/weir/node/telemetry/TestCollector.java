@@ -105,7 +105,7 @@ final class TestCollector implements AutoCloseable {
     Map<String, String> resource() {
         return map(decoded("traces", ExportTraceServiceRequest.parser())
                 .toList()
-                .get(0)
+                .getFirst()
                 .getResourceSpans(0)
                 .getResource()
                 .getAttributesList());

@@ -72,7 +72,7 @@ public final class MemoryEntries {
         @Override
         public CompletionStage<Boolean> replace(Map<String, String> before, Map<String, String> changes) {
             beforeWrite.getAndSet(() -> {}).run();
-            return catchUp().thenApply(done -> write(before, changes));
+            return catchUp().thenApply(_ -> write(before, changes));
         }
     }
 }

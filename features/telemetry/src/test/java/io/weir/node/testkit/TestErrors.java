@@ -31,8 +31,8 @@ public final class TestErrors {
             new MemoryEntries().on(new LocalCalls("node-1")),
             new LocalCalls("node-1"),
             () -> new ClusterAlerts.Rules(1, true, List.of()),
-            rule -> new AlertSignals.Reading(false, ""),
-            new AlertSender(new OutboundCalls(new TestClock()), ref -> new byte[0], Optional.empty(), new TestClock()),
+            _ -> new AlertSignals.Reading(false, ""),
+            new AlertSender(new OutboundCalls(new TestClock()), _ -> new byte[0], Optional.empty(), new TestClock()),
             InstantSource.system());
 
     private TestErrors() {}
@@ -63,6 +63,6 @@ public final class TestErrors {
     }
 
     public static Alert rule(String when, String to) {
-        return parse(when, to).orThrow().alerts().get(0);
+        return parse(when, to).orThrow().alerts().getFirst();
     }
 }

@@ -1,6 +1,5 @@
 package io.weir.policy.transform;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.transform.BodyEdits.BodyEdit;
 import io.weir.policy.transform.Transform.BodySteps;
@@ -9,6 +8,7 @@ import io.weir.policy.transform.projection.Projection;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** The edits of a transform policy, compiled. Thread-safe. */
 public final class BodyEdits {

@@ -100,15 +100,18 @@ final class BodyStepsReader {
 
     private static void templates(Mistakes mistakes, SyntaxNode tree, ConfigPath path) {
         switch (tree) {
-case SyntaxNode.Mapping mapping -> mapping.entries().forEach((name, entry) -> templates(mistakes, entry.value(), path.field(name)));
-case SyntaxNode.Sequence sequence -> {
-            for (int i = 0; i < sequence.items().size(); i++) {
-                templates(mistakes, sequence.items().get(i), path.item(i));
+            case SyntaxNode.Mapping mapping ->
+                mapping.entries().forEach((name, entry) -> templates(mistakes, entry.value(), path.field(name)));
+            case SyntaxNode.Sequence sequence -> {
+                for (int i = 0; i < sequence.items().size(); i++) {
+                    templates(mistakes, sequence.items().get(i), path.item(i));
+                }
             }
+            case SyntaxNode.Scalar scalar
+            when scalar.form() == SyntaxNode.Scalar.Form.TEXT ->
+                TemplateReader.read(mistakes, new ConfigLocation(tree.at(), path), scalar.text(), false);
+            case SyntaxNode.Scalar _ -> {}
         }
-case SyntaxNode.Scalar scalar when scalar.form() == SyntaxNode.Scalar.Form.TEXT -> TemplateReader.read(mistakes, new ConfigLocation(tree.at(), path), scalar.text(), false);
-case SyntaxNode.Scalar _ -> {}
-}
     }
 
     private static Edit project(MappingReader fields, String text) {

@@ -1,9 +1,5 @@
 package io.weir.policy.transform;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.json.JsonPointer;
 import io.weir.config.model.RewritePolicy.Statuses;
 import io.weir.policy.api.FilterContext;
@@ -19,6 +15,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The compiled steps for requests or responses. Immutable, thread-safe. */
 final class EditSteps {
@@ -69,21 +69,21 @@ final class EditSteps {
 
     private UnboundStep compile(BodySteps.Edit edit) {
         return switch (edit) {
-case BodySteps.Patch patch -> patch(patch);
-case BodySteps.Merge merge -> {
-JsonTemplate template = JsonTemplate.of(merge.json());
-            yield exchange -> {
-                JsonNode filled = template.fill(exchange);
-                return filled == null ? null : new MergePatch(filled);
-            };
-}
-case BodySteps.Project project -> {
-Projection projection = Projection.of(project.expression());
-        TreeEdit projected = new ProjectionEdit(projection, max, maxDepth);
-        yield exchange -> projected;
-}
-};
-}
+            case BodySteps.Patch patch -> patch(patch);
+            case BodySteps.Merge merge -> {
+                JsonTemplate template = JsonTemplate.of(merge.json());
+                yield exchange -> {
+                    JsonNode filled = template.fill(exchange);
+                    return filled == null ? null : new MergePatch(filled);
+                };
+            }
+            case BodySteps.Project project -> {
+                Projection projection = Projection.of(project.expression());
+                TreeEdit projected = new ProjectionEdit(projection, max, maxDepth);
+                yield _ -> projected;
+            }
+        };
+    }
 
     private record Draft(
             BodySteps.Operation operation,
@@ -231,8 +231,9 @@ Projection projection = Projection.of(project.expression());
 
         /** Null unless the tree is one element that has members or is empty. */
         private static @Nullable String root(JsonNode tree) {
-            String name =
-                    tree.isObject() && tree.size() == 1 ? tree.propertyNames().iterator().next() : null;
+            String name = tree.isObject() && tree.size() == 1
+                    ? tree.propertyNames().iterator().next()
+                    : null;
             return name != null
                             && (tree.get(name).isObject()
                                     || "".equals(tree.get(name).stringValue(null)))

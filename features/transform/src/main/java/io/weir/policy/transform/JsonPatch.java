@@ -1,8 +1,5 @@
 package io.weir.policy.transform;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.json.JsonPointer;
 import io.weir.policy.transform.EditSteps.EditFaults;
 import io.weir.policy.transform.EditSteps.TreeEdit;
@@ -12,6 +9,9 @@ import io.weir.policy.transform.format.BodyFault;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** An atomic JSON Patch (RFC 6902). Copied values count against the size limit, which bounds repeated copying. */
 final class JsonPatch implements TreeEdit {

@@ -1,7 +1,5 @@
 package io.weir.policy.transform;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.json.JsonPointer;
 import io.weir.policy.transform.Transform.BodySteps;
@@ -11,6 +9,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The members that one step removes, for bodies that the step was not written for. An error may lack them. XML and CSV spell the same
@@ -24,7 +24,7 @@ final class RemovedMembers {
     private RemovedMembers(List<List<String>> paths) {
         this.paths = paths;
         plainPaths = paths.stream()
-                .filter(path -> !isIndex(path.get(path.size() - 1)))
+                .filter(path -> !isIndex(path.getLast()))
                 .map(path -> path.stream()
                         .filter(name -> !isIndex(name))
                         .map(RemovedMembers::plain)
@@ -35,18 +35,18 @@ final class RemovedMembers {
     static RemovedMembers of(BodySteps.Edit edit) {
         List<List<String>> paths = new ArrayList<>();
         switch (edit) {
-case BodySteps.Merge merge -> addNulls(JsonBody.constant(merge.json()), List.of(), paths);
-case BodySteps.Patch patch -> {
-            for (BodySteps.Operation operation : patch.operations()) {
-                if (operation.op() == BodySteps.Op.TEST && patch.skipped()) {
-                    return new RemovedMembers(List.of()); // it has a condition
-                } else if (operation.op() == BodySteps.Op.REMOVE) {
-                    paths.add(List.of(JsonPointer.tokens(operation.path())));
+            case BodySteps.Merge merge -> addNulls(JsonBody.constant(merge.json()), List.of(), paths);
+            case BodySteps.Patch patch -> {
+                for (BodySteps.Operation operation : patch.operations()) {
+                    if (operation.op() == BodySteps.Op.TEST && patch.skipped()) {
+                        return new RemovedMembers(List.of()); // it has a condition
+                    } else if (operation.op() == BodySteps.Op.REMOVE) {
+                        paths.add(List.of(JsonPointer.tokens(operation.path())));
+                    }
                 }
             }
+            case BodySteps.Project _ -> {}
         }
-case BodySteps.Project _ -> {}
-}
         return new RemovedMembers(paths);
     }
 

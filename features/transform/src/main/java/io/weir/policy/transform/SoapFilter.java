@@ -1,8 +1,5 @@
 package io.weir.policy.transform;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.BodyFormat;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
@@ -28,6 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Translates one operation between SOAP and JSON. Thread-safe. */
 final class SoapFilter implements Filter {
@@ -116,7 +116,7 @@ final class SoapFilter implements Filter {
         try {
             Conversion.Converted fault = conversions.fault(problem);
             exchange.response().send(fault.status(), fault.contentType(), fault.body());
-        } catch (BodyFault e) {
+        } catch (BodyFault _) {
             exchange.deny(problem);
         }
         return Outcome.RESPONDED;
@@ -303,7 +303,7 @@ final class SoapFilter implements Filter {
         private JsonNode error(byte[] body, String charset) {
             try {
                 return tree(body, charset);
-            } catch (BodyFault e) {
+            } catch (BodyFault _) {
                 return JsonNodeFactory.instance.objectNode();
             }
         }

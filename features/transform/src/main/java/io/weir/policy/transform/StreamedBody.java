@@ -1,6 +1,5 @@
 package io.weir.policy.transform;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.policy.api.BodyTranslation;
 import io.weir.policy.api.BodyTranslation.Deferred;
 import io.weir.policy.api.BoundedWork;
@@ -13,6 +12,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Streams JSON lines, a JSON array or CSV into an array or lines. Buffers only the incomplete item.

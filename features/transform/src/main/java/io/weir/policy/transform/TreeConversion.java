@@ -1,6 +1,5 @@
 package io.weir.policy.transform;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.policy.transform.BodyEdits.BodyEdit;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.policy.transform.format.Codec;
@@ -14,6 +13,7 @@ import io.weir.policy.transform.projection.Projection;
 import io.weir.protocol.http.value.Charsets;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Parses, edits and serializes a body.
@@ -32,7 +32,7 @@ record TreeConversion(Codec from, String charset, List<BodyEdit> edits, Codec to
                 return new Converted(status, contentType, direct);
             }
         }
-        Projection.Result begun = isJson && !edits.isEmpty() ? edits.get(0).editText(body, status, onLoop) : null;
+        Projection.Result begun = isJson && !edits.isEmpty() ? edits.getFirst().editText(body, status, onLoop) : null;
         boolean keepsFormat = !edits.isEmpty() && from.getClass() == to.getClass();
         Codec.Editable source = begun == null && keepsFormat
                 ? from.readEditable(body, charset)

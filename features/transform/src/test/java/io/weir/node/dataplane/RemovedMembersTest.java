@@ -24,7 +24,7 @@ final class RemovedMembersTest {
 
     @BeforeAll
     static void start() {
-        backend = TestBackend.answering(request -> RESPONSE.get());
+        backend = TestBackend.answering(_ -> RESPONSE.get());
         gateway = TestGateway.start("""
                 weir: 1
                 listeners: [ { name: public, address: 127.0.0.1:0 } ]
@@ -136,8 +136,7 @@ final class RemovedMembersTest {
         respond(200, "application/json", "{}");
         get(path, "Accept: " + accept + "\r\n");
 
-        assertThat(backend.requests().get(backend.requests().size() - 1).field("Accept"))
-                .contains(forwarded);
+        assertThat(backend.requests().getLast().field("Accept")).contains(forwarded);
     }
 
     @ParameterizedTest

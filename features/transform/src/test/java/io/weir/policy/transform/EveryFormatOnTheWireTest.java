@@ -95,7 +95,7 @@ final class EveryFormatOnTheWireTest {
     void arrivesAsJsonAndComesBackAsItWas(String type, Codec codec, String json) throws Exception {
         String body = latin(codec.write(new JsonCodec(64).read(json.getBytes(StandardCharsets.UTF_8), "")));
         WireMessage response = post(type, type, "Content-Length: " + body.length() + "\r\n", body);
-        assertThat(backend.requests().get(backend.requests().size() - 1).body()).isEqualTo(wire(json));
+        assertThat(backend.requests().getLast().body()).isEqualTo(wire(json));
         assertThat(response.status()).as(response.body()).isEqualTo(200);
         assertThat(response.body()).isEqualTo(body);
         assertThat(response.field("Content-Type").orElse("")).startsWith(type);
@@ -192,9 +192,8 @@ final class EveryFormatOnTheWireTest {
     void moreThanMaxBodyStreamsItemByItem() {
         String item = "{\"a\":\"" + "x".repeat(10_000) + "\"}";
         String array = '[' + (item + ',').repeat(99) + item + ']';
-        try (TestBackend large =
-                        TestBackend.answering(request -> "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n"
-                                + "Content-Length: " + array.length() + "\r\n\r\n" + array);
+        try (TestBackend large = TestBackend.answering(_ -> "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n"
+                        + "Content-Length: " + array.length() + "\r\n\r\n" + array);
                 TestGateway streaming = lines(large, "application/x-ndjson", "application/json");
                 WireClient client = streaming.client()) {
             assertThat(client.get("/").body()).isEqualTo((item + '\n').repeat(100));
@@ -204,9 +203,8 @@ final class EveryFormatOnTheWireTest {
     @Test
     void linesArriveAsAnArray() {
         String lines = ("{\"a\":\"" + "x".repeat(300) + "\"}\r\n").repeat(500) + "7";
-        try (TestBackend large =
-                        TestBackend.answering(request -> "HTTP/1.1 200 OK\r\nContent-Type: application/x-ndjson\r\n"
-                                + "Content-Length: " + lines.length() + "\r\n\r\n" + lines);
+        try (TestBackend large = TestBackend.answering(_ -> "HTTP/1.1 200 OK\r\nContent-Type: application/x-ndjson\r\n"
+                        + "Content-Length: " + lines.length() + "\r\n\r\n" + lines);
                 TestGateway streaming = lines(large, "application/json", "application/x-ndjson");
                 WireClient client = streaming.client()) {
             assertThat(client.get("/").body()).isEqualTo('[' + lines.replace("\r\n", ",") + ']');
@@ -220,8 +218,8 @@ final class EveryFormatOnTheWireTest {
         """)
     void whatIsWrongWithTheFirstLineIsToldByTheStatus(String line, int status, String reason) {
         try (TestBackend broken = TestBackend.answering(
-                        request -> "HTTP/1.1 200 OK\r\nContent-Type: application/x-ndjson\r\nContent-Length: "
-                                + line.length() + "\r\n\r\n" + line);
+                        _ -> "HTTP/1.1 200 OK\r\nContent-Type: application/x-ndjson\r\nContent-Length: " + line.length()
+                                + "\r\n\r\n" + line);
                 TestGateway streaming = lines(broken, "application/json", "application/x-ndjson");
                 WireClient client = streaming.client()) {
             WireMessage response = client.get("/");
@@ -234,7 +232,7 @@ final class EveryFormatOnTheWireTest {
     void whatIsWrongLaterCutsTheResponse() {
         String lines = "1\n".repeat(20_000) + "{\n";
         try (TestBackend broken = TestBackend.answering(
-                        request -> "HTTP/1.1 200 OK\r\nContent-Type: application/x-ndjson\r\nContent-Length: "
+                        _ -> "HTTP/1.1 200 OK\r\nContent-Type: application/x-ndjson\r\nContent-Length: "
                                 + lines.length() + "\r\n\r\n" + lines);
                 TestGateway streaming = lines(broken, "application/json", "application/x-ndjson");
                 WireClient client = streaming.client()) {

@@ -90,7 +90,7 @@ final class FormatsOnTheWireTest {
     }
 
     private static WireMessage last() {
-        return backend.requests().get(backend.requests().size() - 1);
+        return backend.requests().getLast();
     }
 
     @Test

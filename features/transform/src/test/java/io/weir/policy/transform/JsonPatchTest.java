@@ -3,7 +3,6 @@ package io.weir.policy.transform;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.json.JsonPointer;
 import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.transform.Transform.BodySteps.Op;
@@ -15,6 +14,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** RFC 6902, its appendix first. */
 final class JsonPatchTest {

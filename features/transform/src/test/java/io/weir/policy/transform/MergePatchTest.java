@@ -2,9 +2,6 @@ package io.weir.policy.transform;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.transform.EditSteps.MergePatch;
 import io.weir.policy.transform.format.BodyFault;
@@ -15,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** RFC 7396: its appendix, and a plain reading of its pseudocode over maps. */
 final class MergePatchTest {

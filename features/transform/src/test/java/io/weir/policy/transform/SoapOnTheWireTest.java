@@ -52,7 +52,7 @@ final class SoapOnTheWireTest {
     void aClientOfJsonCallsABackendOfSoap11() {
         String price = "<p:GetPriceResponse xmlns:p=\"urn:shop\"><p:price currency=\"EUR\">9.50</p:price>"
                 + "<p:line>a</p:line><p:line>b</p:line></p:GetPriceResponse>";
-        try (TestBackend backend = TestBackend.answering(request -> answer(200, "text/xml", envelope(NS_1_1, price)));
+        try (TestBackend backend = TestBackend.answering(_ -> answer(200, "text/xml", envelope(NS_1_1, price)));
                 TestGateway gateway = gateway(backend, ", action: \"urn:shop:GetPrice\", header: { Tenant: t1 }", "")) {
             WireMessage response = post(gateway, "application/json", "{\"item\":\"a&b\",\"count\":2}", "");
             assertThat(response.status()).isEqualTo(200);
@@ -73,8 +73,8 @@ final class SoapOnTheWireTest {
 
     @Test
     void aClientOfJsonCallsABackendOfSoap12() {
-        try (TestBackend backend = TestBackend.answering(request ->
-                        answer(200, "application/soap+xml", envelope(NS_1_2, "<Price xmlns=\"urn:shop\"/>")));
+        try (TestBackend backend = TestBackend.answering(
+                        _ -> answer(200, "application/soap+xml", envelope(NS_1_2, "<Price xmlns=\"urn:shop\"/>")));
                 TestGateway gateway = gateway(
                         backend,
                         ", version: \"1.2\", action: \"urn:shop:GetPrice\", answer: Price, qualified: false",
@@ -100,7 +100,7 @@ final class SoapOnTheWireTest {
         boolean first = version.equals("1.1");
         String type = first ? "text/xml" : "application/soap+xml";
         try (TestBackend backend =
-                        TestBackend.answering(request -> answer(500, type, envelope(first ? NS_1_1 : NS_1_2, fault)));
+                        TestBackend.answering(_ -> answer(500, type, envelope(first ? NS_1_1 : NS_1_2, fault)));
                 TestGateway gateway = gateway(backend, ", version: \"" + version + '"', "")) {
             WireMessage response = post(gateway, "application/json", "{}", "");
             assertThat(response.status()).as(reason).isEqualTo(status);
@@ -120,7 +120,7 @@ final class SoapOnTheWireTest {
         --b                                                                    | multipart/related | 502 | attachments
         """)
     void aResponseThatIsNotTheOperationsIsABadGateway(String body, String type, int status, String reason) {
-        try (TestBackend backend = TestBackend.answering(request -> answer(200, type, body));
+        try (TestBackend backend = TestBackend.answering(_ -> answer(200, type, body));
                 TestGateway gateway = gateway(backend, "", "")) {
             WireMessage response = post(gateway, "application/json", "{}", "");
             assertThat(response.status()).as(reason).isEqualTo(status);
@@ -131,8 +131,8 @@ final class SoapOnTheWireTest {
     @ParameterizedTest(name = "qualified: {0}")
     @CsvSource({"true", "false"})
     void noMemberMovesTheOperationIntoAnotherNamespaceOrOutOfItsElement(boolean qualified) {
-        try (TestBackend backend = TestBackend.answering(
-                        request -> answer(200, "text/xml", envelope(NS_1_1, "<GetPriceResponse/>")));
+        try (TestBackend backend =
+                        TestBackend.answering(_ -> answer(200, "text/xml", envelope(NS_1_1, "<GetPriceResponse/>")));
                 TestGateway gateway = gateway(backend, ", qualified: " + qualified, "")) {
             String json = "{\"@xmlns\":\"urn:evil\",\"@xmlns:m\":\"urn:evil\",\"@xmlns:soap\":\"urn:evil\","
                     + "\"a></GetPrice><b\":\"</a>\"}";
@@ -147,7 +147,7 @@ final class SoapOnTheWireTest {
     @ParameterizedTest
     @CsvSource({"202, text/xml", "200, text/xml", "202, text/plain"})
     void aOneWayOperationHasNoEnvelopeInItsResponse(int status, String type) {
-        try (TestBackend backend = TestBackend.answering(request -> answer(status, type, ""));
+        try (TestBackend backend = TestBackend.answering(_ -> answer(status, type, ""));
                 TestGateway gateway = gateway(backend, "", "")) {
             WireMessage response = post(gateway, "application/json", "{}", "");
             assertThat(response.status()).isEqualTo(status);
@@ -175,8 +175,8 @@ final class SoapOnTheWireTest {
     @CsvSource({"1.1, text/xml", "1.2, application/soap+xml"})
     void aClientOfSoapCallsABackendOfJson(String version, String type) {
         String namespace = version.equals("1.1") ? NS_1_1 : NS_1_2;
-        try (TestBackend backend = TestBackend.answering(
-                        request -> answer(200, "application/json", "{\"price\":9.5,\"to\":null}"));
+        try (TestBackend backend =
+                        TestBackend.answering(_ -> answer(200, "application/json", "{\"price\":9.5,\"to\":null}"));
                 TestGateway gateway = gateway(backend, ", side: client, version: \"" + version + '"', "")) {
             String call = envelope(namespace, "<s:GetPrice xmlns:s=\"urn:shop\"><s:item>a</s:item></s:GetPrice>");
             WireMessage response = post(gateway, type, call, "SOAPAction: \"x\"\r\n");
@@ -203,8 +203,8 @@ final class SoapOnTheWireTest {
     })
     void anErrorOfABackendIsAFault(String version, int status, int expected, String code) {
         boolean first = version.equals("1.1");
-        try (TestBackend backend = TestBackend.answering(request ->
-                        answer(status, "application/problem+json", "{\"title\":\"No\",\"detail\":\"at all\"}"));
+        try (TestBackend backend = TestBackend.answering(
+                        _ -> answer(status, "application/problem+json", "{\"title\":\"No\",\"detail\":\"at all\"}"));
                 TestGateway gateway = gateway(backend, ", side: client, version: \"" + version + '"', "")) {
             String call = envelope(first ? NS_1_1 : NS_1_2, "<GetPrice xmlns=\"urn:shop\"/>");
             WireMessage response = post(gateway, first ? "text/xml" : "application/soap+xml", call, "");
@@ -236,7 +236,7 @@ final class SoapOnTheWireTest {
 
     @Test
     void aResponseWithoutABodyIsAnEmptyMessage() {
-        try (TestBackend backend = TestBackend.answering(request -> "HTTP/1.1 204 No Content\r\n\r\n");
+        try (TestBackend backend = TestBackend.answering(_ -> "HTTP/1.1 204 No Content\r\n\r\n");
                 TestGateway gateway = gateway(backend, ", side: client", "")) {
             WireMessage response = post(gateway, "text/xml", envelope(NS_1_1, "<GetPrice xmlns=\"urn:shop\"/>"), "");
             assertThat(response.status()).isEqualTo(200);

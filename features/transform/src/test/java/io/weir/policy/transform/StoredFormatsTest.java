@@ -23,11 +23,10 @@ final class StoredFormatsTest {
     @Test
     void eachFormatIsStoredForItselfAndKnownByItsWeakTag() {
         String body = "{\"a\":1}";
-        try (TestBackend backend =
-                        TestBackend.answering(request -> "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n"
-                                + "Cache-Control: max-age=60\r\nETag: \"v1\"\r\nContent-Length: " + body.length()
-                                + "\r\n\r\n"
-                                + body);
+        try (TestBackend backend = TestBackend.answering(_ -> "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n"
+                        + "Cache-Control: max-age=60\r\nETag: \"v1\"\r\nContent-Length: " + body.length()
+                        + "\r\n\r\n"
+                        + body);
                 TestGateway gateway = TestGateway.start(Documents.to(backend)
                         .route("policies: [stored, formats]")
                         .more(

@@ -29,9 +29,7 @@ final class TreeConversionTest {
         BodySteps steps =
                 new BodySteps(List.of(new BodySteps.Step(List.of(), false, new BodySteps.Project(expression))));
         FilterContext unused = (FilterContext) Proxy.newProxyInstance(
-                FilterContext.class.getClassLoader(),
-                new Class<?>[] {FilterContext.class},
-                (proxy, method, arguments) -> {
+                FilterContext.class.getClassLoader(), new Class<?>[] {FilterContext.class}, (_, method, _) -> {
                     throw new AssertionError(method);
                 });
         return new TreeConversion(

@@ -2,12 +2,12 @@ package io.weir.policy.transform;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.transform.format.BodyFault;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.cfg.JsonNodeFeature;
 import tools.jackson.databind.json.JsonMapper;
-import io.weir.policy.transform.format.BodyFault;
 
 /** Trees as bodies are read into. */
 final class Trees {

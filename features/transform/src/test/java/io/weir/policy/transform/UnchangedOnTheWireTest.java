@@ -70,7 +70,7 @@ final class UnchangedOnTheWireTest {
     private static final String JSON = "Content-Type: application/json\r\n";
 
     private volatile String response = TestBackend.ok("");
-    private final TestBackend backend = TestBackend.answering(request -> response);
+    private final TestBackend backend = TestBackend.answering(_ -> response);
     private final TestGateway gateway =
             TestGateway.single(Documents.to(backend).more(DOCUMENT).toString());
     private final WireClient client = gateway.client();
@@ -93,7 +93,7 @@ final class UnchangedOnTheWireTest {
     }
 
     private WireMessage last() {
-        return backend.requests().get(backend.requests().size() - 1);
+        return backend.requests().getLast();
     }
 
     @ParameterizedTest

@@ -235,7 +235,7 @@ public final class ClusterDns implements HostResolver {
 
     private Followed follow(String name) {
         long now = NodeScope.clock(system).nanos();
-        Followed state = followed.computeIfAbsent(name, any -> new Followed(now));
+        Followed state = followed.computeIfAbsent(name, _ -> new Followed(now));
         state.wantedNanos = now;
         if (now - state.dueNanos >= 0 && state.running.compareAndSet(false, true)) {
             lookups.execute(() -> {
@@ -328,7 +328,7 @@ public final class ClusterDns implements HostResolver {
     }
 
     private void onEntry(String id, String text) {
-        stored.compute(id, (same, before) -> text.isEmpty() ? null : text);
+        stored.compute(id, (_, _) -> text.isEmpty() ? null : text);
         String name = nameOf(id);
         if (!id.equals(id(name))) {
             return;
@@ -338,8 +338,7 @@ public final class ClusterDns implements HostResolver {
         } else { // another node has forgotten it: publish it again if it is still in use here
             published.computeIfPresent(
                     name,
-                    (same, known) ->
-                            followed.containsKey(name) ? new Published(Published.NOBODY, known.addresses) : null);
+                    (_, known) -> followed.containsKey(name) ? new Published(Published.NOBODY, known.addresses) : null);
         }
     }
 

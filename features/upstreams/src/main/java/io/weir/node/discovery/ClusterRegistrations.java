@@ -67,7 +67,7 @@ public final class ClusterRegistrations implements RegistrationService {
     }
 
     private void changed(Map<String, String> texts) {
-        texts.forEach((id, text) -> known.compute(id, (same, before) -> text.isEmpty() ? null : decode(id, text)));
+        texts.forEach((id, text) -> known.compute(id, (_, _) -> text.isEmpty() ? null : decode(id, text)));
         apply();
         timer.wake();
     }

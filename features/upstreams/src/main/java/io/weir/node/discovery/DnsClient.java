@@ -146,7 +146,7 @@ final class DnsClient {
             try {
                 // The system has more sources, such as mDNS and VPN clients.
                 found.addAll(List.of(InetAddress.getAllByName(name)));
-            } catch (UnknownHostException e) {
+            } catch (UnknownHostException _) {
                 // The JDK reports an outage in the same way, so the reply of DNS decides.
             }
         }
@@ -198,7 +198,7 @@ final class DnsClient {
                 .filter(one -> one.contains(name))
                 .toList()) {
             List<String> words = List.of(line.replaceFirst("#.*", "").strip().split("\\s+"));
-            byte[] address = IpAddress.parse(words.get(0));
+            byte[] address = IpAddress.parse(words.getFirst());
             if (address != null && words.contains(name)) {
                 found.add(InetAddress.getByAddress(address));
             }

@@ -156,8 +156,8 @@ final class DnsServers {
             org.xbill.DNS.Record[] records, Name[] aliases, Cache cache) {
         long ttl = Stream.of(aliases)
                 .map(alias -> cache.lookupRecords(alias, Type.CNAME, Credibility.ADDITIONAL))
-                .mapToLong(
-                        found -> found.isSuccessful() ? found.answers().get(0).getTTL() : 0)
+                .mapToLong(found ->
+                        found.isSuccessful() ? found.answers().getFirst().getTTL() : 0)
                 .min()
                 .orElse(Long.MAX_VALUE);
         return Stream.of(records)

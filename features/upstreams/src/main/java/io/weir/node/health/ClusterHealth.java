@@ -62,7 +62,7 @@ public final class ClusterHealth implements HealthService {
                 Props.empty());
         // Changes that arrive while the monitor is busy share one message.
         AtomicBoolean sent = new AtomicBoolean();
-        snapshots.onEndpoints(snapshot -> {
+        snapshots.onEndpoints(_ -> {
             if (!sent.getAndSet(true)) {
                 monitor.tell(new HealthCommand.SnapshotActivated(() -> {
                     sent.set(false);

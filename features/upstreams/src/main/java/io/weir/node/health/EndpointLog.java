@@ -53,7 +53,8 @@ final class EndpointLog {
             }
             if (verdict.has(Reason.Kind.TRIAL)) {
                 if (onTrial.add(key)) {
-                    info.accept(subject(key) + " is " + verdict.reasons().get(0).text(names));
+                    info.accept(
+                            subject(key) + " is " + verdict.reasons().getFirst().text(names));
                 }
             } else if (onTrial.remove(key) && verdict.usable()) {
                 info.accept(subject(key) + " is no longer on trial");
@@ -70,7 +71,7 @@ final class EndpointLog {
     }
 
     private void atMostEachMinute(String key, String verb, String reason, long nowNanos) {
-        Map<String, Long> logged = reducedAt.computeIfAbsent(key, none -> new HashMap<>());
+        Map<String, Long> logged = reducedAt.computeIfAbsent(key, _ -> new HashMap<>());
         String kind = reason.substring(0, reason.indexOf(':'));
         if (nowNanos - logged.getOrDefault(kind, nowNanos - REPEAT_NANOS) >= REPEAT_NANOS) {
             logged.put(kind, nowNanos);
@@ -85,16 +86,14 @@ final class EndpointLog {
 
     private String down(HealthStatus verdict) {
         if (verdict.has(Reason.Kind.OUTLIER)) {
-            return " is an " + verdict.reasons().get(0).text(names);
+            return " is an " + verdict.reasons().getFirst().text(names);
         }
         boolean probed = verdict.reasons().stream().anyMatch(reason -> reason.kind() == Reason.Kind.DOWN);
         Reason.Kind kind = probed ? Reason.Kind.DOWN : Reason.Kind.EJECTED;
         Map<String, TreeSet<String>> observers = new TreeMap<>();
         for (Reason reason : verdict.reasons()) {
             if (reason.kind() == kind) {
-                observers
-                        .computeIfAbsent(reason.detail(), detail -> new TreeSet<>())
-                        .add(names.apply(reason.member()));
+                observers.computeIfAbsent(reason.detail(), _ -> new TreeSet<>()).add(names.apply(reason.member()));
             }
         }
         return (probed ? " is down: " : " is temporarily ejected: ")

@@ -151,17 +151,21 @@ final class HealthGossip {
     /** Returns whether a health report has changed. */
     boolean onMessage(HealthMessage message) {
         switch (message) {
-case NodeHealth health when isNew(health.node(), health.version()) -> {
-            reports.put(health.node(), health);
-            return true;
+            case NodeHealth health
+            when isNew(health.node(), health.version()) -> {
+                reports.put(health.node(), health);
+                return true;
+            }
+            case NodeHealthPart part
+            when isNew(part.node(), part.version()) -> {
+                return parts.add(part).map(this::onMessage).orElse(false);
+            }
+            case NodeLoad load
+            when !load.node().equals(self) ->
+                loads.merge(load.node(), load, (known, next) -> next.version() >= known.version() ? next : known);
+            case Digest digest when peers.containsKey(digest.node()) -> compare(digest);
+            case NodeHealth _, NodeHealthPart _, HealthMessage.Samples _, NodeLoad _, Digest _ -> {}
         }
-case NodeHealthPart part when isNew(part.node(), part.version()) -> {
-            return parts.add(part).map(this::onMessage).orElse(false);
-        }
-case NodeLoad load when !load.node().equals(self) -> loads.merge(load.node(), load, (known, next) -> next.version() >= known.version() ? next : known);
-case Digest digest when peers.containsKey(digest.node()) -> compare(digest);
-case NodeHealth _, NodeHealthPart _, HealthMessage.Samples _, NodeLoad _, Digest _ -> {}
-}
         return false;
     }
 
@@ -208,8 +212,8 @@ case NodeHealth _, NodeHealthPart _, HealthMessage.Samples _, NodeLoad _, Digest
     }
 
     private Digest digest(Collection<String> others, boolean reply) {
-        Map<String, Versions> versions = others.stream()
-                .collect(Collectors.toMap(node -> node, this::versions, (one, same) -> one, TreeMap::new));
+        Map<String, Versions> versions =
+                others.stream().collect(Collectors.toMap(node -> node, this::versions, (one, _) -> one, TreeMap::new));
         versions.put(self, versions(self));
         return new Digest(self, versions, reply);
     }

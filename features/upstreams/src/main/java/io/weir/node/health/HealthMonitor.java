@@ -134,7 +134,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     public Receive<HealthCommand> createReceive() {
         return newReceiveBuilder()
                 .onMessage(HealthCommand.Wire.class, wire -> then(() -> onMessage(wire.message())))
-                .onMessage(HealthCommand.MembersChanged.class, changed -> then(this::membersChanged))
+                .onMessage(HealthCommand.MembersChanged.class, _ -> then(this::membersChanged))
                 .onMessage(
                         HealthCommand.SnapshotActivated.class,
                         active -> then(() -> watch(active.latest().get())))
@@ -147,7 +147,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                             drained = changed.drained();
                             changed();
                         }))
-                .onMessage(HealthCommand.Changed.class, changed -> then(this::conclude))
+                .onMessage(HealthCommand.Changed.class, _ -> then(this::conclude))
                 .onMessageEquals(Tick.PROBES, () -> then(this::startDueProbes))
                 .onMessageEquals(Tick.LOAD, () -> then(this::collectLoad))
                 .onMessageEquals(Tick.OUTLIERS, () -> then(this::findOutliers))
@@ -400,7 +400,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                 plan.status().changeSlowStart(now, upstream.model().balance().slowStart());
                 String key = HealthView.key(plan.upstream(), plan.id());
                 current.add(key);
-                watched.computeIfAbsent(key, k -> {
+                watched.computeIfAbsent(key, _ -> {
                             WatchedEndpoint endpoint = new WatchedEndpoint(plan, settings, now);
                             added.add(endpoint);
                             return endpoint;

@@ -68,7 +68,7 @@ final class OutlierDetection {
     }
 
     private OutlierTable table(UpstreamPlan upstream) {
-        return tables.computeIfAbsent(upstream.name(), name -> new OutlierTable());
+        return tables.computeIfAbsent(upstream.name(), _ -> new OutlierTable());
     }
 
     /** Takes requests of this node, until the next {@link #tick}. */

@@ -23,8 +23,7 @@ final class RegionalOutages {
     private RegionalOutages() {}
 
     static void serve(NodeCalls calls, HealthService health) {
-        calls.serve(
-                OUTAGES, any -> CompletableFuture.completedFuture(own(health).toArray(Finding[]::new)));
+        calls.serve(OUTAGES, _ -> CompletableFuture.completedFuture(own(health).toArray(Finding[]::new)));
     }
 
     static List<Finding> own(HealthService health) {
@@ -49,9 +48,9 @@ final class RegionalOutages {
     }
 
     private static CompletionStage<Finding[]> ofAny(NodeCalls calls, List<ClusterView.Node> nodes) {
-        CompletionStage<Finding[]> reply = calls.call(nodes.get(0).name(), OUTAGES, true, TIMEOUT);
+        CompletionStage<Finding[]> reply = calls.call(nodes.getFirst().name(), OUTAGES, true, TIMEOUT);
         for (ClusterView.Node next : nodes.subList(1, Math.min(NODES_TRIED, nodes.size()))) {
-            reply = reply.exceptionallyCompose(failure -> calls.call(next.name(), OUTAGES, true, TIMEOUT));
+            reply = reply.exceptionallyCompose(_ -> calls.call(next.name(), OUTAGES, true, TIMEOUT));
         }
         return reply;
     }

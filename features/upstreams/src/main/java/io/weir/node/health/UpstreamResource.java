@@ -128,7 +128,7 @@ public final class UpstreamResource implements AdminExtension {
                 .map(EndpointHealth::endpoint)
                 .filter(listed -> wanted.isPresent() && wanted.equals(address(listed)))
                 .toList();
-        return same.isEmpty() || same.contains(endpoint) ? endpoint : same.get(0);
+        return same.isEmpty() || same.contains(endpoint) ? endpoint : same.getFirst();
     }
 
     private static Optional<HostPort> address(String endpoint) {

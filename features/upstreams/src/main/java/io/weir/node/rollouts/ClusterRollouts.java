@@ -77,7 +77,7 @@ public final class ClusterRollouts {
             InstantSource clock,
             Duration interval) {
         ClusterRollouts rollouts = new ClusterRollouts(calls, config, counters, rollbacks, clock);
-        calls.serve(COUNTS, request -> CompletableFuture.completedFuture(new Reply(counters.counts())));
+        calls.serve(COUNTS, _ -> CompletableFuture.completedFuture(new Reply(counters.counts())));
         OnDemandTask timer = Periodic.onDemandBlocking(system, "rollouts", interval, rollouts::poll);
         Runnable wake = () -> {
             if (rollouts.decides()) {

@@ -43,7 +43,7 @@ final class RolloutEdits {
 
     private static SyntaxNode to(Rollout rollout) {
         if (!rollout.runs()) {
-            return SyntaxNodes.string(rollout.targets().get(0).upstream());
+            return SyntaxNodes.string(rollout.targets().getFirst().upstream());
         }
         return SyntaxNodes.list(rollout.targets().stream()
                 .map(target -> {

@@ -74,7 +74,7 @@ public final class RolloutResource implements AdminExtension {
         ConfigProblems.requireUpstream(config, to);
         Rollout.Plan plan = plan(body);
         String message = "rollout of " + route + " to " + to + " started at "
-                + Rollout.percent(plan.steps().get(0));
+                + Rollout.percent(plan.steps().getFirst());
         return changes.submit(call, ChangeOptions.of(call, message).ofRevision(), parts -> {
             requireRoom(parts, route);
             Rollout rollout = new Rollout(
@@ -129,7 +129,7 @@ public final class RolloutResource implements AdminExtension {
             throw cannotStart("A policy of the route " + name
                     + " chooses the upstream, so a change of `to` would move no request.");
         }
-        String from = forward.targets().get(0).upstream();
+        String from = forward.targets().getFirst().upstream();
         if (from.equals(to)) {
             throw cannotStart("The route " + name + " forwards to " + to + " already.");
         }
@@ -157,7 +157,7 @@ public final class RolloutResource implements AdminExtension {
     private static List<Integer> steps(String text) {
         List<Integer> steps = new ArrayList<>();
         for (String word : text.replaceFirst(",\\s*100%$", "").split(",", -1)) {
-            int previous = steps.isEmpty() ? 0 : steps.get(steps.size() - 1);
+            int previous = steps.isEmpty() ? 0 : steps.getLast();
             steps.add(share(word.strip())
                     .filter(share -> share > previous && share <= Rollout.WHOLE * 99 / 100 && steps.size() < MAX_STEPS)
                     .orElseThrow(() -> AdminException.invalidValue("steps", text, STEPS)));

@@ -32,7 +32,7 @@ public final class RolloutsModule implements NodeModule {
 
     @Override
     public void addWarmUp(WarmUpParts parts) {
-        parts.observers().observe(() -> new RolloutCounters(upstream -> 0));
+        parts.observers().observe(() -> new RolloutCounters(_ -> 0));
     }
 
     @Override

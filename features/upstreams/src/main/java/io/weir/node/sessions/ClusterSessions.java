@@ -159,7 +159,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         return Placement.sharded(
                 system,
                 TYPE,
-                member -> Entity.of(TYPE, context -> partition.apply(Integer.parseInt(context.getEntityId())))
+                _ -> Entity.of(TYPE, context -> partition.apply(Integer.parseInt(context.getEntityId())))
                         .withStopMessage(SessionPartition.STOP)
                         .withMessageExtractor(new PartitionExtractor<>(
                                 PartitionEnvelope::partition,
@@ -225,7 +225,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
         for (SessionKey key = guesses.poll(); key != null; key = guesses.poll()) {
             String guess = cache.guessed(key, System.nanoTime());
             if (guess != null) {
-                assign(key.upstream(), key.key(), guess, null, system.executionContext(), kept -> proposeNext(guesses));
+                assign(key.upstream(), key.key(), guess, null, system.executionContext(), _ -> proposeNext(guesses));
                 return;
             }
         }
@@ -269,7 +269,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
      * @param file persists this node's sessions across restarts; need not exist
      */
     static ClusterSessions start(ActorSystem<?> system, NodeCalls calls, ToLongFunction<String> idleMillis, Path file) {
-        return start(system, calls, idleMillis, upstream -> false, file, KeyCapacity.ofHeap(3));
+        return start(system, calls, idleMillis, _ -> false, file, KeyCapacity.ofHeap(3));
     }
 
     static ClusterSessions start(
@@ -382,7 +382,7 @@ public final class ClusterSessions implements SessionService, SessionQuery {
                         system.executionContext());
         CompletableFuture<SessionMessage.Assigned> first = new CompletableFuture<>();
         copy.thenAccept(found -> found.map(SessionMessage.Assigned::new).ifPresent(first::complete));
-        owner.whenComplete((assigned, failure) -> {
+        owner.whenComplete((assigned, _) -> {
             if (assigned != null) {
                 timer.cancel();
                 first.complete(assigned);

@@ -51,7 +51,7 @@ final class ReplyDeadlines {
             task.run();
         } else {
             Runnable cancel = clock.onDeadline(Duration.ofNanos(left), () -> check(result, dueNanos, task));
-            result.whenComplete((value, failure) -> cancel.run());
+            result.whenComplete((_, _) -> cancel.run());
         }
     }
 }

@@ -91,33 +91,33 @@ final class SessionAgent {
 
     private Behavior<Command> onMessage(SessionDeskMessage message) {
         switch (message) {
-case SessionDeskMessage.Recall recall -> recalled(recall, cache, wire.ref());
-case SessionDeskMessage.Used used -> passOn(used);
-case SessionDeskMessage.Hosts hosts -> reports.hostedBy(hosts.desk().path().address(), hosts.partitions());
-case SessionDeskMessage.Remember remember -> {
-            copies.keep(remember.session());
-            remember.owner().tell(new SessionMessage.Remembered(remember.number()));
-        }
-case SessionDeskMessage.Lookup lookup -> {
-            SessionKey key = new SessionKey(lookup.upstream(), lookup.key());
-            cache.use(key, System.nanoTime());
-            SessionCopies.Copy copy = copies.local(key);
-            String endpoint = copy == null ? null : copy.endpoint();
-            Session proposed = lookup.proposed();
-            if (endpoint == null && proposed != null) {
-                endpoint = proposed.endpoint();
-                if (copies.admit(key)) {
-                    copies.keep(proposed);
-                    // A proposal that a partition has delayed may have lost already.
-                    cache.reportSoon(key);
+            case SessionDeskMessage.Recall recall -> recalled(recall, cache, wire.ref());
+            case SessionDeskMessage.Used used -> passOn(used);
+            case SessionDeskMessage.Hosts hosts ->
+                reports.hostedBy(hosts.desk().path().address(), hosts.partitions());
+            case SessionDeskMessage.Remember remember -> {
+                copies.keep(remember.session());
+                remember.owner().tell(new SessionMessage.Remembered(remember.number()));
+            }
+            case SessionDeskMessage.Lookup lookup -> {
+                SessionKey key = new SessionKey(lookup.upstream(), lookup.key());
+                cache.use(key, System.nanoTime());
+                SessionCopies.Copy copy = copies.local(key);
+                String endpoint = copy == null ? null : copy.endpoint();
+                Session proposed = lookup.proposed();
+                if (endpoint == null && proposed != null) {
+                    endpoint = proposed.endpoint();
+                    if (copies.admit(key)) {
+                        copies.keep(proposed);
+                        // A proposal that a partition has delayed may have lost already.
+                        cache.reportSoon(key);
+                    }
+                }
+                if (endpoint != null) {
+                    lookup.replyTo().tell(new SessionMessage.Assigned(endpoint));
                 }
             }
-            if (endpoint != null) {
-                lookup.replyTo().tell(new SessionMessage.Assigned(endpoint));
-            }
         }
-
-}
         return Behaviors.same();
     }
 
@@ -150,7 +150,7 @@ case SessionDeskMessage.Lookup lookup -> {
                 .collect(Collectors.toSet());
         return owners.cores().get().stream()
                 .filter(core -> active.contains(core.path().address()))
-                .collect(Collectors.toMap(core -> core.path().address(), core -> core, (one, other) -> one));
+                .collect(Collectors.toMap(core -> core.path().address(), core -> core, (one, _) -> one));
     }
 
     private void passOn(SessionDeskMessage.Used used) {

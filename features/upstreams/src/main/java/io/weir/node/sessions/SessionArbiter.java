@@ -63,7 +63,9 @@ final class SessionArbiter {
         if (cores.isEmpty() || chosen.isDone()) {
             return;
         }
-        deadlines.timed(propose(cores.get(0), proposal)).thenAccept(assigned -> chosen.complete(assigned.endpoint()));
+        deadlines
+                .timed(propose(cores.getFirst(), proposal))
+                .thenAccept(assigned -> chosen.complete(assigned.endpoint()));
         deadlines.unlessDone(
                 chosen,
                 NEXT_CORE_AFTER.plus(deadlines.roundTrip()),

@@ -110,7 +110,7 @@ final class SessionCache {
     boolean setIsolated(boolean now) {
         boolean returns = isolated && !now;
         if (returns) {
-            forEachEntry((key, entry) -> entry.doubted = true);
+            forEachEntry((_, entry) -> entry.doubted = true);
         }
         isolated = now;
         return returns;
@@ -133,17 +133,17 @@ final class SessionCache {
 
     /** Keeps a choice that no other node has confirmed. It is never passed on as a copy, or it could replace the real assignment. */
     void guess(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
-        store(key, new Entry(endpoint, true, idleNanos, nowNanos), capacity.hasRoom(), (old, guess) -> guess);
+        store(key, new Entry(endpoint, true, idleNanos, nowNanos), capacity.hasRoom(), (_, guess) -> guess);
     }
 
     /** Keeps what an owner has replied. That may be a proposal for which it had no room. */
     void put(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
-        store(key, new Entry(endpoint, false, idleNanos, nowNanos), capacity.hasRoom(), (old, reply) -> reply);
+        store(key, new Entry(endpoint, false, idleNanos, nowNanos), capacity.hasRoom(), (_, reply) -> reply);
     }
 
     /** Keeps the copy of an assignment that an owner has. */
     void keep(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
-        store(key, new Entry(endpoint, false, idleNanos, nowNanos), capacity.hasReserve(), (old, copy) -> copy);
+        store(key, new Entry(endpoint, false, idleNanos, nowNanos), capacity.hasReserve(), (_, copy) -> copy);
     }
 
     /** Keeps another node's copy, if this cache has none. The owner is asked before it is used. */
@@ -155,7 +155,7 @@ final class SessionCache {
 
     /** @param choice between an existing entry and the new one */
     private void store(SessionKey key, Entry entry, boolean mayAdd, BinaryOperator<Entry> choice) {
-        mapOf(key).compute(key, (same, old) -> {
+        mapOf(key).compute(key, (_, old) -> {
             if (old != null) {
                 return choice.apply(old, entry);
             }
@@ -192,7 +192,7 @@ final class SessionCache {
         forEachEntry((key, entry) -> {
             if (entry.isShared(nowNanos) && entry.usedNanos - entry.reportedNanos > 0) {
                 entry.reportedNanos = entry.usedNanos;
-                used.computeIfAbsent(key.partition(), p -> new ArrayList<>()).add(entry.session(key));
+                used.computeIfAbsent(key.partition(), _ -> new ArrayList<>()).add(entry.session(key));
             }
         });
         return used;

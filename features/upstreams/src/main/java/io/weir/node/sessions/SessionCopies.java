@@ -84,7 +84,7 @@ final class SessionCopies {
     volatile Runnable onSupplied = () -> {};
 
     /** The copy in the other scope, of a session whose scope has just changed. */
-    volatile Function<SessionKey, @Nullable Copy> former = key -> null;
+    volatile Function<SessionKey, @Nullable Copy> former = _ -> null;
 
     /** For merged lookups. */
     private final OnDemandTask.Scheduler timer;
@@ -175,7 +175,7 @@ final class SessionCopies {
                 if (cached == null) {
                     cached = CompletableFuture.supplyAsync(this::cachedParts, executor);
                 }
-                cached.thenCompose(parts -> send(node.name(), parts)).exceptionally(failure -> {
+                cached.thenCompose(parts -> send(node.name(), parts)).exceptionally(_ -> {
                     supplied.remove(node.id());
                     onFailure.run();
                     return false;
@@ -195,7 +195,7 @@ final class SessionCopies {
     private CompletionStage<Boolean> send(String node, List<List<Aged>> parts) {
         CompletionStage<Boolean> sent = CompletableFuture.completedFuture(true);
         for (List<Aged> part : parts) {
-            sent = sent.thenCompose(done -> calls.call(node, supplyTopic, new Supply(part), TIMEOUT));
+            sent = sent.thenCompose(_ -> calls.call(node, supplyTopic, new Supply(part), TIMEOUT));
         }
         return sent;
     }
@@ -281,12 +281,12 @@ final class SessionCopies {
                             return reply;
                         }))
                 .thenRun(() -> enough.complete(null));
-        return enough.thenCompose(done -> {
+        return enough.thenCompose(_ -> {
             boolean hasMajority = replies.size() * 2 > cores.size();
             Optional<String> found = newest(replies);
             long copies = replies.stream().filter(reply -> reply.copy() != null).count();
             if (found.isPresent() && copies < replies.size() && copies * 2 <= cores.size()) {
-                return arbiter.apply(found.get()).thenApply(Optional::of).exceptionally(failure -> found);
+                return arbiter.apply(found.get()).thenApply(Optional::of).exceptionally(_ -> found);
             }
             return found.isPresent() || hasMajority
                     ? CompletableFuture.completedFuture(found)

@@ -96,7 +96,7 @@ final class SessionFile {
                 throw new IOException("unsupported format");
             }
             return new SessionFile(file, salt, before);
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw new DamagedException(file + " is damaged");
         }
     }

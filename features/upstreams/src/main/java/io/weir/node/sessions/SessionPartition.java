@@ -123,7 +123,7 @@ final class SessionPartition {
                 .onMessageEquals(Own.RECALL_OVER, this::serve)
                 .onMessage(SessionPartitionCommand.NotRemembered.class, late -> reply(late.number()))
                 .onMessageEquals(Own.STOP, Behaviors::stopped)
-                .onSignal(PostStop.class, signal -> forget())
+                .onSignal(PostStop.class, _ -> forget())
                 .build();
     }
 
@@ -149,26 +149,26 @@ final class SessionPartition {
                 .onMessage(SessionPartitionCommand.NotRemembered.class, late -> reply(late.number()))
                 .onMessageEquals(Own.RECALL_OVER, Behaviors::same)
                 .onMessageEquals(Own.STOP, Behaviors::stopped)
-                .onSignal(PostStop.class, signal -> forget())
+                .onSignal(PostStop.class, _ -> forget())
                 .build();
     }
 
     private Behavior<SessionPartitionCommand> whileServing(SessionPartitionCommand.Wire wire) {
         SessionMessage message = wire.message();
         switch (message) {
-case SessionMessage.Assign assign -> propose(assign);
-case SessionMessage.Refresh refresh -> refresh.sessions().forEach(session -> refresh(session, refresh.desk()));
-case SessionMessage.Recalled late -> adopt(late);
-case SessionMessage.Remembered remembered -> {
-            PendingReply pending = pendingReplies.computeIfPresent(
-                    remembered.number(),
-                    (number, before) -> new PendingReply(before.send(), before.missing() - 1, before.cancelDeadline()));
-            if (pending != null && pending.missing() == 0) {
-                return reply(remembered.number());
+            case SessionMessage.Assign assign -> propose(assign);
+            case SessionMessage.Refresh refresh ->
+                refresh.sessions().forEach(session -> refresh(session, refresh.desk()));
+            case SessionMessage.Recalled late -> adopt(late);
+            case SessionMessage.Remembered remembered -> {
+                PendingReply pending = pendingReplies.computeIfPresent(
+                        remembered.number(),
+                        (_, before) -> new PendingReply(before.send(), before.missing() - 1, before.cancelDeadline()));
+                if (pending != null && pending.missing() == 0) {
+                    return reply(remembered.number());
+                }
             }
         }
-
-}
         return Behaviors.same();
     }
 

@@ -35,7 +35,7 @@ final class SessionRegion {
 
     private final ActorSystem<?> system;
     private final Wire<SessionDeskMessage> desks;
-    private volatile Consumer<SessionDeskMessage> desk = message -> {};
+    private volatile Consumer<SessionDeskMessage> desk = _ -> {};
 
     /** Empty while this node is removed. */
     private volatile List<Member> ranked = List.of();
@@ -53,7 +53,7 @@ final class SessionRegion {
 
     /** Returns what supplies the actor that passes messages to the owners of their partitions. Call once. */
     Supplier<ActorRef<PartitionEnvelope>> start(IntFunction<Behavior<SessionPartitionCommand>> partition) {
-        Wire<Object> hosts = Wire.host(system, OWNER, Behaviors.setup(context -> host(partition)));
+        Wire<Object> hosts = Wire.host(system, OWNER, Behaviors.setup(_ -> host(partition)));
         Wire<PartitionEnvelope> proxy = Wire.open(
                 system,
                 OWNER + "-proxy",

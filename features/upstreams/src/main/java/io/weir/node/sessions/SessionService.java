@@ -29,7 +29,7 @@ public interface SessionService {
             if (assigned.equals(endpoint)) {
                 then.run();
             } else {
-                assign(upstream, key, endpoint, assigned, loop, replaced -> then.run());
+                assign(upstream, key, endpoint, assigned, loop, _ -> then.run());
             }
         });
     }

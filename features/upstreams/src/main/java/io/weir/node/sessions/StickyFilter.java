@@ -39,7 +39,7 @@ public final class StickyFilter implements Filter {
             Sticky.Learned learned = learned(target);
             if (learned != null) {
                 readers.put(learned, KeyReader.of(learned.key(), routeKey));
-                issuedKeys.computeIfAbsent(learned, any -> SessionLearner.IssuedKey.of(learned.key()));
+                issuedKeys.computeIfAbsent(learned, _ -> SessionLearner.IssuedKey.of(learned.key()));
             }
         }
     }
@@ -109,7 +109,7 @@ public final class StickyFilter implements Filter {
                                                 SessionTable.ELSEWHERE,
                                                 found,
                                                 exchange.loop(),
-                                                ended -> exchange.resume(findUpstream(exchange, index + 1)));
+                                                _ -> exchange.resume(findUpstream(exchange, index + 1)));
                             } else {
                                 exchange.resume(isHere ? findEndpoint(exchange) : findUpstream(exchange, index + 1));
                             }

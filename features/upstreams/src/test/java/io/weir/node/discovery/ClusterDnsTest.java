@@ -78,14 +78,14 @@ class ClusterDnsTest {
                     snapshots);
             gateway = TestGateway.resolving(snapshots, dns, configuration.toString());
             health = ClusterHealth.start(
-                    system, "node-" + index, snapshots, gateway.plane(), gateway.plane(), back -> {}, dns);
+                    system, "node-" + index, snapshots, gateway.plane(), gateway.plane(), _ -> {}, dns);
         }
 
         /** The backends, or problems, of six requests. */
         Set<String> reached() {
             try (WireClient client = gateway.client()) {
                 return IntStream.range(0, 6)
-                        .mapToObj(i -> client.get("/"))
+                        .mapToObj(_ -> client.get("/"))
                         .map(response -> response.status() == 200 ? response.body() : response.problem())
                         .collect(Collectors.toSet());
             }
@@ -106,7 +106,7 @@ class ClusterDnsTest {
 
     @Test
     void threeNodesFollowANameTogether() throws IOException {
-        int port = Ports.lasting(1).get(0);
+        int port = Ports.lasting(1).getFirst();
         Documents configuration = Documents.toAddresses("app.test:" + port);
         try (TestBackend two = TestBackend.at("127.0.0.2", port);
                 TestBackend three = TestBackend.at("127.0.0.3", port);
@@ -191,12 +191,12 @@ class ClusterDnsTest {
     /** The region {@code ap} has no core node, and one member has no region. */
     @Test
     void eachRegionResolvesAndProbesForItselfAlsoWithoutAMajority() throws IOException {
-        int port = Ports.lasting(1).get(0);
+        int port = Ports.lasting(1).getFirst();
         Documents configuration = Documents.toAddresses("app.test:" + port)
                 .upstream("health: { active: { path: /, interval: 100ms, rise: 1, fall: 1 } }");
         try (TestBackend two = TestBackend.at("127.0.0.2", port);
                 TestBackend three = TestBackend.at("127.0.0.3", port);
-                InProcessCluster cluster = InProcessCluster.inRegions(List.of("eu", ""), folder, system -> {});
+                InProcessCluster cluster = InProcessCluster.inRegions(List.of("eu", ""), folder, _ -> {});
                 Node eu = new Node(cluster, 0, configuration);
                 Node a = new Node(edgeInAp(cluster), 2, configuration);
                 Node b = new Node(edgeInAp(cluster), 3, configuration)) {
@@ -231,7 +231,7 @@ class ClusterDnsTest {
     }
 
     private static EndpointHealth endpoint(Node node) {
-        return node.health.endpoints().get(0);
+        return node.health.endpoints().getFirst();
     }
 
     private static void drain(Node node, String endpoint, DrainMode mode) {
@@ -362,7 +362,7 @@ class ClusterDnsTest {
             internal.edit(
                     (query, reply) -> reply.getHeader().setID(query.getHeader().getID() ^ 1));
             assertThat(servers.addresses("app.test", new Cache())).isEmpty();
-            internal.edit((query, reply) -> {});
+            internal.edit((_, _) -> {});
             assertThat(servers.addresses("app.test", new Cache()))
                     .as("it is still tried last")
                     .isEmpty();
@@ -458,7 +458,7 @@ class ClusterDnsTest {
     void skipsALameServerAndRepeatsAQueryWithoutEdns() throws IOException {
         try (TestDns lame = new TestDns();
                 TestDns old = new TestDns()) {
-            lame.edit((query, reply) -> {
+            lame.edit((_, reply) -> {
                 reply.getHeader().setRcode(Rcode.NOERROR);
                 reply.getHeader().unsetFlag(Flags.RA);
             });
@@ -543,6 +543,6 @@ class ClusterDnsTest {
                 .document();
 
         assertThat(config.dnsNames()).containsExactly("srv:_http._tcp.app.test.");
-        assertThat(config.upstreams().get(0).endpoints().get(0).host()).isEqualTo("app.test");
+        assertThat(config.upstreams().getFirst().endpoints().getFirst().host()).isEqualTo("app.test");
     }
 }

@@ -318,7 +318,7 @@ class ClusterHealthTest {
         private volatile int inFlight;
         private volatile Runnable inFlightChanged = () -> {};
         private final List<String> returned = new CopyOnWriteArrayList<>();
-        private volatile Consumer<EndpointStatus> failures = endpoint -> {};
+        private volatile Consumer<EndpointStatus> failures = _ -> {};
 
         Node(InProcessCluster cluster, int index) {
             this(cluster, index, 0);

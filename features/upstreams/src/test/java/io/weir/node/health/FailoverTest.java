@@ -39,7 +39,7 @@ final class FailoverTest {
                 gateway.snapshots(),
                 gateway.plane(),
                 gateway.plane(),
-                back -> {},
+                _ -> {},
                 HostResolver.NONE);
     }
 
@@ -105,7 +105,7 @@ final class FailoverTest {
     void aNewEndpointGetsNoTrafficBeforeAProbeHasPassed(@TempDir Path directory) {
         AtomicBoolean started = new AtomicBoolean();
         Function<WireMessage, String> starting =
-                request -> started.get() ? TestBackend.ok("new") : "HTTP/1.0 500 Starting\r\n\r\n";
+                _ -> started.get() ? TestBackend.ok("new") : "HTTP/1.0 500 Starting\r\n\r\n";
         String health = "health: { active: { path: /ready, interval: 500ms, rise: 1 } }";
         try (InProcessCluster cluster = InProcessCluster.of(1, directory);
                 TestBackend old = TestBackend.saying("old");
@@ -151,11 +151,10 @@ final class FailoverTest {
         AtomicBoolean probed = new AtomicBoolean();
         Snapshots snapshots = new Snapshots();
         try (InProcessCluster cluster = InProcessCluster.of(1, directory);
-                TestBackend backend =
-                        TestBackend.answering(request -> probed.getAndSet(true) ? "" : TestBackend.ok(""));
+                TestBackend backend = TestBackend.answering(_ -> probed.getAndSet(true) ? "" : TestBackend.ok(""));
                 TestGateway gateway = TestGateway.resolving(
                         snapshots,
-                        name -> List.copyOf(addresses),
+                        _ -> List.copyOf(addresses),
                         Documents.toAddresses("app.test:" + backend.port())
                                 .upstream("health: { active: { path: /, interval: 1h, timeout: 1h } }")
                                 .toString())) {

@@ -28,7 +28,7 @@ class HealthReportChunksTest {
         for (NodeHealthPart part : all.subList(0, all.size() - 1)) {
             assertThat(parts.add(part)).isEmpty();
         }
-        assertThat(parts.add(all.get(all.size() - 1))).contains(health);
+        assertThat(parts.add(all.getLast())).contains(health);
     }
 
     @Test

@@ -16,7 +16,7 @@ class RolloutCountersTest {
         failed.upstream = "new";
         failed.status = 503;
         Rollout.Plan plan = new Rollout.Plan(List.of(5000), 1000, 50, 5000);
-        RolloutCounters counters = new RolloutCounters(upstream -> 0);
+        RolloutCounters counters = new RolloutCounters(_ -> 0);
         counters.follow(
                 List.of(new Rollout(failed.route.name(), "old", "new", plan, "", Rollout.State.RUNNING, 0, 0, 0, "")));
 

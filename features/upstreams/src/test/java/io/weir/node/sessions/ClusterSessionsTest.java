@@ -54,7 +54,7 @@ class ClusterSessionsTest {
                 assertThat(assign(nodes.get((i + 1) % 3), "k" + i, "b:1", null)).isEqualTo(first);
                 assertThat(nodes.get((i + 1) % 3).cached("u", "k" + i)).isEqualTo(first);
             }
-            assertThat(count(nodes.get(0))).isEqualTo(SESSIONS);
+            assertThat(count(nodes.getFirst())).isEqualTo(SESSIONS);
 
             nodes.remove(2);
             cluster.kill(2);
@@ -62,13 +62,13 @@ class ClusterSessionsTest {
                 if (i == SESSIONS / 4) {
                     Await.until(
                             () -> "also unused sessions in the list",
-                            () -> nodes.get(0)
+                            () -> nodes.getFirst()
                                     .sessions("u", 0)
                                     .handle((view, failure) -> failure == null && view.count() == SESSIONS)
                                     .toCompletableFuture()
                                     .join());
                 }
-                assertThat(assign(nodes.get(0), "k" + i, "c:1", null))
+                assertThat(assign(nodes.getFirst(), "k" + i, "c:1", null))
                         .as("k%d after a node died", i)
                         .isEqualTo("a:" + i);
             }
@@ -86,8 +86,8 @@ class ClusterSessionsTest {
                 system -> nodes.add(ClusterSessions.start(
                         system,
                         ClusterCalls.start(system),
-                        upstream -> 600_000,
-                        upstream -> false,
+                        _ -> 600_000,
+                        _ -> false,
                         directory.resolve("sessions-" + nodes.size()),
                         capacities.get(nodes.size()))))) {
             for (ClusterSessions node : nodes) {
@@ -146,7 +146,7 @@ class ClusterSessionsTest {
                 system -> nodes.add(ClusterSessions.start(
                         system,
                         ClusterCalls.start(system),
-                        upstream -> 60_000,
+                        _ -> 60_000,
                         directory.resolve("sessions-" + nodes.size()))))) {
             ActorSystem<?> edgeSystem = cluster.startEdge(0);
             ClusterSessions core = nodes.get(0);
@@ -189,10 +189,8 @@ class ClusterSessionsTest {
         List<ClusterSessions> nodes = new ArrayList<>();
         try (InProcessCluster cluster = InProcessCluster.of(2, directory, system -> {
             ClusterCalls calls = ClusterCalls.start(system);
-            nodes.add(ClusterSessions.start(
-                    system, calls, upstream -> 60_000, directory.resolve("sessions-" + nodes.size())));
-            calls.serve(
-                    SessionCopies.FIND, request -> CompletableFuture.completedFuture(new SessionCopies.Reply(null)));
+            nodes.add(ClusterSessions.start(system, calls, _ -> 60_000, directory.resolve("sessions-" + nodes.size())));
+            calls.serve(SessionCopies.FIND, _ -> CompletableFuture.completedFuture(new SessionCopies.Reply(null)));
         })) {
             List<SessionNodes> agents = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
@@ -231,7 +229,7 @@ class ClusterSessionsTest {
             // An edge node that starts later has no copy, like a core node that the owner could not reach.
             ActorSystem<Void> system = cluster.startEdge(0);
             Path file = directory.resolve("edge");
-            ClusterSessions late = ClusterSessions.start(system, ClusterCalls.start(system), upstream -> 600_000, file);
+            ClusterSessions late = ClusterSessions.start(system, ClusterCalls.start(system), _ -> 600_000, file);
             Await.until(() -> "it has joined", () -> Members.of(system).count() == 2);
             CompletableFuture<SessionNodes> itself = new CompletableFuture<>();
             Services.subscribe(
@@ -292,8 +290,8 @@ class ClusterSessionsTest {
             SessionCache stored = new SessionCache(KeyCapacity.ofHeap(3), () -> {});
             stored.put(new SessionKey("u", "stored"), "s:1", TimeUnit.HOURS.toNanos(1), 0);
             SessionFile.open(directory.resolve("edge")).save(stored, 0, System.currentTimeMillis());
-            ClusterSessions edge = ClusterSessions.start(
-                    system, ClusterCalls.start(system), upstream -> 600_000, directory.resolve("edge"));
+            ClusterSessions edge =
+                    ClusterSessions.start(system, ClusterCalls.start(system), _ -> 600_000, directory.resolve("edge"));
             Await.until(() -> "it has joined", () -> Members.of(system).count() == 2);
             before.silence(0);
             Await.until(() -> "it is isolated", () -> Members.of(system).isIsolated());
@@ -339,8 +337,8 @@ class ClusterSessionsTest {
             AtomicReference<Address> seed =
                     new AtomicReference<>(before.system(0).address());
             ActorSystem<Void> system = before.startEdge(() -> List.of(seed.get()));
-            ClusterSessions edge = ClusterSessions.start(
-                    system, ClusterCalls.start(system), upstream -> 600_000, directory.resolve("edge"));
+            ClusterSessions edge =
+                    ClusterSessions.start(system, ClusterCalls.start(system), _ -> 600_000, directory.resolve("edge"));
             Await.until(() -> "it has joined", () -> Members.of(system).count() == 2);
             before.silence(0);
             Await.until(() -> "it is isolated", () -> Members.of(system).isIsolated());
@@ -449,7 +447,7 @@ class ClusterSessionsTest {
                 system -> nodes.add(ClusterSessions.start(
                         system,
                         ClusterCalls.start(system),
-                        upstream -> 3_600_000,
+                        _ -> 3_600_000,
                         directory.resolve("sessions-" + nodes.size()))))) {
             ActorSystem<?> edge = cluster.startEdge(0);
             Await.until(() -> "it has joined", () -> Members.of(edge).count() == 4);
@@ -470,7 +468,7 @@ class ClusterSessionsTest {
             assertThat(assign(node, "moved", "b:1", "a:1")).isEqualTo("b:1");
             ActorSystem<Void> grown = cluster.grow();
             ClusterSessions restarted = ClusterSessions.start(
-                    grown, ClusterCalls.start(grown), upstream -> 60_000, directory.resolve("sessions-0"));
+                    grown, ClusterCalls.start(grown), _ -> 60_000, directory.resolve("sessions-0"));
             assertThat(assign(restarted, "moved", "c:1", null)).isEqualTo("b:1");
         }
     }
@@ -503,7 +501,7 @@ class ClusterSessionsTest {
         return ClusterSessions.start(
                 cluster.system(index),
                 ClusterCalls.start(cluster.system(index)),
-                upstream -> 60_000,
+                _ -> 60_000,
                 directory.resolve("sessions-" + index));
     }
 

@@ -15,7 +15,7 @@ class LookupBatchesTest {
     private final List<CompletableFuture<List<String>>> replies = new ArrayList<>();
     private final List<Runnable> timers = new ArrayList<>();
     private final LookupBatches<String, String> batches =
-            new LookupBatches<>(this::call, String::length, 3, (task, delay) -> {
+            new LookupBatches<>(this::call, String::length, 3, (task, _) -> {
                 timers.add(task);
                 return () -> {};
             });
@@ -23,7 +23,7 @@ class LookupBatchesTest {
     private CompletionStage<List<String>> call(List<String> requests) {
         calls.add(requests);
         replies.add(new CompletableFuture<>());
-        return replies.get(replies.size() - 1);
+        return replies.getLast();
     }
 
     @Test
@@ -57,7 +57,7 @@ class LookupBatchesTest {
     void callsWithoutAReplyDoNotHoldBackLaterLookups() {
         Stream.of("a", "b", "c", "d").forEach(batches::lookUp);
 
-        timers.remove(0).run();
+        timers.removeFirst().run();
 
         assertThat(calls).containsExactly(List.of("a"), List.of("b"), List.of("c", "d"));
         assertThat(timers).isEmpty();

@@ -29,8 +29,8 @@ class RegionSessionsTest {
                 system -> nodes.add(ClusterSessions.start(
                         system,
                         ClusterCalls.start(system),
-                        upstream -> 600_000,
-                        upstream -> true,
+                        _ -> 600_000,
+                        _ -> true,
                         directory.resolve("sessions-" + nodes.size()),
                         KeyCapacity.ofHeap(3))))) {
             ActorSystem<Void> edge =

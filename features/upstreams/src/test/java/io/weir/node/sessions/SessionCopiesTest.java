@@ -41,13 +41,13 @@ class SessionCopiesTest {
         SessionCopies owner = empty(a);
         empty(b);
         restored(c, "x:1", 1);
-        assertThat(owner.find(KEY, proposed -> CompletableFuture.completedFuture("chosen:1")))
+        assertThat(owner.find(KEY, _ -> CompletableFuture.completedFuture("chosen:1")))
                 .isCompletedWithValue(Optional.of("chosen:1"));
-        assertThat(owner.find(KEY, proposed -> CompletableFuture.failedFuture(new TimeoutException())))
+        assertThat(owner.find(KEY, _ -> CompletableFuture.failedFuture(new TimeoutException())))
                 .isCompletedWithValue(Optional.of("x:1"));
 
         restored(b, "older:1", 2);
-        assertThat(owner.find(KEY, proposed -> CompletableFuture.completedFuture("older:1")))
+        assertThat(owner.find(KEY, _ -> CompletableFuture.completedFuture("older:1")))
                 .isCompletedWithValue(Optional.of("x:1"));
     }
 
@@ -167,12 +167,7 @@ class SessionCopiesTest {
     private static SessionCopies copies(LocalCalls node, SessionCache cache, SessionFile file) {
         // Local calls end at once, so no lookup is held back.
         return new SessionCopies(
-                node,
-                cache,
-                file,
-                null,
-                new ReplyDeadlines(node.clock(), () -> Duration.ZERO),
-                (task, delay) -> () -> {});
+                node, cache, file, null, new ReplyDeadlines(node.clock(), () -> Duration.ZERO), (_, _) -> () -> {});
     }
 
     private SessionCopies empty(LocalCalls node) {

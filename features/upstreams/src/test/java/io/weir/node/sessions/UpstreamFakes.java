@@ -50,17 +50,13 @@ public final class UpstreamFakes implements FakeServices, FakeNode.Feature {
         node.provide(HealthService.class, node.provide(FakeHealth.class, new FakeHealth()));
         node.provide(
                 SessionService.SessionQuery.class,
-                (upstream, max) -> CompletableFuture.completedFuture(
+                (upstream, _) -> CompletableFuture.completedFuture(
                         new SessionsView(upstream, 7, List.of(new SessionsView.Session("k", "127.0.0.1:9001")))));
         node.provide(RegistrationService.class, new NoRegistrations());
         node.provide(
                 ClusterRollouts.class,
                 new ClusterRollouts(
-                        node.logCalls,
-                        node,
-                        new RolloutCounters(upstream -> 0),
-                        new Rollbacks(),
-                        InstantSource.system()));
+                        node.logCalls, node, new RolloutCounters(_ -> 0), new Rollbacks(), InstantSource.system()));
     }
 
     private static final class NoRegistrations implements RegistrationService {

@@ -28,10 +28,10 @@ public final class TestDns implements AutoCloseable {
     private final DatagramSocket socket;
     private volatile List<String> records = List.of();
     private volatile boolean failing;
-    private volatile BiConsumer<Message, Message> edit = (query, reply) -> {};
+    private volatile BiConsumer<Message, Message> edit = (_, _) -> {};
 
     public TestDns() throws IOException {
-        int port = Ports.lasting(1).get(0);
+        int port = Ports.lasting(1).getFirst();
         streams = new ServerSocket(port, 8, InetAddress.getLoopbackAddress());
         socket = new DatagramSocket(port, InetAddress.getLoopbackAddress());
         for (Runnable task : List.<Runnable>of(this::run, this::runStreams)) {
@@ -69,7 +69,7 @@ public final class TestDns implements AutoCloseable {
                 Message reply = reply(new Message(packet.getData()));
                 // As Consul does, without the truncation flag.
                 while (reply.toWire().length > DATAGRAM_BYTES) {
-                    reply.removeRecord(reply.getSection(Section.ANSWER).get(0), Section.ANSWER);
+                    reply.removeRecord(reply.getSection(Section.ANSWER).getFirst(), Section.ANSWER);
                 }
                 packet.setData(reply.toWire());
                 socket.send(packet);

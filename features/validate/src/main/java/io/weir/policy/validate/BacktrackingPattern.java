@@ -26,7 +26,7 @@ final class BacktrackingPattern implements RegularExpression {
             return NEEDED.matcher(text).find() && !text.contains("[:")
                     ? Optional.of(new BacktrackingPattern(Pattern.compile(forJdk(text))))
                     : Optional.empty();
-        } catch (PatternSyntaxException e) {
+        } catch (PatternSyntaxException _) {
             return Optional.empty();
         }
     }

@@ -1,6 +1,5 @@
 package io.weir.policy.validate;
 
-import tools.jackson.databind.JsonNode;
 import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
 import io.weir.config.json.BoundedJsonParser.JsonLevel;
@@ -8,6 +7,7 @@ import io.weir.config.json.JsonLimits;
 import io.weir.protocol.http.Problem.Fault;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** A compiled schema. Thread-safe. */
 final class BodySchema {

@@ -1,10 +1,10 @@
 package io.weir.policy.validate;
 
-import tools.jackson.databind.JsonNode;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Finds out whether a schema allows only texts without a comma. In doubt it does not. */
 final class CommaFreeTexts {
@@ -42,7 +42,8 @@ final class CommaFreeTexts {
                         && only(
                                 document,
                                 Pointers.find(
-                                        document, schema.get("$ref").asString("").substring(1)),
+                                        document,
+                                        schema.get("$ref").asString("").substring(1)),
                                 depth + 1);
     }
 

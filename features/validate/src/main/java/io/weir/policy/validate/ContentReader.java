@@ -1,9 +1,5 @@
 package io.weir.policy.validate;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.json.JsonEncoding;
 import io.weir.config.json.JsonLimits;
 import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
@@ -29,6 +25,10 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads an operation's request body description. */
 final class ContentReader {
@@ -252,7 +252,9 @@ final class ContentReader {
                 collect(Pointers.child(Pointers.child(pointer, "allOf"), i), inBranch, branches);
             }
             String properties = Pointers.child(pointer, "properties");
-            for (Iterator<String> names = schema.path("properties").propertyNames().iterator(); names.hasNext(); ) {
+            for (Iterator<String> names =
+                            schema.path("properties").propertyNames().iterator();
+                    names.hasNext(); ) {
                 String name = names.next();
                 String at = Pointers.child(properties, name);
                 if (!inBranch) {
@@ -357,7 +359,7 @@ final class ContentReader {
             }
             Member member = members.getOrDefault(name, undeclared);
             List<JsonNode> candidates = TextValue.candidates(value, member.types());
-            return put(form, name, candidates.get(0), member.array());
+            return put(form, name, candidates.getFirst(), member.array());
         }
 
         /** A repeated scalar field becomes an array, which the schema then rejects. */

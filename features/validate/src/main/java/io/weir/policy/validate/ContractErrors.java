@@ -127,8 +127,8 @@ final class ContractErrors {
         SchemaException(List<String> faults) {
             super(
                     faults.size() == 1
-                            ? faults.get(0)
-                            : faults.get(0) + " (and " + (faults.size() - 1) + " more, which `weir check` lists)");
+                            ? faults.getFirst()
+                            : faults.getFirst() + " (and " + (faults.size() - 1) + " more, which `weir check` lists)");
             this.faults = List.copyOf(faults);
         }
 

@@ -80,7 +80,7 @@ final class ContractPaths {
         /** Returns false if it replaces an operation that has the same requests. */
         boolean add(String method, ContractReader.Operation operation) {
             OpenApiPath template = operation.template();
-            return byShape.computeIfAbsent(template.shape(), shape -> new Entry(template, new HashMap<>()))
+            return byShape.computeIfAbsent(template.shape(), _ -> new Entry(template, new HashMap<>()))
                             .operations()
                             .put(method, operation)
                     == null;
@@ -91,7 +91,7 @@ final class ContractPaths {
             for (Entry entry : byShape.values()) {
                 PathBucket bucket =
                         new PathBucket(entry.template().size(), entry.template().first());
-                buckets.computeIfAbsent(bucket, key -> new ArrayList<>()).add(entry);
+                buckets.computeIfAbsent(bucket, _ -> new ArrayList<>()).add(entry);
             }
             for (List<Entry> entries : buckets.values()) {
                 entries.sort((one, other) -> OpenApiPath.compare(one.template(), other.template()));
@@ -175,7 +175,7 @@ final class ContractPaths {
 
         /** The first segment, or empty where it has a parameter. */
         String first() {
-            Segment first = segments.get(0);
+            Segment first = segments.getFirst();
             return first.name() == null ? first.prefix() : "";
         }
 

@@ -1,7 +1,5 @@
 package io.weir.policy.validate;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.parse.OpenApiUrls;
 import io.weir.policy.validate.ContentReader.BodyContent;
@@ -13,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Compiles an OpenAPI or Swagger description for request validation. What cannot be checked is passed on, with a
@@ -75,7 +75,7 @@ final class ContractReader {
             METHODS.forEach(method -> addUnchecked(pointer, path, method));
             return;
         }
-        ContractTree.Place item = found.get(0);
+        ContractTree.Place item = found.getFirst();
         ownServers(item);
         Map<String, String> operations = new LinkedHashMap<>();
         for (String method : METHODS) {
@@ -88,7 +88,8 @@ final class ContractReader {
         String others = Pointers.child(item.pointer(), "additionalOperations");
         item.node()
                 .path("additionalOperations")
-                .propertyNames().forEach(method -> operations.putIfAbsent(method, Pointers.child(others, method)));
+                .propertyNames()
+                .forEach(method -> operations.putIfAbsent(method, Pointers.child(others, method)));
         operations.forEach((method, at) -> {
             if (!faults.tolerate(() -> operation(path, method, item, tree.follow(at)))) {
                 addUnchecked(at, path, method);

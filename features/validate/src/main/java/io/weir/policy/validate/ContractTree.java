@@ -1,11 +1,11 @@
 package io.weir.policy.validate;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** An OpenAPI description whose schemas are normalized to JSON Schema 2020-12. */
 final class ContractTree {
@@ -26,7 +26,8 @@ final class ContractTree {
 
     static ContractTree of(ObjectNode root, ContractErrors faults) throws SchemaException {
         String version = root.path("openapi").asString("");
-        boolean swagger = !root.has("openapi") && root.path("swagger").asString("").matches("2(\\.0)?");
+        boolean swagger =
+                !root.has("openapi") && root.path("swagger").asString("").matches("2(\\.0)?");
         if (!swagger && !version.matches("3\\.[012](\\..*)?")) {
             throw new SchemaException("/openapi", "is not OpenAPI 3.0 to 3.2, and there is no swagger: \"2.0\"");
         }

@@ -1,6 +1,5 @@
 package io.weir.policy.validate;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.policy.api.Filter;
@@ -14,6 +13,7 @@ import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.MediaType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Validates JSON bodies against limits or a schema. */
 final class JsonValidationFilter implements Filter {

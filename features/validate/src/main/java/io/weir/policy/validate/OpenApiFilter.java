@@ -159,7 +159,7 @@ final class OpenApiFilter implements Filter {
             for (QueryParameter pair : QueryParameter.in(text)) {
                 String name = PercentEncoding.decode(pair.name(), true);
                 if (name != null && !pair.isEmpty()) {
-                    values.computeIfAbsent(name, key -> new ArrayList<>()).add(pair.value());
+                    values.computeIfAbsent(name, _ -> new ArrayList<>()).add(pair.value());
                 }
             }
             return values;

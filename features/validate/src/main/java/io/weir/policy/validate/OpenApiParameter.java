@@ -1,12 +1,5 @@
 package io.weir.policy.validate;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.BooleanNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.NullNode;
-import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.node.StringNode;
 import io.weir.config.json.BoundedJsonParser.JsonNumber;
 import io.weir.config.model.EnumNames;
 import io.weir.policy.validate.ContractErrors.SchemaException;
@@ -17,6 +10,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * An operation's parameter. Its text is interpreted according to the types that the schema allows.
@@ -56,19 +56,19 @@ record OpenApiParameter(
         if (texts.isEmpty()) {
             return required ? List.of(fault("", "is required")) : List.of();
         }
-        if (mayBeEmpty && texts.size() == 1 && texts.get(0).isEmpty()) {
+        if (mayBeEmpty && texts.size() == 1 && texts.getFirst().isEmpty()) {
             return List.of();
         }
         if (array) {
             ArrayNode items = JsonNodeFactory.instance.arrayNode(texts.size());
-            texts.forEach(text -> items.add(TextValue.candidates(text, types).get(0)));
+            texts.forEach(text -> items.add(TextValue.candidates(text, types).getFirst()));
             return faults(items, maxSteps);
         }
         if (texts.size() > 1) {
             return List.of(fault("", "appears more than once"));
         }
         List<Fault> found = List.of();
-        for (JsonNode candidate : TextValue.candidates(texts.get(0), types)) {
+        for (JsonNode candidate : TextValue.candidates(texts.getFirst(), types)) {
             found = faults(candidate, maxSteps);
             if (found.isEmpty() || isTooCostly(found)) {
                 return found;
@@ -79,7 +79,7 @@ record OpenApiParameter(
 
     /** Whether this result of {@link #check} decides nothing. */
     static boolean isTooCostly(List<Fault> faults) {
-        return !faults.isEmpty() && faults.get(0).detail().equals(TOO_COSTLY);
+        return !faults.isEmpty() && faults.getFirst().detail().equals(TOO_COSTLY);
     }
 
     private List<Fault> faults(JsonNode value, long maxSteps) {

@@ -1,9 +1,5 @@
 package io.weir.policy.validate;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.BooleanNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.policy.validate.SchemaChecker.Subschemas;
 import java.util.ArrayDeque;
@@ -15,6 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Rewrites the schemas of a description as JSON Schema 2020-12 that {@link SchemaChecker} accepts. A keyword that cannot
@@ -72,7 +72,7 @@ final class OpenApiSchemas {
                     faults.unchecked(next, "is not a schema");
                 }
             }
-            loops.each((way, start) -> breakLoop(way));
+            loops.each((way, _) -> breakLoop(way));
             spreadRelaxation();
             schemas.forEach(this::relaxDependents);
             return changed;
@@ -96,7 +96,7 @@ final class OpenApiSchemas {
 
         private void link(String from, String to, boolean sameValue) {
             waiting.add(to);
-            users.computeIfAbsent(to, key -> new ArrayList<>()).add(from);
+            users.computeIfAbsent(to, _ -> new ArrayList<>()).add(from);
             if (sameValue) {
                 loops.leads(from, to);
             }
@@ -111,7 +111,7 @@ final class OpenApiSchemas {
             }
             ObjectNode shallow = schema.deepCopy();
             shallow.remove("$ref");
-            Subschemas.each(shallow, "", (part, same) -> Pointers.replace(shallow, part, BooleanNode.TRUE));
+            Subschemas.each(shallow, "", (part, _) -> Pointers.replace(shallow, part, BooleanNode.TRUE));
             for (String keyword = SchemaChecker.invalidKeyword(shallow);
                     shallow.remove(keyword) != null;
                     keyword = SchemaChecker.invalidKeyword(shallow)) {
@@ -212,8 +212,8 @@ final class OpenApiSchemas {
 
     /** Idempotent. Descriptions mix the forms of all versions, so each is read wherever it has only one meaning. */
     private void translate(ObjectNode schema) {
-        boolean nullable =
-                schema.path("nullable").asBoolean(false) || schema.path("x-nullable").asBoolean(false);
+        boolean nullable = schema.path("nullable").asBoolean(false)
+                || schema.path("x-nullable").asBoolean(false);
         schema.remove(List.of("nullable", "x-nullable"));
         schema.remove(SchemaChecker.ANNOTATIONS);
         tree.dropIgnoredSiblings(schema);

@@ -1,7 +1,5 @@
 package io.weir.policy.validate;
 
-import java.util.function.IntPredicate;
-import tools.jackson.databind.JsonNode;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaContext;
@@ -30,7 +28,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Replaces the library's equality keywords with ones based on {@link JsonOrder}: the originals use hash codes, which
@@ -65,7 +65,8 @@ final class SafeKeywords {
 
     /** The library compares integers in 64 bits, and fails with a larger one. */
     static Keyword bound(KeywordType type, IntPredicate order) {
-        return new Named(type, (location, node, parent, context) -> new Bound(type, order, location, node, parent, context));
+        return new Named(
+                type, (location, node, parent, context) -> new Bound(type, order, location, node, parent, context));
     }
 
     private interface Maker {
@@ -117,7 +118,13 @@ final class SafeKeywords {
     private static final class Bound extends Rule {
         private final IntPredicate order;
 
-        Bound(KeywordType type, IntPredicate order, SchemaLocation location, JsonNode node, Schema parent, SchemaContext context) {
+        Bound(
+                KeywordType type,
+                IntPredicate order,
+                SchemaLocation location,
+                JsonNode node,
+                Schema parent,
+                SchemaContext context) {
             super(type, node, location, parent, context);
             this.order = order;
         }
@@ -304,7 +311,7 @@ final class SafeKeywords {
         private static boolean isDate(String text) {
             try {
                 return DATE.matches(text) && LocalDate.parse(text) != null;
-            } catch (DateTimeException e) {
+            } catch (DateTimeException _) {
                 return false;
             }
         }
@@ -316,7 +323,7 @@ final class SafeKeywords {
                         && LocalTime.parse(
                                         text.substring(0, 6) + (text.startsWith("60", 6) ? "59" : text.substring(6, 8)))
                                 != null;
-            } catch (DateTimeException e) {
+            } catch (DateTimeException _) {
                 return false;
             }
         }
@@ -356,7 +363,7 @@ final class SafeKeywords {
         private static boolean isInternationalHost(String text) {
             try {
                 return text.length() <= MAX_HOST_LENGTH && isHost(IDN.toASCII(text));
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 return false;
             }
         }
@@ -369,7 +376,7 @@ final class SafeKeywords {
             try {
                 URI uri = new URI(text);
                 return uri.isAbsolute() || !absolute;
-            } catch (URISyntaxException e) {
+            } catch (URISyntaxException _) {
                 return false;
             }
         }
@@ -377,7 +384,7 @@ final class SafeKeywords {
         private static boolean isBase64(String text) {
             try {
                 return text.length() % 4 == 0 && Base64.getDecoder().decode(text) != null;
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 return false;
             }
         }

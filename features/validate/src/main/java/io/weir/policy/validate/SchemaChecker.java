@@ -1,7 +1,5 @@
 package io.weir.policy.validate;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
@@ -20,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Checks schemas before compilation and rejects those that cannot be enforced as written: meta-schema violations,
@@ -108,7 +108,7 @@ final class SchemaChecker {
 
     /** Call after all schemas are checked. */
     void end() {
-        faults.attempt(() -> loops.each((way, start) -> {
+        faults.attempt(() -> loops.each((_, start) -> {
             throw new SchemaException(start, "is a circular reference");
         }));
     }
@@ -240,8 +240,8 @@ final class SchemaChecker {
         private MetaSchema() {}
 
         private static final class Loaded {
-            static final Schema SCHEMA = SchemaRegistry.withDialect(SchemaCompiler.DIALECT,
-                            builder -> builder.schemaRegistryConfig(SchemaCompiler.CONFIG))
+            static final Schema SCHEMA = SchemaRegistry.withDialect(
+                            SchemaCompiler.DIALECT, builder -> builder.schemaRegistryConfig(SchemaCompiler.CONFIG))
                     .getSchema(SchemaLocation.of(ID));
         }
 
@@ -280,7 +280,7 @@ final class SchemaChecker {
         private final Map<String, List<String>> leads = new LinkedHashMap<>();
 
         void leads(String from, String to) {
-            leads.computeIfAbsent(from, key -> new ArrayList<>()).add(to);
+            leads.computeIfAbsent(from, _ -> new ArrayList<>()).add(to);
         }
 
         void each(Handler handler) throws SchemaException {

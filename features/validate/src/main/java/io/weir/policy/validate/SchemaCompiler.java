@@ -1,6 +1,5 @@
 package io.weir.policy.validate;
 
-import tools.jackson.databind.JsonNode;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import com.networknt.schema.Schema;
@@ -14,6 +13,7 @@ import com.networknt.schema.path.PathType;
 import com.networknt.schema.regex.RegularExpression;
 import java.util.List;
 import java.util.Locale;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Compiles schemas checked by {@link SchemaChecker}. Uses the validator library, but without JDK regular expressions,
@@ -43,13 +43,13 @@ final class SchemaCompiler {
         return Dialect.builder(Dialects.getDraft202012())
                 .keywords(List.of(
                         SafeKeywords.uniqueItems(),
-SafeKeywords.bound(KeywordType.MINIMUM, order -> order >= 0),
-SafeKeywords.bound(KeywordType.MAXIMUM, order -> order <= 0),
-SafeKeywords.bound(KeywordType.EXCLUSIVE_MINIMUM, order -> order > 0),
-SafeKeywords.bound(KeywordType.EXCLUSIVE_MAXIMUM, order -> order < 0),
+                        SafeKeywords.bound(KeywordType.MINIMUM, order -> order >= 0),
+                        SafeKeywords.bound(KeywordType.MAXIMUM, order -> order <= 0),
+                        SafeKeywords.bound(KeywordType.EXCLUSIVE_MINIMUM, order -> order > 0),
+                        SafeKeywords.bound(KeywordType.EXCLUSIVE_MAXIMUM, order -> order < 0),
                         SafeKeywords.oneOf(KeywordType.CONST),
                         SafeKeywords.oneOf(KeywordType.ENUM)))
-                .unknownKeywordFactory((keyword, context) -> null);
+                .unknownKeywordFactory((_, _) -> null);
     }
 
     private SchemaCompiler(Schema document, TokenRule.Compiler rules) {
@@ -64,7 +64,7 @@ SafeKeywords.bound(KeywordType.EXCLUSIVE_MAXIMUM, order -> order < 0),
     static SchemaCompiler of(JsonNode document, boolean formats) {
         SchemaRegistry registry = SchemaRegistry.withDialect(
                 formats ? WITH_FORMATS : DIALECT,
-                builder -> builder.schemaRegistryConfig(CONFIG).schemaLoader(loader -> loader.block(any -> true)));
+                builder -> builder.schemaRegistryConfig(CONFIG).schemaLoader(loader -> loader.block(_ -> true)));
         return new SchemaCompiler(
                 registry.getSchema(SchemaLocation.of(NAME), document), new TokenRule.Compiler(document, formats));
     }

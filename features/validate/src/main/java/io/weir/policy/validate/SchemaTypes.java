@@ -1,7 +1,5 @@
 package io.weir.policy.validate;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.model.EnumNames;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import java.util.ArrayList;
@@ -9,6 +7,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Determines the types that a schema declares. Runs after {@link SchemaChecker}, so references are acyclic. */
 final class SchemaTypes {

@@ -1,9 +1,9 @@
 package io.weir.policy.validate;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Gives the parameters and bodies of Swagger 2.0 the form of OpenAPI 3. Changes the description in place. */
 final class SwaggerOperations {

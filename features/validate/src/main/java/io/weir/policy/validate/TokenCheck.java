@@ -1,16 +1,16 @@
 package io.weir.policy.validate;
 
-import tools.jackson.core.JsonToken;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.BooleanNode;
-import tools.jackson.databind.node.NullNode;
-import tools.jackson.databind.node.StringNode;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.json.JsonTokens;
 import io.weir.config.json.JsonTokens.MalformedException;
 import io.weir.config.json.MemberNames;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Accepts the usual valid body from its tokens, without a tree. It never rejects: in any doubt, {@link BoundedJsonParser} and the library

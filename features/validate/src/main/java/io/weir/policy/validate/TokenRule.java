@@ -1,6 +1,5 @@
 package io.weir.policy.validate;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.policy.validate.SafeKeywords.JsonOrder;
 import io.weir.policy.validate.SafeKeywords.ValueFormat;
 import io.weir.policy.validate.SchemaCompiler.SafePattern;
@@ -17,6 +16,7 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A schema in the form that {@link TokenCheck} applies. One with a keyword that needs a tree, such as {@code oneOf}, admits no type, and

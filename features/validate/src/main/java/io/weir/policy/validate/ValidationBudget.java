@@ -1,7 +1,5 @@
 package io.weir.policy.validate;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-import java.util.Objects;
 import com.networknt.schema.Error;
 import com.networknt.schema.ExecutionConfig;
 import com.networknt.schema.ExecutionContext;
@@ -13,7 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * The step budget of one validation. Cost can grow exponentially with body depth (recursive {@code anyOf}), which
@@ -58,13 +58,14 @@ final class ValidationBudget extends ExecutionContext {
 
     /** Runs {@code validation} and returns whether it finished within the budget. */
     boolean run(Runnable validation) {
-        try { ScopedValue.where(ON_THREAD, this).run(validation);
+        try {
+            ScopedValue.where(ON_THREAD, this).run(validation);
             return true;
-        } catch (ErrorLimitReached e) {
+        } catch (ErrorLimitReached _) {
             return true;
-        } catch (TooCostly | StackOverflowError e) {
+        } catch (TooCostly | StackOverflowError _) {
             return false;
-        } 
+        }
     }
 
     /** The errors, at most {@code mostErrors}. */
@@ -74,7 +75,8 @@ final class ValidationBudget extends ExecutionContext {
 
     /** For code without access to the execution context. */
     static void spendOnThread(long steps) {
-        if (ON_THREAD.isBound()) { ON_THREAD.get().spend(steps);
+        if (ON_THREAD.isBound()) {
+            ON_THREAD.get().spend(steps);
         }
     }
 
@@ -164,7 +166,7 @@ final class ValidationBudget extends ExecutionContext {
 
         @Override
         public void put(Annotation annotation) {
-            places.computeIfAbsent(annotation.getInstanceLocation(), place -> new ArrayList<>())
+            places.computeIfAbsent(annotation.getInstanceLocation(), _ -> new ArrayList<>())
                     .add(annotation);
         }
 

@@ -48,7 +48,7 @@ public final class ValidationFilters {
             String more = gaps.size() == 1 ? "" : " (and " + (gaps.size() - 1) + " more, which `weir check` lists)";
             gateway.closeRoutes(
                     policy,
-                    gaps.get(0) + more,
+                    gaps.getFirst() + more,
                     ContractErrors.remedy(gaps.subList(0, Math.min(MAX_NAMED, gaps.size()))));
         }
         return compiled.filter(checks);

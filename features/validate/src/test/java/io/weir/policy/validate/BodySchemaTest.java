@@ -1,13 +1,12 @@
 package io.weir.policy.validate;
 
-import io.weir.policy.api.BoundedWork;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.node.testkit.Logged;
+import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.protocol.http.Problem.Fault;
@@ -21,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 final class BodySchemaTest {
     private static final long STEPS = 6_000_000;
@@ -151,7 +151,7 @@ final class BodySchemaTest {
     void noMoreThanAFewFaultsAreToldOf() throws Exception {
         List<Fault> faults = schema("{\"items\":{\"anyOf\":[{\"type\":\"null\"},{\"minimum\":10}]}}")
                 .check(
-                        json(IntStream.range(0, 1_000).mapToObj(i -> "1").collect(Collectors.joining(",", "[", "]"))),
+                        json(IntStream.range(0, 1_000).mapToObj(_ -> "1").collect(Collectors.joining(",", "[", "]"))),
                         STEPS);
         assertThat(faults).hasSize(BodySchema.MAX_FAULTS);
     }
@@ -160,7 +160,7 @@ final class BodySchemaTest {
     @Test
     void theLibraryDoesNotLogWhatBodiesAreRefusedFor() throws Exception {
         BodySchema schema = schema("{\"items\":{\"pattern\":\"^(a?){20}b\"}}");
-        String wrong = IntStream.range(0, 30).mapToObj(i -> "\"x\"").collect(Collectors.joining(",", "[", "]"));
+        String wrong = IntStream.range(0, 30).mapToObj(_ -> "\"x\"").collect(Collectors.joining(",", "[", "]"));
         try (Logged logged = Logged.of("com.networknt")) {
             assertThat(schema.check(json(wrong), STEPS)).isNotEmpty();
             assertThat(schema.check(json("[\"" + "a".repeat(1_000) + "\"]"), 10))
@@ -198,7 +198,8 @@ final class BodySchemaTest {
                 """);
         JsonNode deep = json("{\"c\":".repeat(199) + "{}" + "}".repeat(199));
         CompletableFuture<List<Fault>> found = new CompletableFuture<>();
-        Thread thread = new Thread(null, () -> found.complete(schema.check(deep, STEPS)), "worker", BoundedWork.STACK_BYTES);
+        Thread thread =
+                new Thread(null, () -> found.complete(schema.check(deep, STEPS)), "worker", BoundedWork.STACK_BYTES);
         thread.start();
         thread.join();
         assertThat(found.getNow(null)).isEmpty();

@@ -3,7 +3,6 @@ package io.weir.policy.validate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.model.JsonSource;
@@ -18,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 final class ContractReaderTest {
     private static ContractPaths read(String yaml) throws Exception {
@@ -90,7 +90,7 @@ final class ContractReaderTest {
                         + schema + " } } } } } }, components: { schemas: { Text: { type: string } } } }";
         ContractPaths.Match match = Objects.requireNonNull(read(document).find("/a"));
         BodyContent content = Objects.requireNonNull(match.operation("POST")).content();
-        BodyCheck check = Objects.requireNonNull(content.kinds().get(0).check());
+        BodyCheck check = Objects.requireNonNull(content.kinds().getFirst().check());
         Problem problem = check.check(body.getBytes(StandardCharsets.UTF_8), 10_000);
         assertThat(problem == null).as(reason).isEqualTo(good);
     }

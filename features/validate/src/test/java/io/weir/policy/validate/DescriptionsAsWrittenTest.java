@@ -1,12 +1,12 @@
 package io.weir.policy.validate;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ContractText;
 import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
 import io.weir.policy.validate.ContentReader.BodyContent;
 import io.weir.protocol.http.value.MediaType;
+import io.weir.protocol.json.DataFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -204,7 +204,8 @@ final class DescriptionsAsWrittenTest {
     @Test
     void unknownKeywordsOfAPlainSchemaAreNamed() throws Exception {
         String schema = "{ title: a, x-own: 1, max-body: 1MiB, properties: { requried: { requried: [a] } } }";
-        new SchemaChecker(DataFormat.JSON.mapper().readTree(ContractText.json("--- " + schema, "a.yaml")), faults).schema("");
+        new SchemaChecker(DataFormat.JSON.mapper().readTree(ContractText.json("--- " + schema, "a.yaml")), faults)
+                .schema("");
 
         assertThat(faults.warnings())
                 .containsExactly(

@@ -2,7 +2,6 @@ package io.weir.policy.validate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.ObjectMapper;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.policy.api.testkit.Seeds;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
 
 final class JsonTextTest {
     private static final JsonLimits SMALL = new JsonLimits(3, 3, 3, 5, 4, false);
@@ -68,7 +68,7 @@ final class JsonTextTest {
             assertThat(
                             refused == null || refused.errors().isEmpty()
                                     ? null
-                                    : refused.errors().get(0).place())
+                                    : refused.errors().getFirst().place())
                     .as(reason)
                     .isEqualTo(problem == null ? null : pointer);
         }
@@ -97,7 +97,7 @@ final class JsonTextTest {
         byte[] text = open.repeat(100_000).getBytes(StandardCharsets.UTF_8);
         Problem refused = refused(text, new JsonLimits(200, 9, 9, 9, 9, false));
         assertThat(refused.type()).isEqualTo("json-limits");
-        assertThat(refused.errors().get(0).place().length()).isLessThan(250);
+        assertThat(refused.errors().getFirst().place().length()).isLessThan(250);
     }
 
     private static Problem refused(byte[] text, JsonLimits limits) {
@@ -132,8 +132,7 @@ final class JsonTextTest {
     void brokenTextsAreRefused() {
         long seed = Seeds.ofCommit();
         Random random = new Random(seed);
-        ObjectMapper mapper = new ObjectMapper()
-                ;
+        ObjectMapper mapper = new ObjectMapper();
         for (int run = 0; run < 5_000; run++) {
             byte[] text = RandomJson.broken(random);
             Problem refused = BoundedJsonParser.read(text, JsonLimits.DEFAULT, random.nextBoolean())

@@ -3,7 +3,6 @@ package io.weir.policy.validate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.policy.api.testkit.Seeds;
@@ -12,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Schemas from a seed: each is refused with a place, or holds any body against itself. */
 final class SchemaFuzzTest {

@@ -2,7 +2,6 @@ package io.weir.policy.validate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.node.testkit.Allocations;
@@ -18,6 +17,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Single quotes stand for double ones. */
 final class TokenCheckTest {
@@ -58,9 +58,9 @@ final class TokenCheckTest {
         return switch (random.nextInt(levels == 0 ? 2 : 4)) {
             case 0 -> pick(random, NUMBERS);
             case 1 -> pick(random, SCALARS);
-            case 2 -> "[" + several(random.nextInt(4), i -> value(random, levels - 1)) + "]";
+            case 2 -> "[" + several(random.nextInt(4), _ -> value(random, levels - 1)) + "]";
             default ->
-                "{" + several(random.nextInt(4), i -> pick(random, NAMES) + ":" + value(random, levels - 1)) + "}";
+                "{" + several(random.nextInt(4), _ -> pick(random, NAMES) + ":" + value(random, levels - 1)) + "}";
         };
     }
 
@@ -81,14 +81,14 @@ final class TokenCheckTest {
     private static String argument(Random random, String keyword, int levels, String reference) {
         return switch (keyword) {
             case "type" ->
-                random.nextBoolean() ? pick(random, TYPES) : "[" + several(3, i -> pick(random, TYPES)) + "]";
+                random.nextBoolean() ? pick(random, TYPES) : "[" + several(3, _ -> pick(random, TYPES)) + "]";
             case "properties" -> "{" + several(2, i -> NAMES.get(i) + ":" + schema(random, levels, reference)) + "}";
-            case "required" -> "[" + several(random.nextInt(3), i -> pick(random, NAMES)) + "]";
+            case "required" -> "[" + several(random.nextInt(3), _ -> pick(random, NAMES)) + "]";
             case "items", "additionalProperties", "not" -> schema(random, levels, reference);
             case "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum" ->
                 pick(random, NUMBERS).replace("e1000", "e999");
             case "const" -> pick(random, SCALARS);
-            case "enum" -> "[1,[],{'a':1}," + several(4, i -> pick(random, SCALARS)) + "]";
+            case "enum" -> "[1,[],{'a':1}," + several(4, _ -> pick(random, SCALARS)) + "]";
             case "pattern" -> pick(random, words("'^a' 'b$' '^.$'"));
             case "format" -> pick(random, words("'date' 'int32' 'other'"));
             case "$ref" -> reference;
@@ -151,7 +151,7 @@ final class TokenCheckTest {
                                 + "{'sku':{'type':'string','maxLength':20},'quantity':{'type':'integer','minimum':1}}}}}",
                         false));
         byte[] body = bytes("["
-                + several(24, i -> "{'sku':'A-100','name':'Article number 1','quantity':2,'price':19.9,'gift':false}")
+                + several(24, _ -> "{'sku':'A-100','name':'Article number 1','quantity':2,'price':19.9,'gift':false}")
                 + "]");
         assertThat(Allocations.leastOf(
                         () -> assertThat(check.check(body, 10_000)).isNull()))

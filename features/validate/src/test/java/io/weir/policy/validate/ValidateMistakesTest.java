@@ -52,7 +52,7 @@ final class ValidateMistakesTest {
                 + "policies: [{ name: a, validate: { schema: { enum: [1, \"1\", 1.5, true, \"true\", ~, x,"
                 + " 2026-01-01] } } }]\n";
         Validation policy = (Validation)
-                ConfigReader.read(text, "t.yaml").orThrow().policies().get(0);
+                ConfigReader.read(text, "t.yaml").orThrow().policies().getFirst();
         assertThat(policy.contract())
                 .hasValueSatisfying(contract -> assertThat(((Validation.Schema) contract).source())
                         .isEqualTo(new JsonSource.Inline(

@@ -155,7 +155,7 @@ final class ValidatePolicyTest {
 
     @Test
     void whereTheWorkersHaveTooMuchToDoLargeBodiesAreRefusedAndSmallOnesAreNot() {
-        Executor busy = work -> {
+        Executor busy = _ -> {
             throw new RejectedExecutionException("there is enough to do");
         };
         try (TestGateway gateway =

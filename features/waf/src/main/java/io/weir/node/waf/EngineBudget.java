@@ -18,12 +18,12 @@ record EngineBudget(long leftBytes, int cores) {
 
     /** If possible two, so that one remains while a request stalls the other. */
     int workers() {
-        int forCores = Math.max(2, Math.min(8, cores / 2));
+        int forCores = Math.clamp(cores / 2, 2, 8);
         return (int) Math.max(1, Math.min(forCores, leftBytes / (START_BYTES + MIN_GROWTH_BYTES)));
     }
 
     /** By how much each of so many engines may grow before it is replaced. */
     long growthBytes(int workers) {
-        return Math.max(MIN_GROWTH_BYTES, Math.min(MAX_GROWTH_BYTES, leftBytes / Math.max(1, workers) - START_BYTES));
+        return Math.clamp(leftBytes / Math.max(1, workers) - START_BYTES, MIN_GROWTH_BYTES, MAX_GROWTH_BYTES);
     }
 }

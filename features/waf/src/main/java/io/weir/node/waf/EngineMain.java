@@ -1,14 +1,13 @@
 package io.weir.node.waf;
 
-import java.lang.foreign.ValueLayout;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.Arena;
-import java.util.NoSuchElementException;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.BufferedOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -97,7 +97,7 @@ public final class EngineMain {
                 try {
                     step.run();
                     pipe.out.flush();
-                } catch (IOException | RuntimeException | Error e) {
+                } catch (IOException | RuntimeException | Error _) {
                     Runtime.getRuntime().halt(1);
                 }
             });
@@ -147,8 +147,8 @@ public final class EngineMain {
             if (!add(set, parts.get(i), error)) {
                 pipe.out.writeInt(i);
                 MemorySegment message = error.get(ValueLayout.ADDRESS, 0);
-pipe.writeText((message.address() == 0 ? "is invalid" : NativeCalls.text(message))
-                        + " (the engine is " + inspector.version() + ")");
+                pipe.writeText((message.address() == 0 ? "is invalid" : NativeCalls.text(message)) + " (the engine is "
+                        + inspector.version() + ")");
                 return;
             }
         }
@@ -159,7 +159,7 @@ pipe.writeText((message.address() == 0 ? "is invalid" : NativeCalls.text(message
         Long shared = compiled.get(part);
         if (shared == null) {
             List<String> source = Objects.requireNonNull(sources.get(part));
-            if (NOT_SHAREABLE.matcher(source.get(0)).find()) {
+            if (NOT_SHAREABLE.matcher(source.getFirst()).find()) {
                 return parse(set, source, error);
             }
             shared = library.msc_create_rules_set();
@@ -181,13 +181,13 @@ pipe.writeText((message.address() == 0 ? "is invalid" : NativeCalls.text(message
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         List<Path> files = new ArrayList<>();
         try {
-            files.add(Files.writeString(folder.resolve("rules.conf"), source.get(0) + "\n", ISO_8859_1));
+            files.add(Files.writeString(folder.resolve("rules.conf"), source.getFirst() + "\n", ISO_8859_1));
             Path lists = Files.createDirectory(folder.resolve("lists"));
             files.add(lists);
             for (int i = 1; i < source.size(); i++) {
                 files.add(1, Files.writeString(lists.resolve(Integer.toString(i - 1)), source.get(i), ISO_8859_1));
             }
-            return library.msc_rules_add_file(rules, files.get(0).toString(), error) >= 0;
+            return library.msc_rules_add_file(rules, files.getFirst().toString(), error) >= 0;
         } finally {
             for (Path file : files) {
                 Files.delete(file);

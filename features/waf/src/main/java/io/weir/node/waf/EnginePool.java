@@ -150,7 +150,7 @@ final class EnginePool implements Executor {
             }
         }
         workers.forEach(EngineWorker::close);
-        queue.expire(check -> true, check -> check.fail(Verdict.Kind.ENGINE_FAILED));
+        queue.expire(_ -> true, check -> check.fail(Verdict.Kind.ENGINE_FAILED));
         trials.forEach(trial -> trial.result().completeExceptionally(new IOException("the node is stopping")));
     }
 
@@ -209,8 +209,8 @@ final class EnginePool implements Executor {
         while (workers.size() < needed) {
             workers.add(new EngineWorker(library, this, onFailure, () -> budget.growthBytes(workers.size())));
         }
-        while (workers.size() > needed && !workers.get(workers.size() - 1).isBusy()) {
-            workers.remove(workers.size() - 1).close();
+        while (workers.size() > needed && !workers.getLast().isBusy()) {
+            workers.removeLast().close();
         }
     }
 

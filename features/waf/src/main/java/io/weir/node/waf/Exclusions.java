@@ -153,7 +153,7 @@ final class Exclusions {
             return com.google.re2j.Pattern.compile("(?i)" + own[1].substring(1, own[1].length() - 1))
                     .matcher(name)
                     .find();
-        } catch (com.google.re2j.PatternSyntaxException e) {
+        } catch (com.google.re2j.PatternSyntaxException _) {
             return false;
         }
     }

@@ -39,10 +39,8 @@ final class FairQueue<T extends FairQueue.Item> {
     }
 
     void add(T item) {
-        Lane<T> lane = routes.computeIfAbsent(item.route(), route -> new Lane<>());
-        lane.clients
-                .computeIfAbsent(item.client(), client -> new ArrayDeque<>())
-                .add(item);
+        Lane<T> lane = routes.computeIfAbsent(item.route(), _ -> new Lane<>());
+        lane.clients.computeIfAbsent(item.client(), _ -> new ArrayDeque<>()).add(item);
         account(lane, item, 1);
     }
 

@@ -74,7 +74,7 @@ final class FalseAlarms {
 
     synchronized void add(Request request) {
         Tally tally = clients.computeIfAbsent(
-                ByteBuffer.wrap(Sha256.of(request.client())).getLong(), id -> new Tally());
+                ByteBuffer.wrap(Sha256.of(request.client())).getLong(), _ -> new Tally());
         if (request.accepted() && !request.detected()) {
             tally.clean++;
         } else {

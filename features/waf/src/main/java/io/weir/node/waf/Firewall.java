@@ -125,7 +125,7 @@ final class Firewall implements AutoCloseable {
 
     private static void increment(Map<String, LongAdder> counters, String key) {
         LongAdder known = counters.get(key);
-        (known == null ? counters.computeIfAbsent(key, any -> new LongAdder()) : known).increment();
+        (known == null ? counters.computeIfAbsent(key, _ -> new LongAdder()) : known).increment();
     }
 
     private void engineFailed(String cause) {

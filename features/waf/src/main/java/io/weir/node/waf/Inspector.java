@@ -1,15 +1,15 @@
 package io.weir.node.waf;
 
-import java.lang.foreign.ValueLayout;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.Arena;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.Optional;
 import java.util.Set;
 
 /** Runs the phases of a transaction in libmodsecurity. Only an engine process uses it, on one thread. */
-final class Inspector  {
+final class Inspector {
     /** The layout of {@code ModSecurityIntervention} with addresses of 64 bits. It begins with the status. */
     private static final int URL_OFFSET = 8;
 
@@ -138,7 +138,8 @@ final class Inspector  {
     }
 
     private String takeText(int offset) {
-        MemorySegment string = intervention.get(ValueLayout.ADDRESS, offset); if (string.address() == 0) {
+        MemorySegment string = intervention.get(ValueLayout.ADDRESS, offset);
+        if (string.address() == 0) {
             return "";
         }
         String text = NativeCalls.text(string);

@@ -1,8 +1,8 @@
 package io.weir.node.waf;
 
-import java.lang.foreign.SymbolLookup;
-import java.lang.foreign.MemorySegment;
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SymbolLookup;
 
 /** The C interface of libmodsecurity 3. A {@code long} is an address or a size. */
 interface LibModSecurity {
@@ -32,8 +32,7 @@ interface LibModSecurity {
 
     int msc_process_uri(long transaction, byte[] target, String method, String version);
 
-    int msc_add_n_request_header(
-            long transaction, byte[] name, long nameLength, byte[] value, long valueLength);
+    int msc_add_n_request_header(long transaction, byte[] name, long nameLength, byte[] value, long valueLength);
 
     int msc_process_request_headers(long transaction);
 
@@ -41,8 +40,7 @@ interface LibModSecurity {
 
     int msc_process_request_body(long transaction);
 
-    int msc_add_n_response_header(
-            long transaction, byte[] name, long nameLength, byte[] value, long valueLength);
+    int msc_add_n_response_header(long transaction, byte[] name, long nameLength, byte[] value, long valueLength);
 
     int msc_process_response_headers(long transaction, int status, String protocol);
 

@@ -68,7 +68,7 @@ final class MatchLines {
         }
         Map<String, RuleSet.Rule> byId = part.rules().stream()
                 .filter(rule -> rule.readsFields() && !rule.message().isEmpty())
-                .collect(Collectors.toMap(rule -> String.valueOf(rule.id()), rule -> rule, (first, later) -> first));
+                .collect(Collectors.toMap(rule -> String.valueOf(rule.id()), rule -> rule, (first, _) -> first));
         String text = BEFORE_ACTIONS
                 .splitAsStream(part.text())
                 .map(piece -> {

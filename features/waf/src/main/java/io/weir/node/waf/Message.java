@@ -143,7 +143,7 @@ final class Message {
                 decoder.finish();
             }
             return Optional.of(plain.toByteArray());
-        } catch (Decompressor.ContentCodingException | ContentDecoder.TooLarge e) {
+        } catch (Decompressor.ContentCodingException | ContentDecoder.TooLarge _) {
             return Optional.empty();
         }
     }

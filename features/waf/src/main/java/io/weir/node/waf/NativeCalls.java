@@ -1,6 +1,5 @@
 package io.weir.node.waf;
 
-import java.util.Objects;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
@@ -20,6 +19,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,7 +50,8 @@ final class NativeCalls {
     }
 
     private static MethodHandle function(SymbolLookup library, Method method) {
-        MemoryLayout[] parameters = Stream.of(method.getParameterTypes()).map(NativeCalls::layout).toArray(MemoryLayout[]::new);
+        MemoryLayout[] parameters =
+                Stream.of(method.getParameterTypes()).map(NativeCalls::layout).toArray(MemoryLayout[]::new);
         FunctionDescriptor signature = method.getReturnType() == void.class
                 ? FunctionDescriptor.ofVoid(parameters)
                 : FunctionDescriptor.of(layout(method.getReturnType()), parameters);
@@ -72,8 +73,10 @@ final class NativeCalls {
         FunctionDescriptor signature = FunctionDescriptor.ofVoid(ADDRESS, ADDRESS);
         try {
             MethodHandle accept = MethodHandles.publicLookup()
-                    .findVirtual(BiConsumer.class, "accept", MethodType.methodType(void.class, Object.class, Object.class));
-            return Linker.nativeLinker().upcallStub(accept.bindTo(target).asType(signature.toMethodType()), signature, Arena.global());
+                    .findVirtual(
+                            BiConsumer.class, "accept", MethodType.methodType(void.class, Object.class, Object.class));
+            return Linker.nativeLinker()
+                    .upcallStub(accept.bindTo(target).asType(signature.toMethodType()), signature, Arena.global());
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }

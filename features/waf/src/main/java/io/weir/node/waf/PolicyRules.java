@@ -95,7 +95,7 @@ final class PolicyRules {
         return SecLang.directives(directives).stream()
                 .filter(directive -> WITHOUT_BODY.matcher(directive.text()).find())
                 .findFirst()
-                .map(any ->
+                .map(_ ->
                         "ctl:requestBodyAccess=Off also skips all rules of phase 2, in which the Core Rule Set checks the query"
                                 + " and denies; give those paths a route whose policy has max-body: 0");
     }

@@ -230,9 +230,9 @@ final class RuleFiles {
                             names.matcher(String.valueOf(file.getFileName())).matches())
                     .sorted()
                     .toList();
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return List.of();
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw RulesException.invalid("the folder " + folder + " cannot be listed");
         }
     }
@@ -269,9 +269,9 @@ final class RuleFiles {
         List<SecLang.Directive> directives = SecLang.directives(text);
         // The engine's errors quote the input, and this may be a file with a secret.
         if (!directives.isEmpty()
-                && !directives.get(0).text().matches("(?is)(Sec(?!ret)[a-z]+|Include(Optional)?)(\\s.*)?")) {
+                && !directives.getFirst().text().matches("(?is)(Sec(?!ret)[a-z]+|Include(Optional)?)(\\s.*)?")) {
             throw RulesException.invalid(
-                    file + ", line " + directives.get(0).line() + ": is no directive (expected SecLang)");
+                    file + ", line " + directives.getFirst().line() + ": is no directive (expected SecLang)");
         }
         List<Section> sections = new ArrayList<>();
         int from = 0;
@@ -312,7 +312,7 @@ final class RuleFiles {
 
     private static RuleSet.Part part(
             String name, Section section, List<String> references, List<String> data, boolean bundled) {
-        StringBuilder text = new StringBuilder(section.texts().get(0));
+        StringBuilder text = new StringBuilder(section.texts().getFirst());
         for (int i = 0; i < references.size(); i++) {
             text.append(references.get(i)).append(section.texts().get(i + 1));
         }

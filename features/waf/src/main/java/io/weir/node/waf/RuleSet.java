@@ -30,7 +30,7 @@ record RuleSet(String id, List<Part> parts) {
         return parts.stream()
                 .flatMap(part -> part.settings().stream())
                 .filter(RuleSet::isRequestBodyAccess)
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .filter(setting -> setting.toLowerCase(Locale.ROOT).contains("off"))
                 .isEmpty();
     }

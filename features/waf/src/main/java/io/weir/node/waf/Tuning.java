@@ -80,7 +80,7 @@ final class Tuning {
                 .collect(Collectors.groupingBy(
                         match -> new Field(match.policy(), match.route(), match.variable(), match.isField())))
                 .forEach((field, matches) -> {
-                    Evidence evidence = fields.computeIfAbsent(field, any -> new Evidence());
+                    Evidence evidence = fields.computeIfAbsent(field, _ -> new Evidence());
                     evidence.requests += finding.requests();
                     evidence.clients.add(client);
                     matches.forEach(match -> evidence.rules.put(match.rule(), match.message()));

@@ -23,7 +23,7 @@ record TuningResource(ConfigService config, NodeCalls calls, Executor blocking) 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     static void serve(NodeCalls calls, FalseAlarms own, Executor blocking) {
-        calls.serve(TOPIC, request -> CompletableFuture.supplyAsync(own::clients, blocking));
+        calls.serve(TOPIC, _ -> CompletableFuture.supplyAsync(own::clients, blocking));
     }
 
     @Override

@@ -59,8 +59,8 @@ final class WafFilter implements Filter, CoreContext.RecordObserver {
         variants = policy.places().stream()
                 .map(place -> new Variant(place, policy.at(place), reader.apply(policy.at(place))))
                 .toList();
-        RuleSet any = variants.get(0).rules();
-        rules = any.rules().collect(Collectors.toMap(RuleSet.Rule::id, rule -> rule, (first, later) -> first));
+        RuleSet any = variants.getFirst().rules();
+        rules = any.rules().collect(Collectors.toMap(RuleSet.Rule::id, rule -> rule, (first, _) -> first));
         readsBodies = policy.maxBody() > 0 && any.readsRequestBodies();
         pool = firewall.pool();
         variants.forEach(variant -> pool.prepare(variant.policy(), variant.rules()));
@@ -78,7 +78,7 @@ final class WafFilter implements Filter, CoreContext.RecordObserver {
                 return variants.get(i);
             }
         }
-        return variants.get(variants.size() - 1);
+        return variants.getLast();
     }
 
     @Override

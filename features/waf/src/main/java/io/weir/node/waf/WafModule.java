@@ -49,7 +49,7 @@ public final class WafModule implements NodeModule {
                 () -> node.snapshots().current().document().policies());
         NodeScope.of(node.system()).onClose(firewall::close);
         firewall.reportTo(node.metrics());
-        node.snapshots().onRemoval(inUse -> firewall.revisionChanged());
+        node.snapshots().onRemoval(_ -> firewall.revisionChanged());
         node.addWarning(firewall::warning);
         node.provide(Firewall.class, firewall);
         TuningResource.serve(node.calls(), firewall.falseAlarms, node.blocking());
@@ -75,7 +75,7 @@ public final class WafModule implements NodeModule {
         Map<String, WafFilter> made = new HashMap<>();
         Function<WafPolicy, WafFilter> filter = policy -> made.computeIfAbsent(
                 policy.name(),
-                name -> staged(policy, () -> new WafFilter(policy, files::of, gateway.service(Firewall.class))));
+                _ -> staged(policy, () -> new WafFilter(policy, files::of, gateway.service(Firewall.class))));
         filters.perPolicy(Stage.FIREWALL, WafPolicy.class, filter::apply);
         filters.perPolicy(
                 Stage.FIREWALL_RESPONSE,
@@ -114,7 +114,7 @@ public final class WafModule implements NodeModule {
     @Override
     public void addAdmin(AdminParts admin) {
         admin.add(new TuningResource(admin.config(), admin.get(NodeCalls.class), admin.blocking()));
-        admin.changes().addWarnings((live, next) -> {
+        admin.changes().addWarnings((_, next) -> {
             List<WafPolicy> policies = policies(next);
             return policies.isEmpty() ? List.of() : admin.get(Firewall.class).warningsOf(policies);
         });

@@ -191,7 +191,7 @@ final class WafReader {
                 }
             }
             return Optional.of(text);
-        } catch (PatternSyntaxException e) {
+        } catch (PatternSyntaxException _) {
             return Optional.empty();
         }
     }

@@ -111,7 +111,7 @@ final class EngineFailuresTest {
                 folder.resolve("stall.lua"),
                 "function main() for i = 1, 300 do m.setvar('GLOBAL.v' .. i, string.rep('a', 1 << 20)) end end");
         try (WafGateway waf = new WafGateway("strict workers: 1, " + rules)) {
-            ProcessHandle first = engines().get(0);
+            ProcessHandle first = engines().getFirst();
             assertThat(waf.get("/strict?stall=1").status()).isEqualTo(200);
             Await.until(() -> "the engine is replaced", () -> waf.get("/strict").status() == 200 && !first.isAlive());
             assertThat(waf.firewall.warning()).isEmpty();
@@ -153,7 +153,7 @@ final class EngineFailuresTest {
                                 "weir: 1\npolicies: [{ name: w, waf: { exclude: [{ rules: [942100, 94210, 949110], tags: [attack-sqli, attack-sql] }] } }]",
                                 "test.yaml")
                         .orThrow())
-                .get(0);
+                .getFirst();
         assertThat(Exclusions.doubtful(policy, new RuleFiles(new ConfigFiles(folder)).of(policy)))
                 .containsExactly(
                         "exclude: no SecRule has the id 94210",

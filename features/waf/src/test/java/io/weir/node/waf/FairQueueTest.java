@@ -34,7 +34,7 @@ final class FairQueueTest {
 
     @Test
     void routesAndClientsTakeTurns() {
-        assertThat(drain(client -> true)).containsExactly(1L, 50L, 4L, 2L, 3L);
+        assertThat(drain(_ -> true)).containsExactly(1L, 50L, 4L, 2L, 3L);
     }
 
     @Test
@@ -53,6 +53,6 @@ final class FairQueueTest {
     void obsoleteItemsLeave() {
         queue.expire(entry -> entry.size() != 3, entry -> dropped.add(entry.size()));
         assertThat(dropped).containsExactly(1L, 2L, 4L, 50L);
-        assertThat(drain(client -> true)).containsExactly(3L);
+        assertThat(drain(_ -> true)).containsExactly(3L);
     }
 }

@@ -25,7 +25,7 @@ class RuleFilesTest {
     private final RuleFiles.Cache cache = new RuleFiles.Cache() {
         @Override
         public <T> T compiled(String name, Class<T> type, List<?> content, Supplier<T> compile) {
-            return type.cast(kept.computeIfAbsent(List.of(type, content), any -> compile.get()));
+            return type.cast(kept.computeIfAbsent(List.of(type, content), _ -> compile.get()));
         }
     };
 
@@ -34,7 +34,7 @@ class RuleFilesTest {
         WafPolicy policy = WafModule.policies(ConfigReader.read(
                                 "weir: 1\npolicies: [{ name: w, waf: { rules: ['file:main.conf'] } }]", "test.yaml")
                         .orThrow())
-                .get(0);
+                .getFirst();
         ConfigFiles files = new ConfigFiles(folder);
         Files.writeString(folder.resolve("words.txt"), "one");
         Files.writeString(
@@ -74,7 +74,7 @@ class RuleFilesTest {
                                 "weir: 1\npolicies: [{ name: w, waf: { rule-set-folder: 'file:" + folder + "' } }]",
                                 "test.yaml")
                         .orThrow())
-                .get(0);
+                .getFirst();
         List<RuleSet.Part> parts =
                 new RuleFiles(new ConfigFiles(folder)).of(policy).parts();
 
@@ -83,7 +83,7 @@ class RuleFilesTest {
                 .containsSubsequence(names.stream()
                         .map(name -> folder.resolve(name).toString())
                         .toList());
-        assertThat(parts.get(0).text()).contains("allowed_methods=GET HEAD POST PUT");
+        assertThat(parts.getFirst().text()).contains("allowed_methods=GET HEAD POST PUT");
     }
 
     @ParameterizedTest
@@ -93,7 +93,7 @@ class RuleFilesTest {
         WafPolicy policy = WafModule.policies(ConfigReader.read(
                                 "weir: 1\npolicies: [{ name: w, waf: { rules: ['file:main.conf'] } }]", "test.yaml")
                         .orThrow())
-                .get(0);
+                .getFirst();
         Map<String, String> texts = Map.of(
                 "words.txt",
                 "one\nzw\u00f6lf\n",
@@ -122,11 +122,11 @@ class RuleFilesTest {
         Files.writeString(folder.resolve("beside.conf"), "SecRule ARGS a \"id:3,deny\"\n");
         Path main = Files.writeString(
                 folder.resolve("weir.yaml"), "weir: 1\npolicies: [{ name: w, waf: { rules: ['bundle:waf/*.conf'] } }]");
-        GatewayConfig config = PartFiles.read(List.of(main), (text, file) -> text)
+        GatewayConfig config = PartFiles.read(List.of(main), (text, _) -> text)
                 .parse(ConfigReader::read)
                 .orThrow();
         return new RuleFiles(new ConfigFiles(folder))
-                .of(WafModule.policies(config).get(0));
+                .of(WafModule.policies(config).getFirst());
     }
 
     @Test

@@ -19,7 +19,7 @@ class TuningTest {
 
     private static FalseAlarms.Match match(int rule, String variable, String read) {
         return FalseAlarms.Match.of(
-                policies("").get(0),
+                policies("").getFirst(),
                 "wiki",
                 new RuleMatches.Match(rule, variable, "why"),
                 new RuleSet.Rule(rule, "why", List.of(read.split("\\|")), List.of(), false));
@@ -27,7 +27,7 @@ class TuningTest {
 
     private void browse(String client, int pages) {
         IntStream.range(0, pages)
-                .forEach(page -> nodes.get(0).add(new FalseAlarms.Request(client, false, true, List.of())));
+                .forEach(_ -> nodes.getFirst().add(new FalseAlarms.Request(client, false, true, List.of())));
     }
 
     private void detect(String client, boolean accepted, FalseAlarms.Match... matches) {
@@ -53,7 +53,7 @@ class TuningTest {
     void aMatchCountsOnlyUnderTheSettingsThatHaveCausedIt() {
         browse("ada", 9);
         detect("ada", true, SQL);
-        detect("ada", true, FalseAlarms.Match.ofOversize(policies("").get(0), "wiki"));
+        detect("ada", true, FalseAlarms.Match.ofOversize(policies("").getFirst(), "wiki"));
 
         assertThat(tuneWith("").others()).singleElement().asString().contains("max-body");
         assertThat(tuneWith(", max-body: 1MiB").others()).isEmpty();
@@ -133,7 +133,7 @@ class TuningTest {
     @CsvSource({"5, 2, true, 1", "4, 1, true, 0", "5, 3, true, 0", "50, 1, false, 0"})
     void onlyAcceptedRequestsOfMostlyCleanClientsCount(int pages, int detected, boolean accepted, int proposals) {
         browse("ada", pages);
-        IntStream.range(0, detected).forEach(i -> detect("ada", accepted, SQL));
+        IntStream.range(0, detected).forEach(_ -> detect("ada", accepted, SQL));
 
         assertThat(tune("").proposals()).hasSize(proposals);
     }
@@ -141,7 +141,7 @@ class TuningTest {
     @ParameterizedTest
     @CsvSource({"5000", "60000"})
     void aScanFromManyAddressesYieldsNothingAndDisplacesNobody(int addresses) {
-        IntStream.range(0, 9).forEach(page -> nodes.get(1).add(new FalseAlarms.Request("ada", false, true, List.of())));
+        IntStream.range(0, 9).forEach(_ -> nodes.get(1).add(new FalseAlarms.Request("ada", false, true, List.of())));
         detect("ada", true, SQL);
         for (int address = 0; address < addresses; address++) {
             browse("scanner " + address, 2);

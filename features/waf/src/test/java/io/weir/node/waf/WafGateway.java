@@ -93,7 +93,7 @@ final class WafGateway implements AutoCloseable {
 
     String forwardedBody() {
         List<WireMessage> requests = backend.requests();
-        return requests.get(requests.size() - 1).body();
+        return requests.getLast().body();
     }
 
     @Override

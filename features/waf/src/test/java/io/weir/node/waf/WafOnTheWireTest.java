@@ -253,7 +253,7 @@ final class WafOnTheWireTest {
     void theProposalsForFalseAlarmsLetThemPassAndNothingElse() {
         String note = "{\"items\":[{\"text\":\"" + JAVA.replace('+', ' ') + "\"}]}";
         try (WafGateway detecting = new WafGateway("wiki mode: detect, workers: 1")) {
-            IntStream.range(0, 5).forEach(i -> detecting.get("/wiki/page"));
+            IntStream.range(0, 5).forEach(_ -> detecting.get("/wiki/page"));
             detecting.send(head("POST /wiki/save", "Content-Type: " + JSON, "Content-Length: " + note.length()) + note);
             WafTuning tuning = Await.result(
                     Object::toString,
@@ -263,7 +263,7 @@ final class WafOnTheWireTest {
                             List.of(detecting.firewall.falseAlarms.clients()),
                             List.of()),
                     found -> found.requests() == 6);
-            WafTuning.Proposal only = tuning.proposals().get(0);
+            WafTuning.Proposal only = tuning.proposals().getFirst();
             assertThat(tuning.proposals()).hasSize(1);
             assertThat(only.target()).isEqualTo("ARGS:/^json\\.items\\.array_\\d+\\.text$/");
             assertThat(tuning.toString()).doesNotContain("fails", "/save", "127.0.0.1");

@@ -1,8 +1,8 @@
 package io.weir.node.app.demo;
 
-import io.weir.protocol.json.DataFormat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -89,7 +89,7 @@ public final class DemoBackend implements AutoCloseable {
                     exchange,
                     status,
                     DataFormat.JSON.bytes(last.equals("completions") ? completion() : describe(exchange)));
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

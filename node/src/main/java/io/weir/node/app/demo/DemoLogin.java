@@ -143,7 +143,7 @@ final class DemoLogin {
 
     private static Map<String, String> fields(String encoded) {
         Map<String, String> fields = new HashMap<>();
-        URLUtils.parseParameters(encoded).forEach((name, values) -> fields.put(name, values.get(0)));
+        URLUtils.parseParameters(encoded).forEach((name, values) -> fields.put(name, values.getFirst()));
         return fields;
     }
 

@@ -159,7 +159,7 @@ final class DemoRun implements AutoCloseable {
         try {
             HttpResponse<String> response = client.send(request, BodyHandlers.ofString());
             return response.statusCode() == 200 ? Optional.of(response.body()) : Optional.empty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -198,7 +198,7 @@ final class DemoRun implements AutoCloseable {
         try {
             endAll(nodes);
             endAll(backends);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             children().forEach(child -> child.process().destroyForcibly());
             Thread.currentThread().interrupt();
         }

@@ -19,7 +19,7 @@ public final class Folders {
             for (Path path : childrenFirst) {
                 Files.deleteIfExists(path);
             }
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException _) {
             // Another process removed it or is still writing; the parent tries last.
         }
     }

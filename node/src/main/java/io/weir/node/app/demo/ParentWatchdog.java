@@ -30,7 +30,7 @@ public final class ParentWatchdog {
             while (System.in.read() >= 0) {
                 // The parent never writes; end of stream signals its exit.
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // A broken pipe also means that the parent is gone.
         }
         if (!folder.equals(KEEP)) {

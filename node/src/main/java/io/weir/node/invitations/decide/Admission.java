@@ -118,7 +118,7 @@ public record Admission(
         // A machine that has lost its disk keeps its name, as does one that brings the data of this cluster.
         return earlier.filter(node -> !node.reusable() || isJoining(node, now))
                 .filter(node -> !node.host().equals(applicant.host()) || node.peerPort() != applicant.peerPort())
-                .filter(node -> !applicant.cluster().equals(cluster.id))
+                .filter(_ -> !applicant.cluster().equals(cluster.id))
                 .map(node -> new Rejection(
                         "name-in-use",
                         "the name " + name + " belongs to the node at " + node.host()
@@ -148,7 +148,7 @@ public record Admission(
                             + " Add --set weir.node.region=NAME");
         }
         List<String> own = applicant.secretIds();
-        return own.isEmpty() || own.contains(cluster.secretIds.get(0)) && cluster.secretIds.contains(own.get(0))
+        return own.isEmpty() || own.contains(cluster.secretIds.getFirst()) && cluster.secretIds.contains(own.getFirst())
                 ? Optional.empty()
                 : reject(
                         "other-secret",

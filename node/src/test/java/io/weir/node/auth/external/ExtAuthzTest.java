@@ -76,7 +76,7 @@ class ExtAuthzTest {
             """;
 
     private volatile AttributeContext asked = AttributeContext.getDefaultInstance();
-    private volatile Consumer<StreamObserver<InputStream>> reply = call -> {};
+    private volatile Consumer<StreamObserver<InputStream>> reply = _ -> {};
     private Server server;
     private TestBackend backend;
     private TestGateway gateway;
@@ -106,7 +106,7 @@ class ExtAuthzTest {
                 .build();
         server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addService(ServerServiceDefinition.builder(service)
-                        .addMethod(check, ServerCalls.asyncUnaryCall((request, call) -> reply.accept(call)))
+                        .addMethod(check, ServerCalls.asyncUnaryCall((_, call) -> reply.accept(call)))
                         .build())
                 .build()
                 .start();
@@ -143,7 +143,7 @@ class ExtAuthzTest {
     }
 
     private WireMessage forwarded() {
-        return backend.requests().get(backend.requests().size() - 1);
+        return backend.requests().getLast();
     }
 
     @ParameterizedTest

@@ -56,8 +56,8 @@ final class RenewedSessionTest {
             Optional.empty(),
             Optional.empty(),
             Credential.ProviderLogout.ID_TOKEN);
-    private static final Secrets SECRETS = ref -> new byte[] {1};
-    private static final HttpCalls NOBODY = call -> CompletableFuture.failedFuture(new IOException("nobody"));
+    private static final Secrets SECRETS = _ -> new byte[] {1};
+    private static final HttpCalls NOBODY = _ -> CompletableFuture.failedFuture(new IOException("nobody"));
 
     private final AtomicLong seconds = new AtomicLong(1_000_000);
     private final IdentityProviders providers = new IdentityProviders(

@@ -1,14 +1,12 @@
 package io.weir.node.certificates.acme;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.weir.node.testkit.EmbeddedCluster;
 import io.weir.node.testkit.Pebble;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -17,6 +15,8 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A real node and a real ACME server: what was ordered is there again after the node was killed. */
 @Tag("process")
@@ -62,13 +62,13 @@ class AcmeEndToEndTest {
     }
 
     private static JsonNode order(EmbeddedCluster cluster) {
-            return JSON.readTree(cluster.get(0, "/v1/certificates/shop")).path("order");
+        return JSON.readTree(cluster.get(0, "/v1/certificates/shop")).path("order");
     }
 
     private static boolean shows(EmbeddedCluster cluster, Pebble pebble) {
         try {
             return shown(cluster, pebble) != null;
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException _) {
             return false;
         }
     }

@@ -118,7 +118,7 @@ class Http2PoliciesTest {
                     .append("\"<>|^".repeat(240))
                     .append("\r\n");
         }
-        try (TestBackend backend = TestBackend.answering(request -> head + "\r\nok");
+        try (TestBackend backend = TestBackend.answering(_ -> head + "\r\nok");
                 TestGateway gateway = TestGateway.start(
                         Documents.to(backend).listener("protocols: [h2c]").toString());
                 FrameClient client = client(gateway)) {

@@ -59,7 +59,7 @@ class PeerTlsTest {
     @Test
     void onlyNodesOfTheClusterGetIn() throws Exception {
         String reply = "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: 5\r\n\r\nhello";
-        try (TestBackend backend = TestBackend.answering(request -> reply);
+        try (TestBackend backend = TestBackend.answering(_ -> reply);
                 CacheCircle circle = new CacheCircle(document(backend), this::tls, "n1", "n2", "n3")) {
             circle.nodes().forEach(node -> {
                 try (WireClient client = node.gateway().client()) {
@@ -68,7 +68,7 @@ class PeerTlsTest {
             });
             assertThat(backend.requests()).hasSize(1);
 
-            CacheCircle.Node node = circle.ranking("/a", "all").get(0);
+            CacheCircle.Node node = circle.ranking("/a", "all").getFirst();
             try (WireClient second =
                     WireClient.secure(node.door(), credential(ours(), "n4").peers(), "127.0.0.1")) {
                 assertThat(second.get("/a").status())
@@ -100,10 +100,10 @@ class PeerTlsTest {
     void checksEachClientAfterItsHandshake() throws Exception {
         AtomicBoolean accepted = new AtomicBoolean(true);
         Function<String, Optional<PeerTls>> tls =
-                name -> Optional.of(new PeerTls(credential(ours(), name)::peers, session -> accepted.get()));
+                name -> Optional.of(new PeerTls(credential(ours(), name)::peers, _ -> accepted.get()));
         try (TestBackend backend = TestBackend.saying("hello");
                 CacheCircle circle = new CacheCircle(document(backend), tls, "n1")) {
-            CacheCircle.Node node = circle.ranking("/a", "all").get(0);
+            CacheCircle.Node node = circle.ranking("/a", "all").getFirst();
             ClusterTls client = credential(ours(), "n2");
             ask(node, client);
 

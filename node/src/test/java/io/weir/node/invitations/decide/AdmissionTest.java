@@ -87,7 +87,7 @@ class AdmissionTest {
 
     static Stream<Arguments> rows() {
         return Stream.of(
-                row("the last use, in the last millisecond", "", one -> {}),
+                row("the last use, in the last millisecond", "", _ -> {}),
                 row("all uses are gone", "token-used", one -> one.used = 2),
                 row("a repeated join costs no use", "", one -> one.after("own key", "10.0.0.3", false).used = 2),
                 row(

@@ -50,8 +50,7 @@ final class SpellingWorld {
             String form = pattern.replaceAll("\\{[^}]*}", "{}").toLowerCase(Locale.ROOT);
             if (forms.add(form.length() > 1 && form.endsWith("/") ? form.substring(0, form.length() - 1) : form)) {
                 matches.add(new Match(List.of(), pattern, List.of(), List.of(), List.of(), List.of()));
-                groups.add(
-                        GROUPS.stream().filter(group -> random.nextInt(3) == 0).collect(Collectors.toSet()));
+                groups.add(GROUPS.stream().filter(_ -> random.nextInt(3) == 0).collect(Collectors.toSet()));
             }
         }
     }

@@ -94,34 +94,34 @@ public final class Claims {
     /** A value in the types of CEL, with normalized strings. Integers beyond 64 bits become strings, since different ones would be equal as doubles. Only what changes is copied. */
     public static @Nullable Object forExpression(@Nullable Object value) {
         return switch (value) {
-case Map<?, ?> map -> {
-Map<Object, @Nullable Object> copy = null;
-            for (Map.Entry<?, ?> entry : map.entrySet()) {
-                Object converted = forExpression(entry.getValue());
-                if (!Objects.equals(converted, entry.getValue())) {
-                    copy = copy == null ? new LinkedHashMap<>(map) : copy;
-                    copy.put(entry.getKey(), converted);
+            case Map<?, ?> map -> {
+                Map<Object, @Nullable Object> copy = null;
+                for (Map.Entry<?, ?> entry : map.entrySet()) {
+                    Object converted = forExpression(entry.getValue());
+                    if (!Objects.equals(converted, entry.getValue())) {
+                        copy = copy == null ? new LinkedHashMap<>(map) : copy;
+                        copy.put(entry.getKey(), converted);
+                    }
                 }
+                yield copy == null ? map : copy;
             }
-            yield copy == null ? map : copy;
-}
-case List<?> list -> {
-List<@Nullable Object> copy = null;
-            for (int i = 0; i < list.size(); i++) {
-                Object converted = forExpression(list.get(i));
-                if (!Objects.equals(converted, list.get(i))) {
-                    copy = copy == null ? new ArrayList<>(list) : copy;
-                    copy.set(i, converted);
+            case List<?> list -> {
+                List<@Nullable Object> copy = null;
+                for (int i = 0; i < list.size(); i++) {
+                    Object converted = forExpression(list.get(i));
+                    if (!Objects.equals(converted, list.get(i))) {
+                        copy = copy == null ? new ArrayList<>(list) : copy;
+                        copy.set(i, converted);
+                    }
                 }
+                yield copy == null ? list : copy;
             }
-            yield copy == null ? list : copy;
-}
-case Integer number -> number.longValue();
-case BigDecimal number -> number.doubleValue();
-case String _, BigInteger _ -> Unicode.normalize(value.toString());
-case null, default -> value;
-};
-}
+            case Integer number -> number.longValue();
+            case BigDecimal number -> number.doubleValue();
+            case String _, BigInteger _ -> Unicode.normalize(value.toString());
+            case null, default -> value;
+        };
+    }
 
     /** The values of a list or string claim. Only {@code scope} and {@code scp} are split at spaces (RFC 8693 §4.2). */
     public static List<String> values(Map<String, Object> claims, String name) {

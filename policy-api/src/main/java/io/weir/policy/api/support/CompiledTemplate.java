@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A compiled template. Immutable. */
 public final class CompiledTemplate {
-    private static final VariableResolver OF_RESPONSE = exchange -> null;
+    private static final VariableResolver OF_RESPONSE = _ -> null;
     private static final HeaderName SET_COOKIE = HeaderName.of("set-cookie");
     private static final java.util.regex.Pattern ESCAPE = java.util.regex.Pattern.compile("%\\p{XDigit}{2}");
 
@@ -434,7 +434,7 @@ public final class CompiledTemplate {
                 return exchange -> Objects.requireNonNullElse(source.of(exchange), otherwise);
             }
             String text = TemplateEscapes.bytes(((Template.Text) part).text());
-            return exchange -> text;
+            return _ -> text;
         }
 
         private static @Nullable String parameter(FilterContext exchange, String name) {

@@ -1,7 +1,5 @@
 package io.weir.policy.api.support;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.model.JsonSource;
@@ -15,6 +13,8 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A parsed contract, inline or from a file.
@@ -79,7 +79,7 @@ public record ContractSource(String label, ObjectNode tree) {
         requireHeap(label, bytes.length, Runtime.getRuntime().maxMemory());
         try {
             return new ContractSource(label, tree(json(NamedFiles.decode(bytes), label)));
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             throw new StagingException(label + ": is not UTF-8 text");
         }
     }

@@ -1,10 +1,10 @@
 package io.weir.policy.api.support;
 
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.policy.api.RequestIds;
 import io.weir.protocol.http.Problem;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Serializes problems that replace a response, in the gateway's usual format. */
 public final class ProblemText {

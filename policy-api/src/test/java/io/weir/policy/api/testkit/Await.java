@@ -32,7 +32,7 @@ public final class Await {
                 throw new AssertionError("not within " + BOUND.toSeconds() + " s: " + what.get());
             }
             // Frequent polling would take the CPU from what is awaited.
-            sleep(Math.max(BRIEF_MILLIS, Math.min(MAX_PAUSE_MILLIS, waited.toMillis() / 32)));
+            sleep(Math.clamp(waited.toMillis() / 32, BRIEF_MILLIS, MAX_PAUSE_MILLIS));
         }
     }
 

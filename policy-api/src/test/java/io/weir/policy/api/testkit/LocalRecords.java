@@ -57,10 +57,10 @@ final class LocalRecords {
         if (found.isPresent()) {
             return found.get();
         }
-        if (used(other -> other.get(0).equals(id.get(0))) + reserved > terms.maxBytesOfOwner()) {
+        if (used(other -> other.getFirst().equals(id.getFirst())) + reserved > terms.maxBytesOfOwner()) {
             return ClusterRecords.Full.OWNER;
         }
-        if (used(other -> true) + reserved > terms.maxBytes()) {
+        if (used(_ -> true) + reserved > terms.maxBytes()) {
             return ClusterRecords.Full.STORE;
         }
         ClusterRecords.Claim claim = new ClusterRecords.Claim() {
@@ -99,7 +99,7 @@ final class LocalRecords {
         Entry entry = entries.get(id);
         boolean held = entry != null && claim.equals(entry.claim);
         if (held) {
-            entries.compute(id, (same, before) -> next);
+            entries.compute(id, (_, _) -> next);
         }
         return CompletableFuture.completedFuture(held);
     }

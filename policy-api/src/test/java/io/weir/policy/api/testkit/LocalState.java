@@ -92,7 +92,7 @@ public final class LocalState implements ClusterState {
     public synchronized CompletionStage<Boolean> claim(String key, Instant until) {
         return find(key).isPresent()
                 ? CompletableFuture.completedFuture(false)
-                : put(key, "", until).thenApply(done -> true);
+                : put(key, "", until).thenApply(_ -> true);
     }
 
     @Override

@@ -62,12 +62,12 @@ public final class PolicyTester {
 
         Setup(GatewayConfig configuration) {
             this.configuration = configuration;
-            route = RouteRules.of(configuration.routes().get(0), configuration.policies());
+            route = RouteRules.of(configuration.routes().getFirst(), configuration.policies());
         }
 
         @Override
         public <P extends Policy> void perPolicy(Stage stage, Class<P> type, Function<P, Filter> factory) {
-            perRoute(stage, type, (policy, rules) -> factory.apply(policy));
+            perRoute(stage, type, (policy, _) -> factory.apply(policy));
         }
 
         @Override
@@ -82,7 +82,7 @@ public final class PolicyTester {
 
         @Override
         public void anyRoute(Stage stage, Function<RouteRules, Optional<Filter>> factory) {
-            factory.apply(route).ifPresent(filters.computeIfAbsent(stage, any -> new ArrayList<>())::add);
+            factory.apply(route).ifPresent(filters.computeIfAbsent(stage, _ -> new ArrayList<>())::add);
         }
 
         @Override

@@ -81,7 +81,7 @@ public final class Seeds {
     public void forEachInParallel(LongConsumer test) {
         AtomicLong next = new AtomicLong(first);
         ConcurrentSkipListMap<Long, AssertionError> failures = new ConcurrentSkipListMap<>();
-        IntStream.range(0, THREADS).parallel().forEach(thread -> {
+        IntStream.range(0, THREADS).parallel().forEach(_ -> {
             for (long seed; failures.isEmpty() && (seed = next.getAndIncrement()) < first + count; ) {
                 try {
                     run(seed, test);

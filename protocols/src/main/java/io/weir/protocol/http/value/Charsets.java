@@ -50,7 +50,7 @@ public final class Charsets {
             return charset.newDecoder()
                     .decode(ByteBuffer.wrap(bytes, start, bytes.length - start))
                     .toString();
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             return null;
         }
     }

@@ -24,7 +24,7 @@ public final class StructuredField {
     public static @Nullable Map<String, Member> dictionary(String text, Rules rules) {
         try {
             return new StructuredParser(text, rules).dictionary();
-        } catch (StructuredParser.Malformed e) {
+        } catch (StructuredParser.Malformed _) {
             return null;
         }
     }
@@ -33,7 +33,7 @@ public final class StructuredField {
     public static @Nullable List<Member> list(String text, Rules rules) {
         try {
             return new StructuredParser(text, rules).list();
-        } catch (StructuredParser.Malformed e) {
+        } catch (StructuredParser.Malformed _) {
             return null;
         }
     }
@@ -42,7 +42,7 @@ public final class StructuredField {
     public static @Nullable Item item(String text, Rules rules) {
         try {
             return new StructuredParser(text, rules).single();
-        } catch (StructuredParser.Malformed e) {
+        } catch (StructuredParser.Malformed _) {
             return null;
         }
     }

@@ -249,7 +249,7 @@ final class StructuredParser {
             return new Bare(
                     Kind.BYTES,
                     ":" + Base64.getEncoder().encodeToString(Base64.getDecoder().decode(encoded)) + ":");
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new Malformed();
         }
     }
@@ -317,7 +317,7 @@ final class StructuredParser {
     private static void check(ByteBuffer utf8) throws Malformed {
         try {
             StandardCharsets.UTF_8.newDecoder().decode(utf8);
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             throw new Malformed();
         }
     }

@@ -186,7 +186,7 @@ public final class RemovalPlan {
             effects.write(
                     view.members.stream()
                             .collect(Collectors.toMap(Node::id, node -> entries.getOrDefault(node.id, ""))),
-                    ids.stream().collect(Collectors.toMap(id -> id, id -> view.self)));
+                    ids.stream().collect(Collectors.toMap(id -> id, _ -> view.self)));
         }
     }
 
@@ -199,7 +199,7 @@ public final class RemovalPlan {
                 .toList();
         if (!expired.isEmpty() && now - nextWrite >= 0) {
             nextWrite = now + WRITE_TIMEOUT.toNanos();
-            effects.write(Map.of(), expired.stream().collect(Collectors.toMap(id -> id, id -> "")));
+            effects.write(Map.of(), expired.stream().collect(Collectors.toMap(id -> id, _ -> "")));
         }
     }
 

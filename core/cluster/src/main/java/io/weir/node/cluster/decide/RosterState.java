@@ -149,21 +149,28 @@ public final class RosterState {
 
     public void onMessage(EdgeMessage message, long now) {
         switch (message) {
-case EdgeMessage.Find find -> effects.send(
-                    find.edge(),
-                    rejection(Objects.requireNonNullElse(find.roles(), List.of()))
-                            .orElseGet(() -> new EdgeMessage.Offer(self, !cores.majority)));
-case EdgeMessage.Heartbeat heartbeat -> rejection(heartbeat.edge().roles())
-                    .ifPresentOrElse(why -> effects.send(heartbeat.edge().address(), why), () -> heard(heartbeat, now));
-case EdgeMessage.Leave leave -> {
-            Node edge = leave.edge();
-            effects.write(
-                    edge.address(),
-                    stored -> stored.filter(entry -> entry.edge.uid() != edge.uid()),
-                    () -> effects.send(edge.address(), new EdgeMessage.Left(self)));
+            case EdgeMessage.Find find ->
+                effects.send(
+                        find.edge(),
+                        rejection(Objects.requireNonNullElse(find.roles(), List.of()))
+                                .orElseGet(() -> new EdgeMessage.Offer(self, !cores.majority)));
+            case EdgeMessage.Heartbeat heartbeat ->
+                rejection(heartbeat.edge().roles())
+                        .ifPresentOrElse(
+                                why -> effects.send(heartbeat.edge().address(), why), () -> heard(heartbeat, now));
+            case EdgeMessage.Leave leave -> {
+                Node edge = leave.edge();
+                effects.write(
+                        edge.address(),
+                        stored -> stored.filter(entry -> entry.edge.uid() != edge.uid()),
+                        () -> effects.send(edge.address(), new EdgeMessage.Left(self)));
+            }
+            case EdgeMessage.Offer _,
+                    EdgeMessage.Rejected _,
+                    EdgeMessage.View _,
+                    EdgeMessage.Orphaned _,
+                    EdgeMessage.Left _ -> {}
         }
-case EdgeMessage.Offer _, EdgeMessage.Rejected _, EdgeMessage.View _, EdgeMessage.Orphaned _, EdgeMessage.Left _ -> {}
-}
     }
 
     private Optional<EdgeMessage> rejection(List<String> roles) {
@@ -349,7 +356,7 @@ case EdgeMessage.Offer _, EdgeMessage.Rejected _, EdgeMessage.View _, EdgeMessag
             if (lateNanos > TICK.toNanos() || !isResponsibleFor(entry.edge.roles())) {
                 heardNanos.remove(id);
             }
-            check(entry, now - heardNanos.computeIfAbsent(id, edge -> now) - restNanos(id), extraNanos);
+            check(entry, now - heardNanos.computeIfAbsent(id, _ -> now) - restNanos(id), extraNanos);
         }
         heardNanos.keySet().retainAll(ids);
         resting.retainAll(ids);

@@ -23,7 +23,7 @@ public final class RoundTripSamples {
 
     public void add(String region, Duration sample) {
         if (sample.compareTo(MAX) <= 0) {
-            Deque<Duration> last = samples.computeIfAbsent(region, any -> new ArrayDeque<>());
+            Deque<Duration> last = samples.computeIfAbsent(region, _ -> new ArrayDeque<>());
             last.add(sample);
             if (last.size() > KEPT) {
                 last.remove();

@@ -189,7 +189,7 @@ public final class IsolatedSideStays extends DowningStrategy {
         List<Member> byLog = new ArrayList<>();
         for (Member member : CollectionConverters.asJava(allMembersInDC())) {
             if (down.contains(member.uniqueAddress())) {
-                long silent = now - silentSince.computeIfAbsent(member.uniqueAddress(), node -> now);
+                long silent = now - silentSince.computeIfAbsent(member.uniqueAddress(), _ -> now);
                 // The log chooses between the ends of a broken link.
                 boolean isEnd = hasLog && decision.isIndirectlyConnected() && !isMissedByAll(member);
                 boolean due = !isEnd && silent >= patienceNanos(member, decision, now);

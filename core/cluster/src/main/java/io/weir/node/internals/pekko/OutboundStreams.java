@@ -32,7 +32,7 @@ public final class OutboundStreams {
 
     /** Closes them whichever process has replied there last. Before the first reply, the timeout of Artery's handshake applies. */
     public static void abort(ActorSystem<?> system, Address address) {
-        abort(system, address, known -> true);
+        abort(system, address, _ -> true);
     }
 
     private static void abort(ActorSystem<?> system, Address address, LongPredicate uid) {

@@ -89,7 +89,7 @@ public final class PrivateActors {
                 replyTo -> Receptionist.find(ServiceKey.create(Void.class, "weir-started"), replyTo),
                 CHECK_TIMEOUT,
                 system.scheduler());
-        return started.thenCompose(listing -> {
+        return started.thenCompose(_ -> {
             List<CompletableFuture<Void>> checks = new ArrayList<>();
             checks.add(checkPath(system, TRANSPORT_TERMINATOR, "This node may hang when it stops"));
             if (replicates) {

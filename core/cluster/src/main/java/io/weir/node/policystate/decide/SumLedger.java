@@ -73,7 +73,7 @@ public final class SumLedger {
     }
 
     private SumAccount account(SumKey key) {
-        return accounts.computeIfAbsent(key, any -> new SumAccount(key, counters.apply(key)));
+        return accounts.computeIfAbsent(key, _ -> new SumAccount(key, counters.apply(key)));
     }
 
     /** Takes over what an earlier process had of a sum. The next write returns the credit, and reports the rest. */
@@ -85,7 +85,7 @@ public final class SumLedger {
             account.inherited = counters.apply(key).credit();
         }
         account.inherited.addAndGet(Math.max(0, credit));
-        account.flushes.add(stored -> {});
+        account.flushes.add(_ -> {});
         note(account);
     }
 

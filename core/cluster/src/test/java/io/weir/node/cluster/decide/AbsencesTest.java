@@ -36,7 +36,7 @@ class AbsencesTest {
 
         List<Lost> lost = absences.onMembers(List.of(), true, 0);
 
-        assertThat(lost.isEmpty() ? "left" : lost.get(0).crashed() ? "crashed" : "cut off")
+        assertThat(lost.isEmpty() ? "left" : lost.getFirst().crashed() ? "crashed" : "cut off")
                 .isEqualTo(outcome);
         assertThat(absences.names(0).contains("b")).isEqualTo(outcome.equals("cut off"));
     }

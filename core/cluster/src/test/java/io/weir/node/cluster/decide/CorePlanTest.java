@@ -205,7 +205,7 @@ class CorePlanTest {
         Set<String> succeeded = new HashSet<>();
         for (String node : nodes.split(" ", -1)) {
             List<String> words = List.of(node.split(":", -1));
-            String name = words.get(0);
+            String name = words.getFirst();
             String zone = name.substring(1);
             Optional<Standing> standing = trait(Standing.values(), words);
             if (standing.isPresent()) {

@@ -90,7 +90,7 @@ class EdgeSimulationTest {
         first.pausedUntil = world.now() + 10 * SECOND;
         world.run(14 * SECOND);
         assertThat(first.givenUp).isPositive();
-        assertThat(world.cores.get(0).entry(first)).isPresent();
+        assertThat(world.cores.getFirst().entry(first)).isPresent();
 
         world.run(60 * SECOND);
         assertThat(world.edges).allMatch(edge -> edge.home != null);
@@ -171,7 +171,7 @@ class EdgeSimulationTest {
         private void edgesCrash() {
             phase = "edge nodes crash";
             boolean all = world.random.nextBoolean();
-            live().stream().filter(edge -> all || world.random.nextBoolean()).forEach(edge -> edge.alive = false);
+            live().stream().filter(_ -> all || world.random.nextBoolean()).forEach(edge -> edge.alive = false);
             settle(3 * SECOND);
             expectUndisturbed();
             grow(5);
@@ -179,7 +179,7 @@ class EdgeSimulationTest {
 
         private void edgesLeave() {
             phase = "edge nodes leave";
-            live().stream().filter(edge -> world.random.nextBoolean()).forEach(edge -> edge.state.leave());
+            live().stream().filter(_ -> world.random.nextBoolean()).forEach(edge -> edge.state.leave());
             settle(500 * MS);
             expectUndisturbed();
             grow(5);

@@ -195,7 +195,7 @@ final class EdgeWorld {
                     leader,
                     !cutOff || mistake == Mistake.MINORITY_ACCEPTS_EDGES,
                     Optional.empty(),
-                    roles().stream().filter(region -> cutOff).findFirst());
+                    roles().stream().filter(_ -> cutOff).findFirst());
         }
 
         Optional<Entry> entry(Edge edge) {

@@ -105,7 +105,7 @@ final class RemovalPlanTest implements RemovalPlan.Effects {
         assertThat(downed).isEmpty();
 
         run(view("abc", "a-c", "b", false), 2_000);
-        assertThat(written.get(0).expected).containsEntry("b", "z");
+        assertThat(written.getFirst().expected).containsEntry("b", "z");
     }
 
     /** Observes at each tick up to and including the end, and then moves on by one. */

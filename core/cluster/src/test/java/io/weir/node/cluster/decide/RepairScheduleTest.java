@@ -24,7 +24,7 @@ class RepairScheduleTest {
 
     @Test
     void repairsOfALastingDifferenceBackOff() {
-        assertThat(repairs(second -> true)).containsExactly(2, 5, 11, 23, 47, 77, 107);
+        assertThat(repairs(_ -> true)).containsExactly(2, 5, 11, 23, 47, 77, 107);
     }
 
     @Test

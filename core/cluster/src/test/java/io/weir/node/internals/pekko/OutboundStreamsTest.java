@@ -1,6 +1,5 @@
 package io.weir.node.internals.pekko;
 
-import org.apache.pekko.actor.ActorIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -17,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -66,9 +66,10 @@ class OutboundStreamsTest {
     }
 
     /** A message that is dropped gets a reply too, without an actor. */
-private static boolean replies(ActorSelection actor) {
+    private static boolean replies(ActorSelection actor) {
         CompletionStage<Object> reply = Patterns.ask(actor, new Identify(1), Duration.ofSeconds(2));
-        return reply.handle((identity, _) -> identity instanceof ActorIdentity found && found.getActorRef().isPresent())
+        return reply.handle((identity, _) -> identity instanceof ActorIdentity found
+                        && found.getActorRef().isPresent())
                 .toCompletableFuture()
                 .join();
     }

@@ -14,7 +14,7 @@ class StandingSumTest {
     private static final SumKey KEY = new SumKey(1, 2, 3);
     private static final SumTerms STANDING = new SumTerms("p", 0.1);
 
-    private final SumLedger ledger = new SumLedger(NodeClock.SYSTEM::isMissed, key -> SumCounter.Pair.inHeap());
+    private final SumLedger ledger = new SumLedger(NodeClock.SYSTEM::isMissed, _ -> SumCounter.Pair.inHeap());
     private final List<SumLedger.Decision> decisions = new ArrayList<>();
     private final List<SumKey> recalls = new ArrayList<>();
     private final Map<SumLedger.Count, Long> counts = new EnumMap<>(SumLedger.Count.class);

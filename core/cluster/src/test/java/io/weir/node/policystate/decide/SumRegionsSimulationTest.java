@@ -28,7 +28,7 @@ class SumRegionsSimulationTest {
     /** Each node has served the key once, and holds 600. */
     private static World warm(long seed) {
         World world = new World(seed);
-        world.load(node -> true, 1, 1, 10);
+        world.load(_ -> true, 1, 1, 10);
         world.pass(20);
         assertThat(world.held()).isEqualTo(30_000);
         return world;
@@ -46,7 +46,7 @@ class SumRegionsSimulationTest {
             world.load(node -> node.region == 0, 1, 1, 5_000); // more than the credit, which must stay
             world.pass(4 * 3_600);
             world.unknown = 0;
-            world.load(node -> true, 2, 30, 10);
+            world.load(_ -> true, 2, 30, 10);
             assertThat(world.unknown + world.denied).isZero();
             world.load(node -> node.region == 0, 1, 1, 10);
             assertThat(world.unknown).isEqualTo(10);
@@ -74,7 +74,7 @@ class SumRegionsSimulationTest {
     @Test
     void idleNodesMakeRoomForNodesThatJoin() {
         World world = warm(Seeds.ofCommit());
-        IntStream.range(0, NODES).forEach(any -> world.join());
+        IntStream.range(0, NODES).forEach(_ -> world.join());
         world.pass(70);
 
         assertThat(world.held()).isEqualTo(15_000);
@@ -96,7 +96,7 @@ class SumRegionsSimulationTest {
             }
             world.scheduler.after(random.nextLong(20_000 * MS), () -> world.cut(random.nextInt(RegionLinks.REGIONS)));
             world.scheduler.after(random.nextLong(30_000 * MS, 50_000 * MS), world::heal);
-            world.load(node -> true, 4, 60, 300);
+            world.load(_ -> true, 4, 60, 300);
 
             assertThat(world.denied).isPositive();
             assertThat(world.spent).isGreaterThan(world.ceiling * 9 / 10);
@@ -120,7 +120,7 @@ class SumRegionsSimulationTest {
         World(long seed) {
             random = new SplittableRandom(seed);
             links = new RegionLinks(scheduler, random);
-            IntStream.range(0, NODES).forEach(any -> join());
+            IntStream.range(0, NODES).forEach(_ -> join());
         }
 
         long held() {
@@ -182,7 +182,7 @@ class SumRegionsSimulationTest {
         }
 
         private final class Node {
-            final SumLedger ledger = new SumLedger(NodeClock.SYSTEM::isMissed, key -> SumCounter.Pair.inHeap());
+            final SumLedger ledger = new SumLedger(NodeClock.SYSTEM::isMissed, _ -> SumCounter.Pair.inHeap());
             final int region;
             long tickNanos = Long.MAX_VALUE;
             boolean crashed;
@@ -222,7 +222,7 @@ class SumRegionsSimulationTest {
                 assertThat(held()).isNotNegative();
                 after(random.nextLong(300 * MS), () -> {
                     if (!ledger.trySettle(KEY, reserved, cost)) {
-                        ledger.settle(KEY, reserved, cost, stored -> {});
+                        ledger.settle(KEY, reserved, cost, _ -> {});
                     }
                 });
             }

@@ -29,9 +29,9 @@ class SumSimulationTest {
         final boolean faults;
         final long[] counts = new long[3];
         final SumLedger[] nodes = {
-            new SumLedger(NodeClock.SYSTEM::isMissed, key -> SumCounter.Pair.inHeap()),
-            new SumLedger(NodeClock.SYSTEM::isMissed, key -> SumCounter.Pair.inHeap()),
-            new SumLedger(NodeClock.SYSTEM::isMissed, key -> SumCounter.Pair.inHeap())
+            new SumLedger(NodeClock.SYSTEM::isMissed, _ -> SumCounter.Pair.inHeap()),
+            new SumLedger(NodeClock.SYSTEM::isMissed, _ -> SumCounter.Pair.inHeap()),
+            new SumLedger(NodeClock.SYSTEM::isMissed, _ -> SumCounter.Pair.inHeap())
         };
         final NavigableMap<Long, List<Runnable>> events = new TreeMap<>();
         long now = MILLIS;
@@ -46,14 +46,14 @@ class SumSimulationTest {
         }
 
         void after(long millis, Runnable event) {
-            events.computeIfAbsent(now + millis * MILLIS, any -> new ArrayList<>())
+            events.computeIfAbsent(now + millis * MILLIS, _ -> new ArrayList<>())
                     .add(event);
         }
 
         /** Each client stops at its first denial. */
         void run(int clientCount, long largest) {
             clients = clientCount;
-            IntStream.range(0, clients).forEach(client -> after(random.nextInt(100), () -> request(largest)));
+            IntStream.range(0, clients).forEach(_ -> after(random.nextInt(100), () -> request(largest)));
             tick();
             while (!events.isEmpty()) {
                 Map.Entry<Long, List<Runnable>> next = events.pollFirstEntry();
@@ -66,7 +66,7 @@ class SumSimulationTest {
         void tick() {
             if (faults && clients > 0 && random.nextInt(200) == 0) {
                 nodes[random.nextInt(nodes.length)] =
-                        new SumLedger(NodeClock.SYSTEM::isMissed, key -> SumCounter.Pair.inHeap());
+                        new SumLedger(NodeClock.SYSTEM::isMissed, _ -> SumCounter.Pair.inHeap());
             }
             for (SumLedger node : nodes) {
                 node.tick(now, 0, true);
@@ -110,7 +110,7 @@ class SumSimulationTest {
             spent += cost;
             after(1 + random.nextInt(300), () -> {
                 if (!node.trySettle(KEY, reserved, cost)) {
-                    node.settle(KEY, reserved, cost, stored -> {});
+                    node.settle(KEY, reserved, cost, _ -> {});
                 }
                 advance(node);
                 after(5, () -> request(largest));
@@ -204,7 +204,7 @@ class SumSimulationTest {
         node.reserve(KEY, 5, 150, SumTerms.DEFAULT, simulation.now, decisions::add);
         simulation.after(100, () -> node.reserve(KEY, 1, 50, SumTerms.DEFAULT, simulation.now, decisions::add));
         simulation.after(500, () -> {
-            node.settle(KEY, 5, 1, stored -> {});
+            node.settle(KEY, 5, 1, _ -> {});
             assertThat(node.tryReserve(KEY, 1, 50, SumTerms.DEFAULT, simulation.now))
                     .isFalse();
         });

@@ -222,7 +222,7 @@ final class AddressTable {
                 return ConnectionRefusal.NEW_CONNECTIONS_PER_ADDRESS;
             }
             ClientAddressState entered = visitor;
-            connection.closeFuture().addListener(closed -> addresses.leave(entered, System.nanoTime()));
+            connection.closeFuture().addListener(_ -> addresses.leave(entered, System.nanoTime()));
             return null;
         }
     }

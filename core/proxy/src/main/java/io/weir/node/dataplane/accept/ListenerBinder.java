@@ -89,13 +89,13 @@ final class ListenerBinder {
             Listener listener, ListenerState gate, boolean overlapping, @Nullable Supplier<SslContext> secured) {
         InetSocketAddress address = address(listener);
         AddressLimits limits =
-                new AddressLimits(gate, new AddressTable(), traffic.get(0).loop());
+                new AddressLimits(gate, new AddressTable(), traffic.getFirst().loop());
         List<Channel> sockets = new ArrayList<>();
         try {
             if (!overlapping) {
                 requireFree(address);
             }
-            boolean shares = traffic.get(0).loop().sockets().transport().sharesPorts();
+            boolean shares = traffic.getFirst().loop().sockets().transport().sharesPorts();
             InetSocketAddress target = address;
             for (LoopExchanges one : shares ? traffic : traffic.subList(0, 1)) {
                 Channel socket = bind(one, new Initializer(gate, limits, secured), target, shares);
@@ -331,7 +331,7 @@ final class ListenerBinder {
 
         /** The bound address. */
         InetSocketAddress local() {
-            return (InetSocketAddress) sockets.get(0).localAddress();
+            return (InetSocketAddress) sockets.getFirst().localAddress();
         }
 
         /** Whether a client could reach both this listener and that address by one of its own. */

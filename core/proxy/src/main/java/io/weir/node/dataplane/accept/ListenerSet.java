@@ -154,7 +154,7 @@ public final class ListenerSet {
         public void activate() {
             synchronized (ListenerSet.this) {
                 respelled.forEach((key, former) -> {
-                    live.computeIfAbsent(key, any -> live.get(former));
+                    live.computeIfAbsent(key, _ -> live.get(former));
                     live.remove(former);
                     Http3Listener udp = http3.remove(former);
                     if (udp != null) {

@@ -61,12 +61,12 @@ public final class CertificateTable<C> {
             one.names
                     .names()
                     .exact()
-                    .forEach(name -> exact.computeIfAbsent(name, any -> new ArrayList<>())
-                            .add(one));
+                    .forEach(name ->
+                            exact.computeIfAbsent(name, _ -> new ArrayList<>()).add(one));
             one.names
                     .names()
                     .wildcards()
-                    .forEach(name -> bySuffix.computeIfAbsent(name, any -> new ArrayList<>())
+                    .forEach(name -> bySuffix.computeIfAbsent(name, _ -> new ArrayList<>())
                             .add(one));
         }
         this.standard = standard == null ? List.of() : group(all, standard, description.names(standard));
@@ -110,7 +110,7 @@ public final class CertificateTable<C> {
                 return candidate.certificate;
             }
         }
-        return candidates.isEmpty() ? null : candidates.get(0).certificate;
+        return candidates.isEmpty() ? null : candidates.getFirst().certificate;
     }
 
     /** The hosts that a certificate covers, for allocation-free lookups on the request path. Immutable. */

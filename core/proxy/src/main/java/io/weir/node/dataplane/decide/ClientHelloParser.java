@@ -53,7 +53,7 @@ public final class ClientHelloParser {
                 return received.length > 2 * MAX_BYTES ? Other.MALFORMED : Other.MORE;
             }
             return new ClientHelloParser(Arrays.copyOf(message, MESSAGE_HEAD + length)).hello();
-        } catch (IndexOutOfBoundsException e) {
+        } catch (IndexOutOfBoundsException _) {
             return Other.MALFORMED;
         }
     }

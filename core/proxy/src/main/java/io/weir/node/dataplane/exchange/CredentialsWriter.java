@@ -111,7 +111,7 @@ final class CredentialsWriter {
             headers.add(new Header(
                     line.substring(0, colon), line.substring(colon + 1).trim()));
         }
-        String first = lines.get(0);
+        String first = lines.getFirst();
         int space = first.indexOf(' ');
         return new Head(first.substring(0, space), first.substring(space + 1, first.lastIndexOf(' ')), headers);
     }

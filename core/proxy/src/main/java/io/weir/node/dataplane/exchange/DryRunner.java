@@ -1,6 +1,5 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.protocol.json.DataFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -42,6 +41,7 @@ import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.IpAddress;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -101,7 +101,7 @@ public final class DryRunner {
                         own,
                         picker,
                         record -> current().ended(record),
-                        endpoint -> {},
+                        _ -> {},
                         like.clock()),
                 new UpstreamPools.ConnectionLimits(),
                 Certificates.NONE,
@@ -138,8 +138,7 @@ public final class DryRunner {
         return traffic.loop()
                 .clock()
                 .orTimeout(run.result, Duration.ofSeconds(TIMEOUT_SECONDS))
-                .whenCompleteAsync(
-                        (report, failure) -> run.release(), traffic.loop().events())
+                .whenCompleteAsync((_, _) -> run.release(), traffic.loop().events())
                 .join();
     }
 
@@ -374,7 +373,7 @@ public final class DryRunner {
             if (detail.isEmpty() && text.contains("application/problem+json")) {
                 try {
                     detail = DataFormat.JSON.readTree(content).path("detail").asString("");
-                } catch (IOException e) {
+                } catch (IOException _) {
                     detail = "";
                 } // a fixed response may claim this type
             }

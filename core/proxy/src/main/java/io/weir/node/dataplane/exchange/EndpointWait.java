@@ -69,7 +69,7 @@ final class EndpointWait {
         if (candidates.size() > MAX_QUEUES || !candidates.contains(picked)) {
             Collections.shuffle(candidates, ThreadLocalRandom.current());
         }
-        picked = candidates.get(0);
+        picked = candidates.getFirst();
         if (current == null) {
             proceed(picked, Slot.NONE);
             return;

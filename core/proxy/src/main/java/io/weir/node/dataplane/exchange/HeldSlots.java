@@ -23,7 +23,7 @@ final class HeldSlots {
     /** Releases the later ones, without a measurement. */
     void releaseFrom(int first) {
         while (slots.size() > first) {
-            slots.remove(slots.size() - 1).release(0, Slot.NO_LATENCY);
+            slots.removeLast().release(0, Slot.NO_LATENCY);
         }
     }
 

@@ -58,7 +58,7 @@ final class InternalRedirect {
     InternalRedirect(ParsedRequest request, RoutePlan route) {
         this.route = route;
         String query = request.hasQuery() ? "?" + request.text(request.queryStart(), request.queryEnd()) : "";
-        clientHead = head(request, request.methodText(), request.sentPath() + query, name -> true);
+        clientHead = head(request, request.methodText(), request.sentPath() + query, _ -> true);
         RequestParser.acceptingHiddenParents(client).parseWhole(clientHead);
         client.from(request);
         client.locateAs(request);
@@ -104,7 +104,7 @@ final class InternalRedirect {
         }
         List<String> targets = targets(head);
         String method = client.method() == Method.HEAD ? "HEAD" : "GET";
-        return (targets.size() == 1 ? RedirectTarget.of(targets.get(0)) : Optional.<String>empty())
+        return (targets.size() == 1 ? RedirectTarget.of(targets.getFirst()) : Optional.<String>empty())
                 .map(target -> head(client, method, target, this::isForwarded));
     }
 

@@ -49,7 +49,7 @@ public final class LingeringClose extends ChannelInboundHandlerAdapter {
         LingeringClose lingering = new LingeringClose(quietNanos, deadline);
         channel.pipeline().addFirst(lingering);
         channel.config().setAutoRead(true);
-        own.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
+        own.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> {
             if (channel instanceof DuplexChannel duplex && duplex.isInputShutdown()) {
                 channel.close(); // the client of a tunnel has closed already
             } else if (channel.isActive()) {
@@ -79,7 +79,7 @@ public final class LingeringClose extends ChannelInboundHandlerAdapter {
         } else if (tls == null) {
             duplex.shutdownOutput();
         } else {
-            tls.closeOutbound(channel).addListener(said -> duplex.shutdownOutput());
+            tls.closeOutbound(channel).addListener(_ -> duplex.shutdownOutput());
         }
     }
 }

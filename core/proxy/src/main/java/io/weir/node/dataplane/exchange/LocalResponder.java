@@ -29,17 +29,17 @@ final class LocalResponder {
     /** Sends the redirect or the fixed response of a route. Returns false if the action is to forward. */
     boolean sendIfLocal(Action action) {
         return switch (action) {
-case Action.Respond fixed -> {
-sendOrEndCall(fixed.status(), fixed.contentType(), exchange.preparedRoute().fixedBody);
-            yield true;
-}
-case Action.Redirect redirect -> {
-sendRedirect(redirect.status());
-            yield true;
-}
-case Action.Forward _, Action.Split _ -> false;
-};
-}
+            case Action.Respond fixed -> {
+                sendOrEndCall(fixed.status(), fixed.contentType(), exchange.preparedRoute().fixedBody);
+                yield true;
+            }
+            case Action.Redirect redirect -> {
+                sendRedirect(redirect.status());
+                yield true;
+            }
+            case Action.Forward _, Action.Split _ -> false;
+        };
+    }
 
     private void sendRedirect(int status) {
         String location =

@@ -127,7 +127,7 @@ public final class LoopExchanges {
         try {
             return snapshots.isolation().isEnforced()
                     || snapshots.current().routing().isRevoked(credential);
-        } catch (UnreadableTableException e) {
+        } catch (UnreadableTableException _) {
             return !snapshots.freshness().isStale(System.nanoTime());
         }
     }
@@ -169,7 +169,7 @@ public final class LoopExchanges {
         }
         UpstreamState lane = upstreamStates[id];
         if (lane == null || lane.plan != plan) {
-            lane = upstreamStatesByName.computeIfAbsent(plan.name(), name -> new UpstreamState(plan));
+            lane = upstreamStatesByName.computeIfAbsent(plan.name(), _ -> new UpstreamState(plan));
             lane.update(plan);
             upstreamStates[id] = lane;
         }

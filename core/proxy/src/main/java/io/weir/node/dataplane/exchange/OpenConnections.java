@@ -119,7 +119,7 @@ public final class OpenConnections {
     private void reviewAt(long millis, long nowMillis) {
         if (millis < nextReviewMillis) {
             cancelReview();
-            long pause = Math.max(MIN_PAUSE_MILLIS, Math.min(MAX_PAUSE_MILLIS, millis - nowMillis));
+            long pause = Math.clamp(millis - nowMillis, MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
             nextReviewMillis = Math.min(millis, nowMillis + pause);
             cancelReview = after(Duration.ofMillis(pause), this::review);
         }

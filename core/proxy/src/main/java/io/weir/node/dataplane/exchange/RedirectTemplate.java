@@ -62,9 +62,9 @@ final class RedirectTemplate {
             return changed(changes, exchange);
         }
         if (parts.size() == 1) {
-            return parts.get(0);
+            return parts.getFirst();
         }
-        StringBuilder url = new StringBuilder(parts.get(0));
+        StringBuilder url = new StringBuilder(parts.getFirst());
         boolean hasHost = absolute;
         String fragment = "";
         for (int i = 1; i < parts.size(); i += 2) {
@@ -73,7 +73,7 @@ final class RedirectTemplate {
             if (map != null) {
                 try {
                     url.append(map.fill(exchange));
-                } catch (CompiledTemplate.TemplateValueException e) {
+                } catch (CompiledTemplate.TemplateValueException _) {
                     return null;
                 }
                 String text = parts.get(i + 1);

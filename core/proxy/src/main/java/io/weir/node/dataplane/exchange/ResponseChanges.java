@@ -255,7 +255,7 @@ final class ResponseChanges implements ClientResponse {
 
     @Override
     public void decode(long maxBytes) {
-        decode(maxBytes, head -> true);
+        decode(maxBytes, _ -> true);
     }
 
     @Override

@@ -439,7 +439,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         response.part(in, start, length, ended);
         if (ended && tunnel) {
             Channel known = channel();
-            known.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> LingeringClose.endOutput(known, tls));
+            known.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> LingeringClose.endOutput(known, tls));
         }
     }
 

@@ -123,7 +123,7 @@ record Http2ServerCodec(
         private static final AsciiString REQUEST_ID = AsciiString.cached("x-request-id");
 
         static final SensitivityDetector FIELDS =
-                (name, value) -> SET_COOKIE.contentEquals(name) || REQUEST_ID.contentEquals(name);
+                (name, _) -> SET_COOKIE.contentEquals(name) || REQUEST_ID.contentEquals(name);
 
         private Sensitive() {}
     }

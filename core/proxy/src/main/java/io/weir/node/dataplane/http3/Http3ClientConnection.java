@@ -95,7 +95,7 @@ final class Http3ClientConnection extends ChannelInboundHandlerAdapter implement
         new ProxiedAddresses(client, (InetSocketAddress) Objects.requireNonNull(channel.localSocketAddress()))
                 .attachTo(channel);
         socket.opened(this, client);
-        channel.closeFuture().addListener(closed -> onClosed());
+        channel.closeFuture().addListener(_ -> onClosed());
         lifecycle.start();
         if (socket.listener().isDraining()) {
             return;

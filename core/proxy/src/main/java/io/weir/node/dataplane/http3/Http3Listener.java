@@ -55,7 +55,7 @@ public final class Http3Listener {
             ListenerTlsContext tls) {
         this.gate = gate;
         this.admission = admission;
-        this.port = addresses.get(0).getPort();
+        this.port = addresses.getFirst().getPort();
         this.loops = traffic.size();
         this.tls = tls;
         this.sockets = IntStream.range(0, addresses.size())

@@ -350,7 +350,7 @@ final class QuicSocket extends ChannelDuplexHandler {
     }
 
     void handshakeEnded(Http3ClientConnection connection) {
-        handshaking.computeIfPresent(handshakes.remove(connection), (client, count) -> count == 1 ? null : count - 1);
+        handshaking.computeIfPresent(handshakes.remove(connection), (_, count) -> count == 1 ? null : count - 1);
     }
 
     void closed(Http3ClientConnection connection) {

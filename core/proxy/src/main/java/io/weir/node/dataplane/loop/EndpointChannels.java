@@ -24,7 +24,7 @@ public final class EndpointChannels {
     void add(Channel channel, EndpointStatus endpoint) {
         if (channel.isOpen()) {
             open.put(channel, endpoint);
-            channel.closeFuture().addListener(closed -> open.remove(channel));
+            channel.closeFuture().addListener(_ -> open.remove(channel));
         }
     }
 

@@ -107,11 +107,13 @@ public record IoTransport(
      */
     private static void limitUnsent(Channel channel) {
         switch (channel) {
-case IoUringSocketChannel _ -> channel.config().setOption(IoUringChannelOption.TCP_NOTSENT_LOWAT, (long) MAX_UNSENT_BYTES);
-case EpollSocketChannel _ -> channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, (long) MAX_UNSENT_BYTES);
-case NioSocketChannel _ -> channel.config().setOption(ChannelOption.SO_SNDBUF, NIO_SEND_BUFFER_BYTES);
-default -> {}
-}
+            case IoUringSocketChannel _ ->
+                channel.config().setOption(IoUringChannelOption.TCP_NOTSENT_LOWAT, (long) MAX_UNSENT_BYTES);
+            case EpollSocketChannel _ ->
+                channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, (long) MAX_UNSENT_BYTES);
+            case NioSocketChannel _ -> channel.config().setOption(ChannelOption.SO_SNDBUF, NIO_SEND_BUFFER_BYTES);
+            default -> {}
+        }
     }
 
     /** The native transports have their own type for Unix addresses. */

@@ -53,7 +53,7 @@ public final class OwnConnections {
                 }
                 SocketAddress own = channel.localAddress();
                 bound.add(own);
-                channel.closeFuture().addListener(closed -> bound.remove(own));
+                channel.closeFuture().addListener(_ -> bound.remove(own));
                 context.connect(remote, connected);
             });
         }

@@ -46,7 +46,7 @@ public final class Sockets {
     private final @Nullable OwnConnections own;
     private final List<Runnable> idleClosers = new CopyOnWriteArrayList<>();
     private final AtomicInteger open = new AtomicInteger();
-    private final ChannelFutureListener closed = done -> open.decrementAndGet();
+    private final ChannelFutureListener closed = _ -> open.decrementAndGet();
     private final LogThrottle warnings = new LogThrottle();
 
     /** The node could not open a socket, which is no fault of the endpoint. */
@@ -119,7 +119,7 @@ public final class Sockets {
     /** Counts a QUIC connection until it is closed. It has no descriptor, but needs the heap of several sockets. */
     public void countQuic(Channel connection) {
         open.addAndGet(QUIC_WEIGHT);
-        connection.closeFuture().addListener(done -> open.addAndGet(-QUIC_WEIGHT));
+        connection.closeFuture().addListener(_ -> open.addAndGet(-QUIC_WEIGHT));
     }
 
     /** Call for each new connection on its loop, before it is read. */

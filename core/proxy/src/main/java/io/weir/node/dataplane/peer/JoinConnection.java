@@ -48,7 +48,7 @@ final class JoinConnection extends SimpleChannelInboundHandler<ByteBuf> {
                         new JoinConnection(handler, engine));
         Future<?> deadline =
                 channel.eventLoop().schedule(() -> channel.close(), LIFETIME_MILLIS, TimeUnit.MILLISECONDS);
-        channel.closeFuture().addListener(closed -> deadline.cancel(false));
+        channel.closeFuture().addListener(_ -> deadline.cancel(false));
     }
 
     @Override

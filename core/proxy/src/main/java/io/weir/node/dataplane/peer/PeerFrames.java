@@ -47,7 +47,7 @@ final class PeerFrames extends ByteToMessageDecoder implements PeerSockets.Socke
                         HANDSHAKE.toMillis(),
                         TimeUnit.MILLISECONDS);
         receiver.onOpen(this);
-        context.channel().closeFuture().addListener(closed -> close());
+        context.channel().closeFuture().addListener(_ -> close());
     }
 
     @Override

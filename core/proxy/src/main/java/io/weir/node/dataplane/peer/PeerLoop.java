@@ -179,7 +179,7 @@ public final class PeerLoop implements PeerSockets {
             if (!done.isSuccess()) {
                 joining.decrementAndGet();
             } else {
-                channel.closeFuture().addListener(closed -> joining.decrementAndGet());
+                channel.closeFuture().addListener(_ -> joining.decrementAndGet());
                 handler.context()
                         .ifPresentOrElse(
                                 context -> JoinConnection.begin(channel, handler, context, joinHandshakes),

@@ -98,7 +98,7 @@ final class TcpAttempts {
                 }
             });
             channel = connecting.channel();
-            connecting.addListener(done -> connected(connecting));
+            connecting.addListener(_ -> connected(connecting));
         }
 
         @SuppressWarnings("ReferenceEquality") // identity of the current attempt
@@ -327,10 +327,10 @@ final class TcpAttempts {
             boolean verified = !client.clientChain().isEmpty();
             List<String> names = verified
                     ? ClientCertificateNames.of(
-                            Credential.By.SUBJECT_CN, client.clientChain().get(0))
+                            Credential.By.SUBJECT_CN, client.clientChain().getFirst())
                     : List.of();
             return ProxyHeaderWriter.tlsField(
-                    client.protocol(), verified, tls.isResumed(), names.size() == 1 ? names.get(0) : "");
+                    client.protocol(), verified, tls.isResumed(), names.size() == 1 ? names.getFirst() : "");
         }
 
         /** Writes the header on a new connection, before any handler sees it become active. */

@@ -111,9 +111,9 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
     private void shutdown(Channel known, boolean closeNotify) {
         SslHandler ssl = known.pipeline().get(SslHandler.class);
         if (ssl != null && closeNotify) {
-            ssl.closeOutbound().addListener(said -> outputIsOver());
+            ssl.closeOutbound().addListener(_ -> outputIsOver());
         } else {
-            ((DuplexChannel) known).shutdownOutput().addListener(done -> outputIsOver());
+            ((DuplexChannel) known).shutdownOutput().addListener(_ -> outputIsOver());
         }
     }
 
@@ -127,7 +127,7 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
     /** Writes {@code last}, then closes. */
     void closeWith(ByteBuf last) {
         setReading(false);
-        channel().writeAndFlush(last).addListener(sent -> channel().close());
+        channel().writeAndFlush(last).addListener(_ -> channel().close());
     }
 
     /** Closes gracefully if no data was lost, and resets otherwise. */

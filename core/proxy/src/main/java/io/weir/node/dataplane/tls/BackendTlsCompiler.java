@@ -58,7 +58,7 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
     /** @param blocking reloads changed certificates */
     public BackendTlsCompiler(TlsResources ports, Executor blocking) {
         this.ports = ports;
-        ports.certificates().onChange(name -> blocking.execute(this::refresh));
+        ports.certificates().onChange(_ -> blocking.execute(this::refresh));
     }
 
     @Override

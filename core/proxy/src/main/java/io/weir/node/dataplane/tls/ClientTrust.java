@@ -155,7 +155,7 @@ final class ClientTrust extends RejectAllTrustManager {
             if (lenient) {
                 checkClientTrusted(
                         chain.toArray(X509Certificate[]::new),
-                        chain.get(0).getPublicKey().getAlgorithm());
+                        chain.getFirst().getPublicKey().getAlgorithm());
             }
             return false;
         } catch (CertificateException invalid) {
@@ -168,10 +168,10 @@ final class ClientTrust extends RejectAllTrustManager {
         Instant now = clock.instant();
         try {
             checkLists(chain, now);
-        } catch (CertificateException e) {
+        } catch (CertificateException _) {
             return false;
         }
-        return !TrustAnchors.isExpired(chain.get(0), now)
+        return !TrustAnchors.isExpired(chain.getFirst(), now)
                 && (chain.stream().noneMatch(one -> TrustAnchors.isExpired(one, now)) || isValid(chain));
     }
 
@@ -185,7 +185,7 @@ final class ClientTrust extends RejectAllTrustManager {
         try {
             chains.checkClientTrusted(
                     chain.toArray(X509Certificate[]::new),
-                    chain.get(0).getPublicKey().getAlgorithm());
+                    chain.getFirst().getPublicKey().getAlgorithm());
             return true;
         } catch (CertificateException invalid) {
             return false;
@@ -194,7 +194,7 @@ final class ClientTrust extends RejectAllTrustManager {
 
     /** When a chain that was just accepted expires, in Unix milliseconds. Issuers that have expired already were not needed for it. */
     long endMillis(List<X509Certificate> chain) {
-        long leafEnd = chain.get(0).getNotAfter().toInstant().toEpochMilli();
+        long leafEnd = chain.getFirst().getNotAfter().toInstant().toEpochMilli();
         return Math.min(leafEnd, TrustAnchors.nextExpiryMillis(chain, clock.millis()));
     }
 
@@ -208,8 +208,8 @@ final class ClientTrust extends RejectAllTrustManager {
             throw new CertificateException("is revoked");
         }
         if (now.toEpochMilli() >= listEndMillis(chain)) {
-            if (unlisted == null && revoked.listsFor(chain.get(0)).isEmpty()) {
-                unlisted = chain.get(0).getIssuerX500Principal();
+            if (unlisted == null && revoked.listsFor(chain.getFirst()).isEmpty()) {
+                unlisted = chain.getFirst().getIssuerX500Principal();
             }
             throw new CertificateException("its issuer has no current certificate revocation list");
         }
@@ -319,7 +319,7 @@ final class ClientTrust extends RejectAllTrustManager {
                     .map(this::listsFor)
                     .filter(lists -> !lists.isEmpty())
                     .mapToLong(RevokedCertificates::endOf)
-                    .reduce(endOf(listsFor(chain.get(0))), Math::min);
+                    .reduce(endOf(listsFor(chain.getFirst())), Math::min);
         }
 
         /** Adds the trusted authorities above the chain, which clients need not send. */

@@ -61,7 +61,7 @@ public final class EndpointTls implements BackendTls {
     static boolean isIrregular(String name) {
         try {
             return !isAddress(name) && new SNIHostName(name).getAsciiName().isEmpty();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return true;
         }
     }

@@ -346,7 +346,7 @@ public final class ListenerTlsContext {
                 tables.put(
                         site.name(),
                         new CertificateTable<>(
-                                all, all.isEmpty() ? null : all.get(0), false, ServerCertificate.DESCRIPTION));
+                                all, all.isEmpty() ? null : all.getFirst(), false, ServerCertificate.DESCRIPTION));
             }
         }
         return tables;
@@ -358,7 +358,7 @@ public final class ListenerTlsContext {
 
     private synchronized CertificateTable<ServerCertificate> newTable() {
         List<ServerCertificate> all = available(settings.certificates());
-        String standard = settings.standard().orElse(settings.certificates().get(0));
+        String standard = settings.standard().orElse(settings.certificates().getFirst());
         return new CertificateTable<>(all, shown.get(standard), settings.strictSni(), ServerCertificate.DESCRIPTION);
     }
 

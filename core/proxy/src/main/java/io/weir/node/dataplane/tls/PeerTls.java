@@ -86,7 +86,7 @@ public final class PeerTls {
                 of,
                 client,
                 null,
-                (ciphers, usual, supported) -> usual.toArray(new String[0]),
+                (_, usual, _) -> usual.toArray(new String[0]),
                 ApplicationProtocolConfig.DISABLED,
                 ClientAuth.REQUIRE,
                 PROTOCOLS,

@@ -327,7 +327,7 @@ public final class TlsConnection {
                 return new byte[0];
             }
             StringBuilder lines = new StringBuilder("Client-Cert: ")
-                    .append(item(chain.get(0)))
+                    .append(item(chain.getFirst()))
                     .append("\r\n");
             if (chain.size() > 1) {
                 String rest = String.join(

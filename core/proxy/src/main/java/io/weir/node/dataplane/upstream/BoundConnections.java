@@ -57,7 +57,7 @@ public final class BoundConnections {
         if (!client.hasAttr(KEY)) {
             BoundConnections made = new BoundConnections();
             client.attr(KEY).set(made);
-            client.closeFuture().addListener(closed -> made.idle.forEach(Http1UpstreamConnection::close));
+            client.closeFuture().addListener(_ -> made.idle.forEach(Http1UpstreamConnection::close));
         }
         client.attr(KEY).get().idle.add(connection);
     }

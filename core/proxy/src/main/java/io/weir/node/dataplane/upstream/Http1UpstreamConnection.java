@@ -208,7 +208,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     }
 
     private void endOutput(Channel known, ByteBuf part) {
-        known.writeAndFlush(part).addListener(sent -> {
+        known.writeAndFlush(part).addListener(_ -> {
             if (ssl == null && known instanceof DuplexChannel duplex) {
                 duplex.shutdownOutput();
             } else {
@@ -327,22 +327,23 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         switch (event) {
-case SslCloseCompletionEvent end -> {
-            endedInOrder |= end.isSuccess();
-            context.close();
-        }
-case ChannelInputShutdownEvent _ when response.isTunnel() && !inputEnded -> {
-            inputEnded = true;
-            if (ssl == null) {
-                response.endTunnel();
-            } else {
-                endedInOrder |= !cutOff; // a reset would discard what the client has yet to read
+            case SslCloseCompletionEvent end -> {
+                endedInOrder |= end.isSuccess();
                 context.close();
             }
+            case ChannelInputShutdownEvent _
+            when response.isTunnel() && !inputEnded -> {
+                inputEnded = true;
+                if (ssl == null) {
+                    response.endTunnel();
+                } else {
+                    endedInOrder |= !cutOff; // a reset would discard what the client has yet to read
+                    context.close();
+                }
+            }
+            case ChannelOutputShutdownEvent _ when !response.isTunnel() -> onOutputFailed();
+            default -> {}
         }
-case ChannelOutputShutdownEvent _ when !response.isTunnel() -> onOutputFailed();
-default -> {}
-}
     }
 
     @Override
@@ -418,7 +419,7 @@ default -> {}
             Http1Connector opening = new Http1Connector(pool, loop, connection, wait, terms.connectMillis());
             ChannelFuture connecting = loop.connect(terms.endpoint(), terms.connectMillis(), connection);
             connection.opened(connecting.channel());
-            connecting.addListener(done -> opening.connected(connecting));
+            connecting.addListener(_ -> opening.connected(connecting));
         }
 
         private void connected(ChannelFuture connecting) {

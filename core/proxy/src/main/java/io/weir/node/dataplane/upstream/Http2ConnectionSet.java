@@ -88,7 +88,7 @@ final class Http2ConnectionSet {
     /** Retires the oldest connection to free a slot for another loop. */
     void retireOldest() {
         if (!open.isEmpty()) {
-            open.get(0).retire();
+            open.getFirst().retire();
         }
     }
 }

@@ -127,20 +127,20 @@ final class Http2Probe extends Http2FrameAdapter {
                 new DefaultHttp2Headers(false).scheme(secure ? "https" : "http").authority(host);
         requestHeaders.forEach((name, value) -> fields.add(name.toLowerCase(Locale.ROOT), value));
         switch (probe) {
-case Health.Probe.Grpc grpc -> {
-            fields.method("POST").path(GrpcHealth.PATH);
-            fields.add("te", "trailers");
-            handler.encoder().writeHeaders(context, STREAM, fields, 0, false, context.newPromise());
-            byte[] request = GrpcHealth.request(grpc.service());
-            ByteBuf data = context.alloc().buffer(request.length).writeBytes(request);
-            handler.encoder().writeData(context, STREAM, data, 0, true, context.newPromise());
+            case Health.Probe.Grpc grpc -> {
+                fields.method("POST").path(GrpcHealth.PATH);
+                fields.add("te", "trailers");
+                handler.encoder().writeHeaders(context, STREAM, fields, 0, false, context.newPromise());
+                byte[] request = GrpcHealth.request(grpc.service());
+                ByteBuf data = context.alloc().buffer(request.length).writeBytes(request);
+                handler.encoder().writeData(context, STREAM, data, 0, true, context.newPromise());
+            }
+            case Health.Probe.Http http -> {
+                fields.method(http.method()).path(http.path());
+                handler.encoder().writeHeaders(context, STREAM, fields, 0, true, context.newPromise());
+            }
+            case Health.Probe.Tcp _ -> {}
         }
-case Health.Probe.Http http -> {
-            fields.method(http.method()).path(http.path());
-            handler.encoder().writeHeaders(context, STREAM, fields, 0, true, context.newPromise());
-        }
-case Health.Probe.Tcp _ -> {}
-}
         handler.flush(context);
     }
 

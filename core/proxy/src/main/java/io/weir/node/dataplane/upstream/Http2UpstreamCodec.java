@@ -86,7 +86,7 @@ record Http2UpstreamCodec(Http2ConnectionDecoder decoder, Http2ConnectionEncoder
         private final FrameBudget budget;
 
         EarningWriter(FrameBudget budget) {
-            super((name, value) -> isSecret(name));
+            super((name, _) -> isSecret(name));
             this.budget = budget;
         }
 

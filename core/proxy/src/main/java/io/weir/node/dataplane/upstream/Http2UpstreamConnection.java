@@ -122,7 +122,7 @@ final class Http2UpstreamConnection {
         }
         try {
             return frames.open(id, exchange);
-        } catch (Http2Exception e) {
+        } catch (Http2Exception _) {
             loop.events().execute(exchange::onClosed);
             return null;
         }

@@ -41,11 +41,11 @@ public final class UpstreamPools {
         /** An endpoint's limit exists while some loop has a pool for it. */
         EndpointConnectionLimit join(EndpointStatus endpoint) {
             return byEndpoint.compute(
-                    endpoint, (any, known) -> (known == null ? new EndpointConnectionLimit() : known).retain());
+                    endpoint, (_, known) -> (known == null ? new EndpointConnectionLimit() : known).retain());
         }
 
         void leave(EndpointStatus endpoint) {
-            byEndpoint.computeIfPresent(endpoint, (any, limit) -> limit.release() ? null : limit);
+            byEndpoint.computeIfPresent(endpoint, (_, limit) -> limit.release() ? null : limit);
         }
 
         int size() {
@@ -81,7 +81,7 @@ public final class UpstreamPools {
     /** The copies of requests that all loops have at this upstream. Outlives revisions. */
     public AtomicInteger mirrored(UpstreamPlan upstream) {
         AtomicInteger known = gates.mirrored.get(upstream.name());
-        return known != null ? known : gates.mirrored.computeIfAbsent(upstream.name(), name -> new AtomicInteger());
+        return known != null ? known : gates.mirrored.computeIfAbsent(upstream.name(), _ -> new AtomicInteger());
     }
 
     /** The handshake reporter for {@code endpoint}. */

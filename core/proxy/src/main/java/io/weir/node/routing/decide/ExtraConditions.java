@@ -36,17 +36,15 @@ final class ExtraConditions {
         List<Condition> all = new ArrayList<>();
         if (!extras.sites().isEmpty()) {
             Set<String> sites = Set.copyOf(extras.sites());
-            all.add((path, end, head) -> sites.contains(head.site()));
+            all.add((_, _, head) -> sites.contains(head.site()));
         }
         if (!extras.addresses().isEmpty()) {
             ClientSet clients = new ClientSet(extras.addresses());
             String[] lists =
                     extras.addresses().stream().filter(AddressPolicy::isList).toArray(String[]::new);
-            all.add((path, end, head) -> isListed(head, lists) || clients.contains(head));
+            all.add((_, _, head) -> isListed(head, lists) || clients.contains(head));
         }
-        extras.scheme()
-                .map("https"::equals)
-                .ifPresent(secure -> all.add((path, end, head) -> head.isSecure() == secure));
+        extras.scheme().map("https"::equals).ifPresent(secure -> all.add((_, _, head) -> head.isSecure() == secure));
         extras.uri().ifPresent(regex -> all.add((path, end, head) -> hasUri(regex, path, end, head)));
         addValues(match.headers(), FieldValues::header, all);
         addValues(match.query(), FieldValues::parameter, all);
@@ -85,7 +83,7 @@ final class ExtraConditions {
                 String bytes =
                         new String(match.value().get().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
                 Function<RequestHead, List<String>> values = source.apply(match);
-                all.add((path, end, head) -> values.apply(head).contains(bytes));
+                all.add((_, _, head) -> values.apply(head).contains(bytes));
             }
         }
     }

@@ -115,7 +115,7 @@ public final class PathGuards {
                 int reading = routes[spec.route()].reading();
                 exclusions.put(
                         spec.route(),
-                        shared.computeIfAbsent(List.of(not, reading), any -> new PathExclusions(not, reading)));
+                        shared.computeIfAbsent(List.of(not, reading), _ -> new PathExclusions(not, reading)));
                 excluding.set(spec.route());
             }
         }
@@ -169,7 +169,7 @@ public final class PathGuards {
         for (RouteSpec spec : specs) {
             if (PathInterpretation.cues(spec.match()) != 0) {
                 for (int route : routesOf(spec).toArray()) {
-                    unusual.computeIfAbsent(beginning(spec), any -> new HashSet<>())
+                    unusual.computeIfAbsent(beginning(spec), _ -> new HashSet<>())
                             .add(routes[route]);
                 }
             }
@@ -217,9 +217,9 @@ public final class PathGuards {
                 Match there = match.at(host.isEmpty() ? List.of() : List.of(host), form);
                 String place =
                         host.toLowerCase(Locale.ROOT) + (match.pathRegex().isPresent() ? match.pathText() : form);
-                byPlace.computeIfAbsent(place, any -> new ArrayList<>())
+                byPlace.computeIfAbsent(place, _ -> new ArrayList<>())
                         .add(new RouteSpec(there, spec.route(), spec.versions()));
-                patterns.computeIfAbsent(place, any -> new HashSet<>()).add(PathInterpretation.unnamed(match.path()));
+                patterns.computeIfAbsent(place, _ -> new HashSet<>()).add(PathInterpretation.unnamed(match.path()));
             }
         }
         List<RouteSpec> all = new ArrayList<>();
@@ -263,7 +263,7 @@ public final class PathGuards {
                         && match.hosts().stream().noneMatch(host -> host.startsWith("*"));
                 for (String host : exact ? match.hosts() : List.of("")) {
                     contenders
-                            .computeIfAbsent(host.toLowerCase(Locale.ROOT), any -> new ArrayList<>())
+                            .computeIfAbsent(host.toLowerCase(Locale.ROOT), _ -> new ArrayList<>())
                             .add(contender);
                 }
             }

@@ -208,7 +208,7 @@ final class PathInterpretation {
                     .newDecoder()
                     .decode(ByteBuffer.wrap(form, start, end - start))
                     .toString();
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             return new String(form, start, end - start, StandardCharsets.ISO_8859_1);
         }
     }

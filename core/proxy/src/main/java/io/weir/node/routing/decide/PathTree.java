@@ -326,7 +326,7 @@ final class PathTree {
             Map<String, List<Integer>> byValue = new LinkedHashMap<>();
             for (int i = 0; i < this.candidates.length; i++) {
                 byte[] value = this.candidates[i].valueOf(field);
-                byValue.computeIfAbsent(new String(value, StandardCharsets.ISO_8859_1), any -> new ArrayList<>())
+                byValue.computeIfAbsent(new String(value, StandardCharsets.ISO_8859_1), _ -> new ArrayList<>())
                         .add(i);
             }
             int size = Integer.highestOneBit(byValue.size() + 1) * 4;

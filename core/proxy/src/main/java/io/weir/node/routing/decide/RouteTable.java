@@ -66,9 +66,9 @@ public final class RouteTable {
             slots[slot] = slot;
             Match match = specs.get(slot).match();
             RouteCandidate candidate = new RouteCandidate(specs.get(slot), slot, reading);
-            Map<String, PathTree> byHost = byPriority.computeIfAbsent(match.priority(), any -> new LinkedHashMap<>());
+            Map<String, PathTree> byHost = byPriority.computeIfAbsent(match.priority(), _ -> new LinkedHashMap<>());
             for (String host : hosts(match)) {
-                byHost.computeIfAbsent(key(host), any -> new PathTree())
+                byHost.computeIfAbsent(key(host), _ -> new PathTree())
                         .leaf(match.path())
                         .add(candidate);
             }
@@ -149,7 +149,7 @@ public final class RouteTable {
             if (!isPossible) {
                 return List.of();
             }
-            Map<String, PathTree> byHost = byLevel.computeIfAbsent(level, any -> new HashMap<>());
+            Map<String, PathTree> byHost = byLevel.computeIfAbsent(level, _ -> new HashMap<>());
             return hosts(match).stream()
                     .map(host -> byHost.computeIfAbsent(key(host), levels[level]::copyOfPaths)
                             .leaf(match.path()))

@@ -78,12 +78,12 @@ public final class SentPathGuards {
             Match match = spec.match();
             PathGuards.routesOf(spec)
                     .filter(asSent::containsKey)
-                    .forEach(route -> matches.computeIfAbsent(route, any -> new ArrayList<>())
+                    .forEach(route -> matches.computeIfAbsent(route, _ -> new ArrayList<>())
                             .add(match));
             if (PathGuards.routesOf(spec)
                     .anyMatch(route -> !own.stream().allMatch(routes.get(route)::isNoStricterThan))) {
                 RouteSpec anyPath = new RouteSpec(match.withPlainPath("/**"), spec.route(), spec.versions());
-                rivals.computeIfAbsent(PathGuards.beginning(spec), any -> new ArrayList<>())
+                rivals.computeIfAbsent(PathGuards.beginning(spec), _ -> new ArrayList<>())
                         .add(new Rival(match, RouteTable.of(List.of(anyPath))));
             }
         }

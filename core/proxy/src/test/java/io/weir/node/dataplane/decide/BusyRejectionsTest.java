@@ -14,7 +14,7 @@ class BusyRejectionsTest {
 
     private long delayed(Problem problem, int count, long second) {
         return IntStream.range(0, count)
-                .filter(i -> rejections.delays(problem, second * SECOND))
+                .filter(_ -> rejections.delays(problem, second * SECOND))
                 .count();
     }
 

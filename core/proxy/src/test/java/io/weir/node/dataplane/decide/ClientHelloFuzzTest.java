@@ -92,7 +92,7 @@ public final class ClientHelloFuzzTest {
         server.setUseClientMode(false);
         try {
             server.unwrap(ByteBuffer.wrap(record), ByteBuffer.allocate(record.length));
-        } catch (SSLException e) {
+        } catch (SSLException _) {
             return null;
         }
         for (Runnable task = server.getDelegatedTask(); task != null; task = server.getDelegatedTask()) {

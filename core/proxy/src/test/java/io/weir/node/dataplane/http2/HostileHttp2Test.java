@@ -351,7 +351,7 @@ class HostileHttp2Test {
 
     @Test
     void moreDataThanTheWindowIsAnError() {
-        try (TestBackend deaf = TestBackend.playing(connection -> stopped.await());
+        try (TestBackend deaf = TestBackend.playing(_ -> stopped.await());
                 TestGateway gateway = TestGateway.start(Documents.to(deaf)
                         .listener("protocols: [http/1.1, h2c]")
                         .toString());

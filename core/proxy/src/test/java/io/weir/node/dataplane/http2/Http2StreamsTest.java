@@ -65,7 +65,7 @@ class Http2StreamsTest {
             HTTP/1.1 304 Not Modified$Content-Length: 3$$                          | ''  | not modified
             """)
     void bodiesOfAnswersAreDataWhateverTheirFraming(String response, String body, String reason) {
-        try (TestBackend backend = TestBackend.answering(request -> response.replace("$", "\r\n"));
+        try (TestBackend backend = TestBackend.answering(_ -> response.replace("$", "\r\n"));
                 TestGateway gateway = gateway(backend);
                 FrameClient client = client(gateway)) {
             for (int i = 0; i < 3; i++) {
@@ -95,7 +95,7 @@ class Http2StreamsTest {
     @Test
     void trailersBehindChunksAreTrailers() {
         String response = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\nX-Sum: 7\r\n\r\n";
-        try (TestBackend backend = TestBackend.answering(request -> response);
+        try (TestBackend backend = TestBackend.answering(_ -> response);
                 TestGateway gateway = gateway(backend);
                 FrameClient client = client(gateway)) {
             FrameClient.Response seen = client.answer(client.get("/"));
@@ -110,7 +110,7 @@ class Http2StreamsTest {
                 .mapToObj(i -> "X-" + i + ": " + "~".repeat(3900) + "\r\n")
                 .collect(Collectors.joining());
         String response = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\n" + trailers + "\r\n";
-        try (TestBackend backend = TestBackend.answering(request -> response);
+        try (TestBackend backend = TestBackend.answering(_ -> response);
                 TestGateway gateway = gateway(backend);
                 FrameClient client = client(gateway)) {
             assertThat(client.answer(client.get("/")).trailers().field("x-4")).contains("~".repeat(3900));
@@ -119,7 +119,7 @@ class Http2StreamsTest {
 
     @Test
     void theResponseToHeadHasNoBody() {
-        try (TestBackend backend = TestBackend.answering(request -> "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n");
+        try (TestBackend backend = TestBackend.answering(_ -> "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n");
                 TestGateway gateway = gateway(backend);
                 FrameClient client = client(gateway)) {
             FrameClient.Response seen = client.answer(client.request("HEAD", "/", true));
@@ -132,12 +132,12 @@ class Http2StreamsTest {
     @Test
     void interimAnswersComeBeforeTheResponse() {
         String response = "HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n" + TestBackend.ok("x");
-        try (TestBackend backend = TestBackend.answering(request -> response);
+        try (TestBackend backend = TestBackend.answering(_ -> response);
                 TestGateway gateway = gateway(backend);
                 FrameClient client = client(gateway)) {
             FrameClient.Response seen = client.answer(client.get("/"));
-            assertThat(seen.heads().get(0).field(":status")).contains("103");
-            assertThat(seen.heads().get(0).field("link")).contains("</a>");
+            assertThat(seen.heads().getFirst().field(":status")).contains("103");
+            assertThat(seen.heads().getFirst().field("link")).contains("</a>");
             assertThat(seen.status()).isEqualTo(200);
         }
     }
@@ -148,7 +148,7 @@ class Http2StreamsTest {
                 TestGateway gateway = gateway(backend);
                 FrameClient client = client(gateway)) {
             int stream = client.request("POST", "/", false, "expect", "100-continue", "content-length", "3");
-            assertThat(client.head(stream).heads().get(0).field(":status")).contains("100");
+            assertThat(client.head(stream).heads().getFirst().field(":status")).contains("100");
             client.data(stream, true, "abc");
             assertThat(client.answer(stream).body()).isEqualTo("abc");
         }

@@ -57,7 +57,7 @@ class PrioritiesTest {
         int open = streams.size();
         while (open > 0) {
             Frame frame = client.await(Frame.DATA);
-            if (order.isEmpty() || order.get(order.size() - 1) != frame.stream()) {
+            if (order.isEmpty() || order.getLast() != frame.stream()) {
                 order.add(frame.stream());
             }
             open -= frame.isEnd() ? 1 : 0;

@@ -84,7 +84,7 @@ final class WebSocketOverHttp2Test {
                         && backend.open() == 0
                         && gateway.ended().size() == 1);
         assertThat(gateway.inFlight()).isZero();
-        assertThat(gateway.ended().get(0).status()).isEqualTo(101);
+        assertThat(gateway.ended().getFirst().status()).isEqualTo(101);
     }
 
     @Test
@@ -197,8 +197,7 @@ final class WebSocketOverHttp2Test {
 
     @Test
     void aBackendThatDoesNotWantOneAnswersAsToAnyRequest() {
-        try (TestBackend backend =
-                        TestBackend.answering(request -> "HTTP/1.1 403 Forbidden\r\nContent-Length: 2\r\n\r\nno");
+        try (TestBackend backend = TestBackend.answering(_ -> "HTTP/1.1 403 Forbidden\r\nContent-Length: 2\r\n\r\nno");
                 TestGateway gateway = gateway(backend);
                 FrameClient client = client(gateway)) {
             int stream = connect(client, "sec-websocket-version", "13");

@@ -98,7 +98,7 @@ final class Http3Client implements AutoCloseable {
         connection = connecting.getNow();
         Future<?> sending =
                 LOOP.scheduleWithFixedDelay(() -> QuicInternals.sendOverdue(connection), 1, 1, TimeUnit.SECONDS);
-        connection.closeFuture().addListener(closed -> sending.cancel(false));
+        connection.closeFuture().addListener(_ -> sending.cancel(false));
     }
 
     private static Channel bind(QuicSslContext tls, String serverName) {

@@ -61,7 +61,7 @@ class Http3ConnectionsTest {
     private static boolean isFree(InetSocketAddress address) {
         try (DatagramSocket socket = new DatagramSocket(address)) {
             return socket.isBound();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -349,7 +349,7 @@ class Http3ConnectionsTest {
     void spreadsConnectionsOverTheLoops() {
         try (Http3Gateway h3 = new Http3Gateway(Transport.AUTO, echo())) {
             Set<Thread> loops = ConcurrentHashMap.newKeySet();
-            h3.gateway.observe(record -> loops.add(Thread.currentThread()));
+            h3.gateway.observe(_ -> loops.add(Thread.currentThread()));
 
             Await.until(() -> "both loops", () -> {
                 try (Http3Client client = h3.client()) {

@@ -95,7 +95,7 @@ class Http3RequestsTest {
             headers.add("x".repeat(length) + ": " + "y".repeat(length));
         }
         String head = "HTTP/1.1 418 Teapot\r\n" + String.join("\r\n", headers) + "\r\nContent-Length: 0\r\n\r\n";
-        try (Http3Gateway h3 = new Http3Gateway(TestBackend.answering(request -> head));
+        try (Http3Gateway h3 = new Http3Gateway(TestBackend.answering(_ -> head));
                 Http3Client client = h3.client()) {
             WireMessage response = client.get("/");
 
@@ -108,7 +108,7 @@ class Http3RequestsTest {
     void forwardsInterimResponsesAndTrailers() {
         String chunked =
                 "HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\nHTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\n1\r\nc\r\n0\r\nX-Sum: 3\r\n\r\n";
-        try (Http3Gateway h3 = new Http3Gateway(TestBackend.answering(request -> chunked));
+        try (Http3Gateway h3 = new Http3Gateway(TestBackend.answering(_ -> chunked));
                 Http3Client client = h3.client()) {
             Request request = client.request("POST", "/", "expect", "100-continue");
             Await.until(() -> "100 Continue", () -> request.heads.contains(List.of(":status: 100")));
@@ -134,7 +134,7 @@ class Http3RequestsTest {
 
             socket.data("\u0081\u0082\0\0\0\0hi");
 
-            assertThat(socket.heads.get(0)).startsWith(":status: 200");
+            assertThat(socket.heads.getFirst()).startsWith(":status: 200");
             Await.until(
                     () -> "the echo in " + socket.body,
                     () -> socket.body.toString().equals("\u0081\u0002hi"));
@@ -218,7 +218,7 @@ class Http3RequestsTest {
         try (Http3Gateway h3 = new Http3Gateway(TestBackend.playing(script));
                 Http3Client client = h3.client()) {
             Request upload = client.request("PUT", "/", "content-length", "" + parts * PART.length());
-            IntStream.range(0, parts).forEach(part -> upload.data(PART));
+            IntStream.range(0, parts).forEach(_ -> upload.data(PART));
             upload.end();
 
             long sent = Await.settled(upload.sent);
@@ -297,7 +297,7 @@ class Http3RequestsTest {
             Await.until(
                     () -> "it has ended",
                     () -> h3.backend.open() == 0 && h3.gateway.ended().size() == 1);
-            assertThat(h3.gateway.ended().get(0).status()).isZero();
+            assertThat(h3.gateway.ended().getFirst().status()).isZero();
         }
     }
 

@@ -109,7 +109,7 @@ public final class QpackFuzzTest {
                 lines.stream().noneMatch(line -> line.contains("\r") || line.contains("\n") || line.contains("\0")),
                 "lines end with CR LF");
         checkEqual(lines.size() - 2, lines.indexOf(""), "the end of the head");
-        checkEqual(3, lines.get(0).split(" ", -1).length, "words of the request line");
+        checkEqual(3, lines.getFirst().split(" ", -1).length, "words of the request line");
         check(lines.size() - 2 <= FIELDS.size(), "no field becomes two lines");
         ParsedRequest head = new ParsedRequest(64);
         RequestParser parser = new RequestParser(head);

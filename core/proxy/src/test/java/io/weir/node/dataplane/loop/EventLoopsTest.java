@@ -33,7 +33,7 @@ final class EventLoopsTest {
     public static final class FailingLoop implements IoHandler {
         public static void main(String[] args) {
             EssentialThreads.endProcessOnFailure(Runtime.getRuntime()::halt);
-            EventLoops loops = new EventLoops(1, EventLoops.NAME, executor -> new FailingLoop());
+            EventLoops loops = new EventLoops(1, EventLoops.NAME, _ -> new FailingLoop());
             loops.execute(() -> {});
             loops.terminationFuture().awaitUninterruptibly();
         }

@@ -55,7 +55,7 @@ final class LoopCountersTest {
         counters.ended(idle);
         Snapshots empty = new Snapshots();
         empty.onRemoval(counters::retain);
-        empty.forgetRemoved(consumer -> false, () -> {});
+        empty.forgetRemoved(_ -> false, () -> {});
 
         List<EndpointObservation> seen = new ArrayList<>();
         counters.collect(seen);
@@ -142,8 +142,8 @@ final class LoopCountersTest {
         play(steps, 20);
         List<EndpointObservation> seen = new ArrayList<>();
         counters.collect(seen);
-        assertThat(seen.get(0).sample().errors()).isBetween((double) errors, errors * 1.4);
-        assertThat(seen.get(0).sample().slow()).isEqualTo(slow);
+        assertThat(seen.getFirst().sample().errors()).isBetween((double) errors, errors * 1.4);
+        assertThat(seen.getFirst().sample().slow()).isEqualTo(slow);
     }
 
     @Test
@@ -206,7 +206,7 @@ final class LoopCountersTest {
 
     @Test
     void loopsShareTheirRequestsOnlyForBalancingByLoad() {
-        LoopCounters other = new LoopCounters(status -> {});
+        LoopCounters other = new LoopCounters(_ -> {});
         EndpointStatus endpoint = upstream.endpoints()[0].status();
         counters.begun(upstream, endpoint);
         assertThat(other.inFlight(endpoint)).isZero();

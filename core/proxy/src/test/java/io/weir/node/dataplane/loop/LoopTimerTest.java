@@ -121,7 +121,7 @@ final class LoopTimerTest {
             now += timer.nextAdvance(max);
             timer.advance(now);
         }
-        assertThat(fired.get(0)).isBetween(deadline, deadline + 2 * TICK);
+        assertThat(fired.getFirst()).isBetween(deadline, deadline + 2 * TICK);
         assertThat(advances).isLessThan(60);
         timer.set(entry, now);
         assertThat(uses).isEqualTo(2);

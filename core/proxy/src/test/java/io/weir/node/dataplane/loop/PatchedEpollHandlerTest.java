@@ -20,7 +20,7 @@ class PatchedEpollHandlerTest {
     }
 
     private static <T> T unused(Class<T> type) {
-        return fake(type, (self, method, arguments) -> {
+        return fake(type, (_, method, _) -> {
             throw new UnsupportedOperationException(method.getName());
         });
     }
@@ -29,16 +29,16 @@ class PatchedEpollHandlerTest {
     void aChannelGetsNoEventOfTheBatchInWhichItWasRegistered() throws Exception {
         List<IoHandle> registered = new ArrayList<>();
         List<String> calls = new ArrayList<>();
-        IoHandler handler = new PatchedEpollHandler(fake(IoHandler.class, (self, method, arguments) -> {
+        IoHandler handler = new PatchedEpollHandler(fake(IoHandler.class, (_, method, arguments) -> {
             if (method.getName().equals("register")) {
                 registered.add((IoHandle) arguments[0]);
                 return unused(IoRegistration.class);
             }
             return 0;
         }));
-        Runnable event = () -> registered.get(0).handle(unused(IoRegistration.class), unused(EpollIoEvent.class));
+        Runnable event = () -> registered.getFirst().handle(unused(IoRegistration.class), unused(EpollIoEvent.class));
 
-        handler.register(fake(EpollIoHandle.class, (self, method, arguments) -> calls.add(method.getName())));
+        handler.register(fake(EpollIoHandle.class, (_, method, _) -> calls.add(method.getName())));
         event.run();
         assertThat(calls).isEmpty();
 

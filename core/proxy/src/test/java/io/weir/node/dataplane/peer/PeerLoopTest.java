@@ -76,7 +76,7 @@ class PeerLoopTest {
             assertThat(silent.get("/c").body()).isEqualTo("cached");
 
             loop.execute(() -> Objects.requireNonNull(client.socket).close());
-            accepted.get(0).await("1 7 10", "255 -1 " + PeerSockets.MAX_FRAME_BYTES, "2 0 0", "closed");
+            accepted.getFirst().await("1 7 10", "255 -1 " + PeerSockets.MAX_FRAME_BYTES, "2 0 0", "closed");
         }
     }
 
@@ -89,7 +89,7 @@ class PeerLoopTest {
         client.write(0, 0, PeerSockets.MAX_FIRST_FRAME_BYTES + 1);
 
         client.await("closed");
-        accepted.get(0).await("closed");
+        accepted.getFirst().await("closed");
     }
 
     @ParameterizedTest

@@ -30,7 +30,7 @@ class ClientTrustProblemsTest {
         ListenerTls.Client terms = ConfigReader.read(text, "test.yaml")
                 .orThrow()
                 .listeners()
-                .get(0)
+                .getFirst()
                 .tls()
                 .flatMap(ListenerTls::client)
                 .orElseThrow();

@@ -175,7 +175,7 @@ final class SitesTest {
 
     @Test
     void aMalformedNameHidesNoOthers() {
-        assertThat(CertificateHosts.of(odd.chain().get(0)).all()).containsExactly("*.wild.org", "odd");
+        assertThat(CertificateHosts.of(odd.chain().getFirst()).all()).containsExactly("*.wild.org", "odd");
     }
 
     @ParameterizedTest

@@ -74,7 +74,7 @@ class TicketsTest {
             assertThat(wire.get("/").status()).isEqualTo(200);
         }
         List<TlsHandshakeOutcome> all = node.handshakes();
-        return all.get(all.size() - 1);
+        return all.getLast();
     }
 
     @ParameterizedTest

@@ -42,7 +42,7 @@ class UpstreamPoolsTest {
         AtomicBoolean again = new AtomicBoolean();
         empty.onRemoval(one::retain);
         empty.onRemoval(other::retain);
-        empty.forgetRemoved(consumer -> false, () -> again.set(true));
+        empty.forgetRemoved(_ -> false, () -> again.set(true));
 
         assertThat(again).isTrue();
 
@@ -68,8 +68,8 @@ class UpstreamPoolsTest {
                         sockets,
                         new Snapshots(),
                         new EndpointPickers(FakePorts.PLAIN_COOKIES, "").forLoop(0),
-                        record -> {},
-                        endpoint -> {},
+                        _ -> {},
+                        _ -> {},
                         new TestClock()),
                 limits);
     }

@@ -36,7 +36,7 @@ final class ReferenceMatcher {
         if (route.hosts().isEmpty()) {
             return 0;
         }
-        String pattern = route.hosts().get(0);
+        String pattern = route.hosts().getFirst();
         if (!pattern.startsWith("*.")) {
             return pattern.equals(host) ? Integer.MAX_VALUE : -1;
         }

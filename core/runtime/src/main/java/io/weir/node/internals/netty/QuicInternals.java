@@ -39,7 +39,7 @@ public final class QuicInternals {
 
     /** Resolves all handles. A decoder that fails on valid input would make each request look like the client's mistake. */
     private static void tryDecoder() throws NoSuchMethodException {
-        if (!decode(newQpackDecoder(), Unpooled.wrappedBuffer(VALID_SECTION), (name, value) -> {})) {
+        if (!decode(newQpackDecoder(), Unpooled.wrappedBuffer(VALID_SECTION), (_, _) -> {})) {
             throw new NoSuchMethodException("a QpackDecoder that works without a connection");
         }
     }
@@ -179,7 +179,7 @@ public final class QuicInternals {
                             null);
         } catch (WrongMethodTypeException | ClassCastException e) {
             throw e; // a mistake in the call, which no input can cause
-        } catch (QpackException | RuntimeException | AssertionError e) {
+        } catch (QpackException | RuntimeException | AssertionError _) {
             return false;
         } catch (Throwable e) {
             throw unchecked(e);

@@ -5,7 +5,7 @@ public interface Slot {
     long NO_LATENCY = -1;
 
     /** Of an upstream without a limit. */
-    Slot NONE = (sentNanos, latencyNanos) -> {};
+    Slot NONE = (_, _) -> {};
 
     /** Whether to release it when the response begins, instead of at its end. */
     default boolean endsAtResponseHead() {

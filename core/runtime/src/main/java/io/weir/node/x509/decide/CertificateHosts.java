@@ -53,7 +53,7 @@ public record CertificateHosts(Set<String> exact, Set<String> wildcards) {
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
             return names == null ? LenientNames.of(certificate) : names;
-        } catch (CertificateParsingException e) {
+        } catch (CertificateParsingException _) {
             return LenientNames.of(certificate);
         }
     }

@@ -55,7 +55,7 @@ public enum CertificatePurpose {
     private Optional<String> problem(List<X509Certificate> chain) {
         String unfit = "is not for TLS " + users + ": ";
         for (X509Certificate one : chain) {
-            String extension = one.equals(chain.get(0))
+            String extension = one.equals(chain.getFirst())
                     ? "its extended key usage "
                     : "the extended key usage of " + CertificateRules.describe(chain, one);
             try {
@@ -63,11 +63,11 @@ public enum CertificatePurpose {
                 if (extended != null && !extended.contains(oid) && !extended.contains(ANY_USAGE)) {
                     return Optional.of(unfit + extension + "lacks " + usage);
                 }
-            } catch (CertificateParsingException e) {
+            } catch (CertificateParsingException _) {
                 return Optional.of(unfit + extension + "cannot be read");
             }
         }
-        boolean[] basic = chain.get(0).getKeyUsage();
+        boolean[] basic = chain.getFirst().getKeyUsage();
         return basic == null || basic[DIGITAL_SIGNATURE]
                 ? Optional.empty()
                 : Optional.of(unfit + "its key usage lacks digitalSignature");

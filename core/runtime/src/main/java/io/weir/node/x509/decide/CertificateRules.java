@@ -62,7 +62,7 @@ public final class CertificateRules {
 
     /** A root is trusted directly, so its own contents are not relied on. */
     static boolean isRoot(List<X509Certificate> chain, X509Certificate one) {
-        return !one.equals(chain.get(0)) && one.getSubjectX500Principal().equals(one.getIssuerX500Principal());
+        return !one.equals(chain.getFirst()) && one.getSubjectX500Principal().equals(one.getIssuerX500Principal());
     }
 
     private static boolean isWeakSignature(String algorithm) {
@@ -81,7 +81,7 @@ public final class CertificateRules {
     }
 
     static String describe(List<X509Certificate> chain, X509Certificate one) {
-        return one.equals(chain.get(0)) ? "" : "its issuer \"" + one.getSubjectX500Principal() + "\" ";
+        return one.equals(chain.getFirst()) ? "" : "its issuer \"" + one.getSubjectX500Principal() + "\" ";
     }
 
     /**
@@ -105,7 +105,7 @@ public final class CertificateRules {
         public static Arranged arrange(List<X509Certificate> given, PrivateKey key) {
             List<X509Certificate> left = new ArrayList<>(new LinkedHashSet<>(given));
             List<X509Certificate> chain = new ArrayList<>();
-            X509Certificate first = left.get(0);
+            X509Certificate first = left.getFirst();
             left.stream()
                     .filter(one -> KeyMatch.isPair(key, one.getPublicKey()))
                     .findFirst()
@@ -114,9 +114,9 @@ public final class CertificateRules {
                 return new Arranged(
                         List.of(first), "its key does not match the certificate of \"" + subject(first) + "\"");
             }
-            left.remove(chain.get(0));
+            left.remove(chain.getFirst());
             while (!left.isEmpty()) {
-                X509Certificate last = chain.get(chain.size() - 1);
+                X509Certificate last = chain.getLast();
                 X509Certificate issuer = left.stream()
                         .filter(one -> isIssuer(one, last))
                         .findFirst()
@@ -138,14 +138,14 @@ public final class CertificateRules {
             try {
                 of.verify(issuer.getPublicKey());
                 return true;
-            } catch (GeneralSecurityException e) {
+            } catch (GeneralSecurityException _) {
                 return false;
             }
         }
 
         private static String broken(X509Certificate last, List<X509Certificate> left) {
             return "its chain is broken: \"" + subject(last) + "\" is issued by \"" + last.getIssuerX500Principal()
-                    + "\", which is not \"" + subject(left.get(0)) + "\"";
+                    + "\", which is not \"" + subject(left.getFirst()) + "\"";
         }
 
         private static String subject(X509Certificate one) {
@@ -164,12 +164,13 @@ public final class CertificateRules {
 
         public static KeyKind of(PublicKey key) {
             return switch (key) {
-case RSAPublicKey rsa -> new KeyKind("RSA", rsa.getModulus().bitLength());
-case ECPublicKey ec -> new KeyKind("EC", ec.getParams().getCurve().getField().getFieldSize());
-case EdECPublicKey ed when ed.getParams().getName().equals("Ed25519") -> new KeyKind("Ed25519", 256);
-default -> new KeyKind(key.getAlgorithm(), 0);
-};
-}
+                case RSAPublicKey rsa -> new KeyKind("RSA", rsa.getModulus().bitLength());
+                case ECPublicKey ec ->
+                    new KeyKind("EC", ec.getParams().getCurve().getField().getFieldSize());
+                case EdECPublicKey ed when ed.getParams().getName().equals("Ed25519") -> new KeyKind("Ed25519", 256);
+                default -> new KeyKind(key.getAlgorithm(), 0);
+            };
+        }
 
         /** Why the key is too weak, if it is. */
         Optional<String> weakness() {

@@ -64,7 +64,7 @@ public final class KeyMatch {
             verifying.initVerify(open);
             verifying.update(TEXT);
             return verifying.verify(signed);
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }

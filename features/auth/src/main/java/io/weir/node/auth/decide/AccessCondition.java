@@ -47,39 +47,51 @@ public interface AccessCondition {
 
     static AccessCondition of(AccessRule rule) {
         return switch (rule) {
-case AccessRule.AllOf all -> new AllAccess(each(all.items()));
-case AccessRule.AnyOf any -> new AnyAccess(each(any.items()));
-case AccessRule.Not not -> {
-AccessCondition item = of(not.item());
-            yield subject -> item.evaluate(subject).negated();
-}
-case AccessRule.Certificate certificate -> new CertificateAccess(certificate);
-case AccessRule.Method method -> new MethodAccess(method);
-case AccessRule.Anyone _ -> naming(subject -> Ternary.YES);
-case AccessRule.Cel cel -> new ExpressionAccess(Expression.of(Unicode.normalize(cel.text())));
-case AccessRule.Authenticated _, AccessRule.Group _, AccessRule.Scope _, AccessRule.Claim _, AccessRule.ConsumerNamed _, AccessRule.Plan _ -> ofCaller(rule);
-};
-}
+            case AccessRule.AllOf all -> new AllAccess(each(all.items()));
+            case AccessRule.AnyOf any -> new AnyAccess(each(any.items()));
+            case AccessRule.Not not -> {
+                AccessCondition item = of(not.item());
+                yield subject -> item.evaluate(subject).negated();
+            }
+            case AccessRule.Certificate certificate -> new CertificateAccess(certificate);
+            case AccessRule.Method method -> new MethodAccess(method);
+            case AccessRule.Anyone _ -> naming(_ -> Ternary.YES);
+            case AccessRule.Cel cel -> new ExpressionAccess(Expression.of(Unicode.normalize(cel.text())));
+            case AccessRule.Authenticated _,
+                    AccessRule.Group _,
+                    AccessRule.Scope _,
+                    AccessRule.Claim _,
+                    AccessRule.ConsumerNamed _,
+                    AccessRule.Plan _ -> ofCaller(rule);
+        };
+    }
 
     /** Conditions on an unidentified caller evaluate to unknown. */
     private static AccessCondition ofCaller(AccessRule rule) {
         return switch (rule) {
-case AccessRule.Authenticated _ -> subject -> subject.isAuthenticated() ? Ternary.YES : Ternary.UNKNOWN;
-case AccessRule.Group group -> {
-String name = Unicode.normalize(group.name());
-            yield naming(subject -> subject.isKnown() ? subject.inGroup(name) : Ternary.UNKNOWN);
-}
-case AccessRule.Scope scope -> new ScopeAccess(scope.name());
-case AccessRule.Claim claim -> new ClaimAccess(claim);
-case AccessRule.ConsumerNamed consumer -> {
-String name = Unicode.normalize(consumer.name());
-            yield naming(subject -> subject.isKnown() ? Ternary.of(name.equals(subject.consumer())) : Ternary.UNKNOWN);
-}
-case AccessRule.Plan plan -> naming(
-                    subject -> subject.isKnown() ? Ternary.of(plan.name().equals(subject.plan())) : Ternary.UNKNOWN);
-case AccessRule.AllOf _, AccessRule.AnyOf _, AccessRule.Not _, AccessRule.Anyone _, AccessRule.Method _, AccessRule.Certificate _, AccessRule.Cel _ -> throw new IllegalStateException("unsupported condition " + rule);
-};
-}
+            case AccessRule.Authenticated _ -> subject -> subject.isAuthenticated() ? Ternary.YES : Ternary.UNKNOWN;
+            case AccessRule.Group group -> {
+                String name = Unicode.normalize(group.name());
+                yield naming(subject -> subject.isKnown() ? subject.inGroup(name) : Ternary.UNKNOWN);
+            }
+            case AccessRule.Scope scope -> new ScopeAccess(scope.name());
+            case AccessRule.Claim claim -> new ClaimAccess(claim);
+            case AccessRule.ConsumerNamed consumer -> {
+                String name = Unicode.normalize(consumer.name());
+                yield naming(
+                        subject -> subject.isKnown() ? Ternary.of(name.equals(subject.consumer())) : Ternary.UNKNOWN);
+            }
+            case AccessRule.Plan plan ->
+                naming(subject -> subject.isKnown() ? Ternary.of(plan.name().equals(subject.plan())) : Ternary.UNKNOWN);
+            case AccessRule.AllOf _,
+                    AccessRule.AnyOf _,
+                    AccessRule.Not _,
+                    AccessRule.Anyone _,
+                    AccessRule.Method _,
+                    AccessRule.Certificate _,
+                    AccessRule.Cel _ -> throw new IllegalStateException("unsupported condition " + rule);
+        };
+    }
 
     private static AccessCondition naming(AccessCondition condition) {
         return new AccessCondition() {

@@ -85,7 +85,7 @@ public sealed interface CredentialRequirement {
 
         @Override
         public int last() {
-            return parts.get(parts.size() - 1).last();
+            return parts.getLast().last();
         }
     }
 
@@ -120,7 +120,7 @@ public sealed interface CredentialRequirement {
 
         @Override
         public int last() {
-            return parts.get(parts.size() - 1).last();
+            return parts.getLast().last();
         }
     }
 

@@ -32,20 +32,21 @@ public final class Passwords {
     @SuppressWarnings("ReferenceEquality")
     public static boolean matches(PasswordHash hash, byte[] password) {
         return switch (hash) {
-case PasswordHash.Bcrypt bcrypt -> {
-byte[] counted = password.length > BCRYPT_MAX_BYTES ? new byte[0] : password;
-            yield OpenBSDBCrypt.checkPassword(bcrypt.text(), counted) && counted == password;
-}
-case PasswordHash.Argon2id argon2 -> MessageDigest.isEqual(argon2(argon2, password), argon2.hash());
-case PasswordHash.Apr1 apr1 -> {
-// The library overwrites its argument.
-            String computed = Md5Crypt.apr1Crypt(password.clone(), apr1.text());
-            yield MessageDigest.isEqual(
-                    computed.getBytes(StandardCharsets.US_ASCII), apr1.text().getBytes(StandardCharsets.US_ASCII));
-}
-case PasswordHash.Pbkdf2 pbkdf2 -> MessageDigest.isEqual(pbkdf2(pbkdf2, password), pbkdf2.hash());
-};
-}
+            case PasswordHash.Bcrypt bcrypt -> {
+                byte[] counted = password.length > BCRYPT_MAX_BYTES ? new byte[0] : password;
+                yield OpenBSDBCrypt.checkPassword(bcrypt.text(), counted) && counted == password;
+            }
+            case PasswordHash.Argon2id argon2 -> MessageDigest.isEqual(argon2(argon2, password), argon2.hash());
+            case PasswordHash.Apr1 apr1 -> {
+                // The library overwrites its argument.
+                String computed = Md5Crypt.apr1Crypt(password.clone(), apr1.text());
+                yield MessageDigest.isEqual(
+                        computed.getBytes(StandardCharsets.US_ASCII),
+                        apr1.text().getBytes(StandardCharsets.US_ASCII));
+            }
+            case PasswordHash.Pbkdf2 pbkdf2 -> MessageDigest.isEqual(pbkdf2(pbkdf2, password), pbkdf2.hash());
+        };
+    }
 
     /** The argon2id hash string for the configuration. */
     public static String hash(byte[] password, byte[] salt) {

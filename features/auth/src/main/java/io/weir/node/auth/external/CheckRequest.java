@@ -46,7 +46,7 @@ final class CheckRequest {
         ClientTls tls = exchange.tls();
         return tls == null || tls.clientChain().isEmpty()
                 ? peer
-                : peer.add(4, principal(tls.clientChain().get(0)));
+                : peer.add(4, principal(tls.clientChain().getFirst()));
     }
 
     /** The first URI, else the first DNS name, else the subject. */
@@ -54,7 +54,7 @@ final class CheckRequest {
         Collection<List<?>> names;
         try {
             names = Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
-        } catch (CertificateParsingException e) {
+        } catch (CertificateParsingException _) {
             return "";
         }
         return Stream.of(URI_NAME, DNS_NAME)
@@ -107,7 +107,7 @@ final class CheckRequest {
                 .removeIf(name -> name.startsWith("x-envoy-")
                         || name.equals("x-forwarded-client-cert")
                         || exchange.identity() == null && IDENTITY.contains(name));
-        headers.replaceAll((name, value) -> utf8(value));
+        headers.replaceAll((_, value) -> utf8(value));
         return headers;
     }
 

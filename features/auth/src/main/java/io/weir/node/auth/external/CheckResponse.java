@@ -40,7 +40,7 @@ record CheckResponse(
                     response.message(1).number(1) == 0 && !response.has(2)
                             ? allowed(response.message(3))
                             : denied(response));
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             return Optional.empty();
         }
     }
@@ -64,7 +64,7 @@ record CheckResponse(
                     status >= 200 && status <= 599 ? (int) status : FORBIDDEN,
                     headers(denied, 2),
                     denied.bytes(3).toByteArray());
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             return denial(FORBIDDEN, List.of(), new byte[0]);
         }
     }

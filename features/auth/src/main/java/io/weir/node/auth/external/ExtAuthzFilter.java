@@ -46,7 +46,7 @@ public final class ExtAuthzFilter implements Filter {
 
     @Override
     public Outcome explain(FilterContext exchange, Consumer<String> note) {
-        return decide(exchange, body -> {
+        return decide(exchange, _ -> {
             note.accept("would ask " + policy.upstream() + "; assumed to allow it");
             return Outcome.CONTINUE;
         });

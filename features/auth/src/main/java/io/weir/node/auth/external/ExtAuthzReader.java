@@ -16,7 +16,7 @@ final class ExtAuthzReader {
                 .upstream("upstream");
         Map<String, String> context = new HashMap<>();
         fields.about("Values that the server gets as `context_extensions`.")
-                .pairs("context", "a mapping such as { team: shop }", (key, value, place) -> context.put(key, value));
+                .pairs("context", "a mapping such as { team: shop }", (key, value, _) -> context.put(key, value));
         ExtAuthzPolicy policy = new ExtAuthzPolicy(
                 name,
                 upstream,

@@ -19,7 +19,7 @@ record Message(UnknownFieldSet fields) {
 
     long number(int field) {
         List<Long> values = fields.getField(field).getVarintList();
-        return values.isEmpty() ? 0 : values.get(values.size() - 1);
+        return values.isEmpty() ? 0 : values.getLast();
     }
 
     List<ByteString> all(int field) {

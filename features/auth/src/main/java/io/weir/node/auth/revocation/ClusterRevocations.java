@@ -34,7 +34,7 @@ public final class ClusterRevocations implements RevocationService {
     private ClusterRevocations(ActorSystem<?> system) {
         clock = NodeScope.clock(system);
         index.consumers = ClusterLog.get(system)::tableVersion;
-        entries = SharedEntries.startRestrictions(system, SET, texts -> changed(index, texts), text -> false);
+        entries = SharedEntries.startRestrictions(system, SET, texts -> changed(index, texts), _ -> false);
         entries.writeAlong(index::rowsWith);
         ExpiredEntries.of(system).watch(entries, index::expired);
     }

@@ -41,7 +41,7 @@ final class RevocationCodec {
                     Instant.ofEpochMilli(Long.parseLong(parts[2])),
                     parts[3].isEmpty() ? Optional.empty() : Optional.of(Instant.ofEpochMilli(Long.parseLong(parts[3]))),
                     parts[4]);
-        } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
+        } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException _) {
             return null;
         }
     }

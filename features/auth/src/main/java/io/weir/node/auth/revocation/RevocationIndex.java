@@ -27,7 +27,7 @@ final class RevocationIndex implements Revocations {
     /** What is cached for a credential depends on the stored consumers too. */
     volatile LongSupplier consumers = () -> 0;
 
-    private volatile Ending ending = (consumer, since, renewed) -> List.of();
+    private volatile Ending ending = (_, _, _) -> List.of();
     private final StalenessGuard freshness = new StalenessGuard();
 
     RevocationIndex() {

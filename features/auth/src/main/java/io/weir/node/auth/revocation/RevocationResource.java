@@ -167,8 +167,8 @@ public final class RevocationResource implements AdminExtension {
                                 ClusterUsage.Dimension.CONSUMER,
                                 target.value,
                                 NodeScope.clock(system).instant())
-                        .exceptionally(failure -> Optional.of("The consumer is not configured"))
-                : CompletableFuture.completedFuture(sentence.filter(text -> matches.isEmpty()));
+                        .exceptionally(_ -> Optional.of("The consumer is not configured"))
+                : CompletableFuture.completedFuture(sentence.filter(_ -> matches.isEmpty()));
     }
 
     /** The configured credentials that each target applies to. */
@@ -176,7 +176,7 @@ public final class RevocationResource implements AdminExtension {
         Map<Target, List<String>> found = new HashMap<>();
         BiConsumer<Target, Supplier<String>> check = (target, text) -> {
             if (targets.contains(target)) {
-                found.computeIfAbsent(target, any -> new ArrayList<>()).add(text.get());
+                found.computeIfAbsent(target, _ -> new ArrayList<>()).add(text.get());
             }
         };
         Set<Consumer> owners =

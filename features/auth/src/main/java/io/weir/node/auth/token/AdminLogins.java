@@ -136,7 +136,7 @@ public final class AdminLogins {
         if (source.keys() != null || !source.await(executor, () -> fetched.complete(null))) {
             fetched.complete(null);
         }
-        return fetched.thenApply(done -> source.provider()
+        return fetched.thenApply(_ -> source.provider()
                 .filter(provider ->
                         provider.authorization().isPresent() && provider.token().isPresent())
                 .orElseThrow(AdminLogins::unavailable));

@@ -138,15 +138,15 @@ public final class IdentityProviders {
                             .map(issuer -> validator(jwt.of(issuer), own, eager))
                             .toList());
         }
-        OwnIssuer local = byIssuer ? own.get(jwt.issuers().get(0)) : null;
+        OwnIssuer local = byIssuer ? own.get(jwt.issuers().getFirst()) : null;
         if (local != null) {
-            return validators.get(new Validated(jwt, local), any -> verifier(jwt, new OwnIssuerKeys(local, clock)));
+            return validators.get(new Validated(jwt, local), _ -> verifier(jwt, new OwnIssuerKeys(local, clock)));
         }
         KeySource source = source(jwt.issuers(), jwt.keys());
         if (eager) {
             source.keys();
         }
-        return validators.get(new Validated(jwt, source), any -> verifier(jwt, source));
+        return validators.get(new Validated(jwt, source), _ -> verifier(jwt, source));
     }
 
     private JwtVerifier verifier(Credential.Jwt jwt, IssuerKeys keys) {
@@ -166,8 +166,7 @@ public final class IdentityProviders {
         check(introspection.trust());
         check(introspection.clientSecret());
         return validators.get(
-                new Validated(introspection, null),
-                any -> new Introspector(introspection, providerCalls, clock, asked));
+                new Validated(introspection, null), _ -> new Introspector(introspection, providerCalls, clock, asked));
     }
 
     /**
@@ -184,7 +183,7 @@ public final class IdentityProviders {
         if (eager) {
             source.keys();
         }
-        return logins.get(oidc, any -> {
+        return logins.get(oidc, _ -> {
             TokenRules rules = TokenRules.ofClient(oidc.issuer(), oidc.clientId(), LEEWAY_SECONDS, 0);
             JwtVerifier idTokens = JwtVerifier.ofIssuer(source, rules, work, clock);
             TokenRules logout =
@@ -248,7 +247,7 @@ public final class IdentityProviders {
             Fetched local = KeyFetches.parse(keys, ref, text);
             return sources.get(
                     new Source(issuers, keys, Sha256.hex(text)),
-                    any -> source(name, () -> CompletableFuture.completedStage(local))
+                    _ -> source(name, () -> CompletableFuture.completedStage(local))
                             .startingWith(local));
         } catch (IOException e) {
             throw new StagingException("the keys of " + name + " cannot be used: " + e.getMessage());
@@ -264,7 +263,7 @@ public final class IdentityProviders {
         }
         TokenKeys.Discovered discovered = (TokenKeys.Discovered) keys;
         check(discovered.trust());
-        URI document = discovered.document().orElseGet(() -> wellKnownUri(of.issuers.get(0)));
+        URI document = discovered.document().orElseGet(() -> wellKnownUri(of.issuers.getFirst()));
         return source(name, () -> fetches.discovered(of.issuers, document, discovered));
     }
 

@@ -118,7 +118,7 @@ final class Introspector implements TokenValidator {
         }
         boolean[] first = new boolean[1];
         boolean room = activeCalls.get() < MAX_CONCURRENT_CALLS;
-        List<Consumer<Outcome>> joined = pending.compute(ByteBuffer.wrap(hash), (same, waiting) -> {
+        List<Consumer<Outcome>> joined = pending.compute(ByteBuffer.wrap(hash), (_, waiting) -> {
             first[0] = waiting == null;
             List<Consumer<Outcome>> those = waiting == null && room ? new ArrayList<>(1) : waiting;
             if (those != null) {

@@ -54,26 +54,27 @@ final class JwsKey {
      */
     static @Nullable JwsKey of(PublicKey key, String kid, @Nullable String only) {
         return switch (key) {
-case RSAPublicKey rsa -> {
-boolean strong = rsa.getModulus().bitLength() >= MIN_RSA_BITS;
-            yield strong ? of(kid, allowed(RSA, only), key, verifier(rsa)) : null;
-}
-case ECPublicKey ec -> {
-Curve curve = Curve.forECParameterSpec(ec.getParams());
-            String algorithm = Curve.P_256.equals(curve)
-                    ? "ES256"
-                    : Curve.P_384.equals(curve) ? "ES384" : Curve.P_521.equals(curve) ? "ES512" : "";
-            yield algorithm.isEmpty() ? null : of(kid, allowed(Set.of(algorithm), only), key, verifier(ec));
-}
-case EdECPublicKey ed when ed.getParams().getName().equals("Ed25519") -> {
-Set<String> names = allowed(Set.of("EdDSA", "Ed25519"), only);
-            yield names.isEmpty()
-                    ? null
-                    : new JwsKey(kid, names, key.getEncoded(), token -> verifyEd25519(ed, token), false);
-}
-default -> null;
-};
-}
+            case RSAPublicKey rsa -> {
+                boolean strong = rsa.getModulus().bitLength() >= MIN_RSA_BITS;
+                yield strong ? of(kid, allowed(RSA, only), key, verifier(rsa)) : null;
+            }
+            case ECPublicKey ec -> {
+                Curve curve = Curve.forECParameterSpec(ec.getParams());
+                String algorithm = Curve.P_256.equals(curve)
+                        ? "ES256"
+                        : Curve.P_384.equals(curve) ? "ES384" : Curve.P_521.equals(curve) ? "ES512" : "";
+                yield algorithm.isEmpty() ? null : of(kid, allowed(Set.of(algorithm), only), key, verifier(ec));
+            }
+            case EdECPublicKey ed
+            when ed.getParams().getName().equals("Ed25519") -> {
+                Set<String> names = allowed(Set.of("EdDSA", "Ed25519"), only);
+                yield names.isEmpty()
+                        ? null
+                        : new JwsKey(kid, names, key.getEncoded(), token -> verifyEd25519(ed, token), false);
+            }
+            default -> null;
+        };
+    }
 
     private static JWSVerifier verifier(RSAPublicKey key) {
         SignatureProvider.PreparedKey prepared = SignatureProvider.prepare(key);

@@ -263,7 +263,7 @@ final class KeySource implements IssuerKeys {
                         || (scheme.equals("http")
                                 && (plaintext || LOOPBACK.matcher(host).matches()));
                 return secure && !host.isEmpty() && uri.getRawUserInfo() == null ? Optional.of(uri) : Optional.empty();
-            } catch (URISyntaxException e) {
+            } catch (URISyntaxException _) {
                 return Optional.empty();
             }
         }

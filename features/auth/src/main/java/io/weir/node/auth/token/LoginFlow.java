@@ -174,12 +174,12 @@ public final class LoginFlow {
 
     private @Nullable String cookieAfter(SessionToken session, RefreshResult refreshed) {
         return switch (refreshed) {
-case RefreshResult.SessionRenewed anew -> anew.value();
-case RefreshResult.SessionEnded _ -> "";
-case RefreshResult.Unknown _ -> sessions.renewed(session);
-case RefreshResult.Elsewhere _ -> null;
-};
-}
+            case RefreshResult.SessionRenewed anew -> anew.value();
+            case RefreshResult.SessionEnded _ -> "";
+            case RefreshResult.Unknown _ -> sessions.renewed(session);
+            case RefreshResult.Elsewhere _ -> null;
+        };
+    }
 
     /**
      * Revokes a session on all nodes, including copies of its cookie and open connections.
@@ -336,7 +336,7 @@ case RefreshResult.Elsewhere _ -> null;
         Optional<ProviderMetadata> provider =
                 provider().filter(known -> known.token().isPresent());
         if (provider.isEmpty() || ending.incrementAndGet() > MAX_AT_ONCE) {
-            provider.ifPresent(any -> ending.decrementAndGet());
+            provider.ifPresent(_ -> ending.decrementAndGet());
             return LoginResult.UNKNOWN;
         }
         try {
@@ -361,7 +361,7 @@ case RefreshResult.Elsewhere _ -> null;
         // The endpoint is still right when the keys have expired because nobody has logged in at this node.
         return provider()
                 .or(source::provider)
-                .filter(any -> policy.providerLogout() != Credential.ProviderLogout.OFF)
+                .filter(_ -> policy.providerLogout() != Credential.ProviderLogout.OFF)
                 .flatMap(ProviderMetadata::endSession)
                 .map(endpoint -> with(endpoint, query))
                 .orElse(base + "/");

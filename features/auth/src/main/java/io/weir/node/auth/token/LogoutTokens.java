@@ -126,12 +126,12 @@ final class LogoutTokens {
         unfinished.put(id, true);
         List<CompletableFuture<Boolean>> ending = ended(claims).stream()
                 .map(name -> ends.end(name, forget, "back-channel logout")
-                        .exceptionally(failure -> false)
+                        .exceptionally(_ -> false)
                         .toCompletableFuture())
                 .toList();
         CompletableFuture.allOf(ending.toArray(CompletableFuture[]::new))
                 .whenCompleteAsync(
-                        (all, failure) -> {
+                        (_, _) -> {
                             boolean done = ending.stream().allMatch(CompletableFuture::join);
                             if (done) {
                                 unfinished.invalidate(id);

@@ -83,7 +83,7 @@ final class OwnIssuerKeys implements IssuerKeys {
 
     private void begin(Search next) {
         long seconds = clock.seconds();
-        issuer.catchUp().whenComplete((done, failure) -> {
+        issuer.catchUp().whenComplete((_, failure) -> {
             if (failure == null) {
                 caughtUpSeconds = seconds;
             }

@@ -131,7 +131,7 @@ final class SessionRefresh {
         return Caffeine.newBuilder()
                 .ticker(clock::nanos)
                 .maximumWeight(MAX_RENEWAL_BYTES)
-                .<String, String>weigher((generation, value) -> value.length())
+                .<String, String>weigher((_, value) -> value.length())
                 .expireAfterWrite(RENEWAL_KEPT)
                 .build();
     }

@@ -151,7 +151,7 @@ public final class Sessions {
                 seen.longValue(),
                 end,
                 all,
-                uses.get(id, any -> new SessionToken.Use()),
+                uses.get(id, _ -> new SessionToken.Use()),
                 grant,
                 new SessionToken.Login(
                         Claims.text(session, "state"), Claims.text(session, "page"), Claims.text(session, "id-token")),
@@ -352,7 +352,7 @@ public final class Sessions {
             policy.mapping().groups().ifPresent(name -> {
                 keep(kept, claims, name);
                 if (!policy.groups().isEmpty()) {
-                    kept.computeIfPresent(name, (same, all) -> selected(Claims.values(claims, name), policy.groups()));
+                    kept.computeIfPresent(name, (_, _) -> selected(Claims.values(claims, name), policy.groups()));
                 }
             });
             policy.claims().forEach(name -> keep(kept, claims, name));

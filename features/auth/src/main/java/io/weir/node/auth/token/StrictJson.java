@@ -1,19 +1,19 @@
 package io.weir.node.auth.token;
 
 import io.weir.protocol.json.JsonFactories;
-import tools.jackson.core.JsonParser;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.DeserializationContext;
-import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Parses untrusted JSON objects. Rejects duplicate names, which parsers resolve differently (RFC 8725 §2.4). */
 final class StrictJson {
@@ -26,7 +26,6 @@ final class StrictJson {
                             .maxNumberLength(MAX_NUMBER_LENGTH)
                             .build())
                     .build())
-            
             .addModule(new SimpleModule().addDeserializer(Number.class, new ExactNumbers()))
             .build();
     private static final ObjectReader OBJECTS = MAPPER.readerFor(new TypeReference<Map<String, Object>>() {});

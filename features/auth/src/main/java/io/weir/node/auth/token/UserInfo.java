@@ -89,7 +89,7 @@ final class UserInfo {
             if (value != null && Claims.at(idToken, name) == null && !verifiesAnother(name, idToken, fetched)) {
                 all.put(name, value);
                 // Without its flag, an address that is not verified would count as verified.
-                all.compute(name + VERIFIED, (flag, ofIdToken) -> Claims.at(fetched, flag));
+                all.compute(name + VERIFIED, (flag, _) -> Claims.at(fetched, flag));
             }
         }
         return all;

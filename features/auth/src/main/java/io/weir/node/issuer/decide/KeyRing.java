@@ -109,7 +109,7 @@ public record KeyRing(String bindingSecret, List<Key> keys) {
     }
 
     private Key newest() {
-        return keys.get(keys.size() - 1);
+        return keys.getLast();
     }
 
     @Override

@@ -54,7 +54,7 @@ public record TokenRequest(Set<String> clientIds, List<byte[]> secrets, List<Str
         if (grant.isEmpty()) {
             throw new Rejection("invalid_request", "The body has no grant_type; expected client_credentials.");
         }
-        if (!grant.get(0).equals("client_credentials")) {
+        if (!grant.getFirst().equals("client_credentials")) {
             throw new Rejection("unsupported_grant_type", "The only grant_type is client_credentials.");
         }
         List<String> scopes = texts(form, "scope").stream()
@@ -132,7 +132,7 @@ public record TokenRequest(Set<String> clientIds, List<byte[]> secrets, List<Str
             int end = Octets.indexOf(body, '&', start, body.length);
             int equals = Octets.indexOf(body, '=', start, end);
             if (equals + 1 < end) {
-                form.computeIfAbsent(utf8(decode(body, start, equals)), name -> new ArrayList<>())
+                form.computeIfAbsent(utf8(decode(body, start, equals)), _ -> new ArrayList<>())
                         .add(decode(body, equals + 1, end));
             }
             start = end + 1;

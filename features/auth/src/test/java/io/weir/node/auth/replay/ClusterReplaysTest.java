@@ -35,7 +35,7 @@ final class ClusterReplaysTest {
             for (int i = 0; i < MARKS; i++) {
                 assertThat(show(nodes.get(i % 2), mark(i))).as("after a death").isEqualTo(Seen.AGAIN);
             }
-            assertThat(show(nodes.get(0), mark(MARKS)))
+            assertThat(show(nodes.getFirst(), mark(MARKS)))
                     .as("two of three are enough")
                     .isEqualTo(Seen.FIRST);
         }
@@ -70,7 +70,7 @@ final class ClusterReplaysTest {
                 assertThat(Collections.frequency(seen, Seen.FIRST))
                         .as("%s", seen)
                         .isLessThanOrEqualTo(1);
-                assertThat(show(nodes.get(0), mark)).isEqualTo(Seen.AGAIN);
+                assertThat(show(nodes.getFirst(), mark)).isEqualTo(Seen.AGAIN);
             }
             assertThat(cluster.system(0)).isNotNull();
         }
@@ -82,7 +82,7 @@ final class ClusterReplaysTest {
         try (InProcessCluster cluster = InProcessCluster.of(2, directory, start(nodes))) {
             awaitVotes(nodes);
             assertThat(cluster.silence(1)).isNotNull();
-            assertThat(show(nodes.get(0), mark(1))).isEqualTo(Seen.UNKNOWN);
+            assertThat(show(nodes.getFirst(), mark(1))).isEqualTo(Seen.UNKNOWN);
         }
     }
 
@@ -93,12 +93,12 @@ final class ClusterReplaysTest {
         List<ClusterReplays> nodes = new ArrayList<>();
         Consumer<ActorSystem<Void>> ask = system -> {
             start(nodes).accept(system);
-            seen.add(show(nodes.get(nodes.size() - 1), mark(1)));
+            seen.add(show(nodes.getLast(), mark(1)));
         };
         try (InProcessCluster cluster = InProcessCluster.of(1, directory, ask)) {
             assertThat(seen).containsExactly(Seen.UNKNOWN);
             awaitVotes(nodes);
-            assertThat(show(nodes.get(0), mark(1))).isEqualTo(Seen.FIRST);
+            assertThat(show(nodes.getFirst(), mark(1))).isEqualTo(Seen.FIRST);
             assertThat(cluster.system(0)).isNotNull();
         }
     }
@@ -109,12 +109,12 @@ final class ClusterReplaysTest {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory, start(nodes))) {
             awaitVotes(nodes);
             long now = System.currentTimeMillis() / 1000;
-            assertThat(show(nodes.get(0), new Mark(1, 1, now - 600, 0, now + 600)))
+            assertThat(show(nodes.getFirst(), new Mark(1, 1, now - 600, 0, now + 600)))
                     .isEqualTo(Seen.UNKNOWN);
-            assertThat(show(nodes.get(0), new Mark(1, 2, now + 60, 600, now + 600)))
+            assertThat(show(nodes.getFirst(), new Mark(1, 2, now + 60, 600, now + 600)))
                     .as("the clock that says so may be far ahead")
                     .isEqualTo(Seen.UNKNOWN);
-            assertThat(show(nodes.get(0), new Mark(1, 3, now + 60, 30, now + 600)))
+            assertThat(show(nodes.getFirst(), new Mark(1, 3, now + 60, 30, now + 600)))
                     .isEqualTo(Seen.FIRST);
             assertThat(cluster.system(0)).isNotNull();
         }

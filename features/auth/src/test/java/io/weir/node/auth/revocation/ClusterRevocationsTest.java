@@ -71,7 +71,7 @@ class ClusterRevocationsTest {
     @Test
     void aNodeThatJoinsHasEverythingWhenItSaysThatItHasCaughtUp() throws Exception {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
-            ClusterRevocations first = start(cluster, 1).get(0);
+            ClusterRevocations first = start(cluster, 1).getFirst();
             for (int i = 0; i < 50; i++) {
                 done(first.revoke(Kind.CONSUMER, "consumer-" + i, Optional.empty(), "ops"));
             }
@@ -101,11 +101,11 @@ class ClusterRevocationsTest {
     @Test
     void revocationsSurviveTheEndOfTheWholeCluster() throws Exception {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
-            ClusterRevocations node = start(cluster, 1).get(0);
+            ClusterRevocations node = start(cluster, 1).getFirst();
             done(node.revoke(Kind.API_KEY, "ab".repeat(32), Optional.empty(), "ops"));
         }
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
-            ClusterRevocations node = start(cluster, 1).get(0);
+            ClusterRevocations node = start(cluster, 1).getFirst();
             assertThat(node.index().isRevoked(Kind.API_KEY, "ab".repeat(32))).isTrue();
         }
     }

@@ -2,7 +2,6 @@ package io.weir.node.auth.revocation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.node.admin.AdminClient;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.state.StalenessGuard;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 @Tag("wire")
 class RevocationResourceTest {

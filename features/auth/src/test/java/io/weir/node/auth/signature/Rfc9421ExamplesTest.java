@@ -83,7 +83,7 @@ final class Rfc9421ExamplesTest {
                 List.of());
         return VerificationKey.read(
                 declared,
-                ref -> id.equals("test-shared-secret")
+                _ -> id.equals("test-shared-secret")
                         ? Base64.getDecoder().decode(SHARED)
                         : Objects.requireNonNull(KEYS.get(id)).getBytes(StandardCharsets.US_ASCII));
     }
@@ -183,6 +183,6 @@ final class Rfc9421ExamplesTest {
     private static SignatureInput read(String input, String signature) {
         SignatureInput.ParseOutcome reading = SignatureInput.read(input, signature, "", "");
         assertThat(reading).isInstanceOf(SignatureInput.ParseOutcome.Some.class);
-        return ((SignatureInput.ParseOutcome.Some) reading).found().get(0);
+        return ((SignatureInput.ParseOutcome.Some) reading).found().getFirst();
     }
 }

@@ -28,7 +28,7 @@ final class VerificationKeyTest {
     private static VerificationKey read(SignatureAlgorithm algorithm, byte[] material) throws IOException {
         SecretRef ref = new SecretRef(SecretRef.Kind.FILE, "key");
         return VerificationKey.read(
-                new SignatureKey("k", algorithm, ref, Optional.empty(), Optional.empty(), List.of()), any -> material);
+                new SignatureKey("k", algorithm, ref, Optional.empty(), Optional.empty(), List.of()), _ -> material);
     }
 
     @ParameterizedTest

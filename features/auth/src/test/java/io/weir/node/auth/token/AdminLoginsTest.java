@@ -2,7 +2,6 @@ package io.weir.node.auth.token;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.admin.AdminClient;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** The dashboard's login at a real issuer, with two nodes that share only their secret and the revocations. */
 @Tag("wire")
@@ -77,7 +77,7 @@ class AdminLoginsTest {
         Executor workers = ForkJoinPool.commonPool();
         IdentityProviders providers = new IdentityProviders(
                 new OutboundCalls(new TestClock()),
-                ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
+                _ -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8),
                 Secret.of(1),
                 workers,
                 revocations,

@@ -184,7 +184,7 @@ class JwtVerifierTest {
                 for (Field field : type.getDeclaredFields()) {
                     field.setAccessible(true);
                     if (!field.getType().isPrimitive() && field.get(token) != null) {
-                        reachable.get(reachable.size() - 1).add(field.get(token));
+                        reachable.getLast().add(field.get(token));
                     }
                 }
             }
@@ -233,7 +233,7 @@ class JwtVerifierTest {
                 ("eyJhbGciOiJFZERTQSJ9.RXhhbXBsZSBvZiBFZDI1NTE5IHNpZ25pbmc.hgyY0il_MGCjP0JzlnLWG1PPOt7-09PGcvMg3AIbQR6dWbhij"
                                 + "cNR4ki4iylGjg5BhVsPt9g7sVvpAr_MuM0KAg")
                         .getBytes(StandardCharsets.US_ASCII));
-        assertThat(keys.keys().get(0).verify(Objects.requireNonNull(token)))
+        assertThat(keys.keys().getFirst().verify(Objects.requireNonNull(token)))
                 .as("RFC 8037 A.4")
                 .isTrue();
     }
@@ -384,7 +384,7 @@ class JwtVerifierTest {
 
     @Test
     void aKeyIsKnownByItsId() {
-        JwsKey key = jwks(EC.jwk()).keys().get(0);
+        JwsKey key = jwks(EC.jwk()).keys().getFirst();
 
         assertThat(key.isNamed("ec")).isTrue();
         assertThat(key.isNamed("rsa")).isFalse();
@@ -477,11 +477,11 @@ class JwtVerifierTest {
 
     @Test
     void withTooMuchToDoNothingIsSaidAboutAToken() {
-        BoundedWork full = new BoundedWork(task -> {}, 1, 2);
+        BoundedWork full = new BoundedWork(_ -> {}, 1, 2);
         JwtVerifier verifier = new JwtVerifier(new Fixed(jwks(EC.jwk())), Set.of(), joe(), full, clock);
         UnaryOperator<String> ask = subject -> {
             byte[] token = EC.sign(with("sub", subject)).getBytes(StandardCharsets.US_ASCII);
-            return String.valueOf(verifier.verify(Sha256.of(token), token, Runnable::run, outcome -> {}));
+            return String.valueOf(verifier.verify(Sha256.of(token), token, Runnable::run, _ -> {}));
         };
         assertThat(Arrays.asList(ask.apply("a"), ask.apply("b"), ask.apply("c")))
                 .containsExactly("null", "null", Outcome.UNKNOWN.toString());

@@ -77,7 +77,7 @@ class RefreshedSessionsTest {
 
     private TestGateway gateway(String session, String more, String policy) {
         HttpCalls calls = new OutboundCalls(new TestClock());
-        Secrets secrets = ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8);
+        Secrets secrets = _ -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8);
         TokenClock clock = new TokenClock() {
             @Override
             public long nanos() {
@@ -177,11 +177,11 @@ class RefreshedSessionsTest {
         try (TestGateway one = gateway();
                 TestGateway two = gateway()) {
             browser.visit(url(one, "/"));
-            TestBrowser.Cookie session = browser.cookies().get(0);
+            TestBrowser.Cookie session = browser.cookies().getFirst();
             ahead.addAndGet(610);
             roles("guests");
             assertThat(groups(one)).isEqualTo("guests");
-            String current = browser.cookies().get(0).value();
+            String current = browser.cookies().getFirst().value();
             browser.replace(session.name(), session.value());
             assertThat(groups(one)).as("the same answer").isEqualTo("guests");
             browser.replace(session.name(), session.value());
@@ -250,13 +250,13 @@ class RefreshedSessionsTest {
             browser.visit(url(one, "/"));
             ahead.addAndGet(40);
             groups(one);
-            TestBrowser.Cookie session = browser.cookies().get(0);
+            TestBrowser.Cookie session = browser.cookies().getFirst();
             ahead.addAndGet(30);
             roles("guests");
             assertThat(groups(one)).isEqualTo("guests");
             browser.replace(session.name(), session.value());
             assertThat(groups(two)).isEqualTo("staff");
-            assertThat(browser.cookies().get(0).value()).isEqualTo(session.value());
+            assertThat(browser.cookies().getFirst().value()).isEqualTo(session.value());
         }
     }
 
@@ -473,7 +473,7 @@ class RefreshedSessionsTest {
         try (TestGateway gateway = gateway("refresh: 2m");
                 WireClient client = gateway.client()) {
             browser.visit(url(gateway, "/"));
-            TestBrowser.Cookie old = browser.cookies().get(0);
+            TestBrowser.Cookie old = browser.cookies().getFirst();
             ahead.addAndGet(130);
             groups(gateway);
             browser.replace(old.name(), old.value());

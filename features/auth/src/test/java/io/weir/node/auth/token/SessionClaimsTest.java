@@ -27,9 +27,9 @@ final class SessionClaimsTest {
                         """.formatted(further), "test.yaml")
                 .orThrow()
                 .policies()
-                .get(0);
+                .getFirst();
         return (Credential.Oidc)
-                ((Policy.Authenticate) policy).requirement().credentials().get(0);
+                ((Policy.Authenticate) policy).requirement().credentials().getFirst();
     }
 
     @ParameterizedTest

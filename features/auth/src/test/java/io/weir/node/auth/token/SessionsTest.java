@@ -212,12 +212,12 @@ class SessionsTest {
                         "test.yaml")
                 .orThrow()
                 .policies()
-                .get(0);
+                .getFirst();
         return new Sessions(
                 (Credential.Oidc) ((Policy.Authenticate) policy)
                         .requirement()
                         .credentials()
-                        .get(0),
+                        .getFirst(),
                 Secret.of(1),
                 clock);
     }

@@ -28,7 +28,7 @@ class KeyRingTest {
         Map<String, Long> published = new HashMap<>(Map.of("first", -DAY));
         Map<String, Long> needed = new HashMap<>();
         for (long now = 0; published.size() < 40 && now < 200 * rotation; now += 1 + random.nextInt(maxGap)) {
-            ring = ring.tidied(now, terms, key -> true);
+            ring = ring.tidied(now, terms, _ -> true);
             if (ring.needsSuccessor(now, terms)) {
                 ring = ring.withSuccessor("at " + now, "", now, terms);
                 published.put("at " + now, now);
@@ -48,7 +48,7 @@ class KeyRingTest {
     void timesFromAClockThatWasAheadDoNotStopTheRotation() {
         KeyRing ring = KeyRing.first("", "a", "", 0, TERMS)
                 .withSuccessor("b", "", 900 * DAY, TERMS)
-                .tidied(DAY, TERMS, key -> true);
+                .tidied(DAY, TERMS, _ -> true);
 
         assertThat(ring.signing(DAY).id()).isEqualTo("a");
         assertThat(ring.signing(DAY + 3_600).id()).isEqualTo("b");
@@ -58,10 +58,10 @@ class KeyRingTest {
     @Test
     void aKeyStaysForTheLongestLifetimeThatItHasSigned() {
         KeyRing ring = KeyRing.first("", "a", "", 0, TERMS)
-                .tidied(1, new Terms(DAY, 30 * DAY), key -> true)
+                .tidied(1, new Terms(DAY, 30 * DAY), _ -> true)
                 .withSuccessor("b", "", 2, TERMS);
 
-        assertThat(ids(ring.tidied(DAY, TERMS, key -> true))).containsExactly("a", "b");
-        assertThat(ids(ring.tidied(2 * DAY, TERMS, key -> true))).containsExactly("b");
+        assertThat(ids(ring.tidied(DAY, TERMS, _ -> true))).containsExactly("a", "b");
+        assertThat(ids(ring.tidied(2 * DAY, TERMS, _ -> true))).containsExactly("b");
     }
 }

@@ -43,11 +43,11 @@ class BanDecisionsTest {
     @Test
     void theQuietestKeyIsDroppedOnlyAboveTheLimitOfStrikes() {
         List.of("a", "a", "b", "b").forEach(id -> strike(id, 0));
-        assertThat(counts.withRoutes(any -> true)).containsExactly("a", "b");
+        assertThat(counts.withRoutes(_ -> true)).containsExactly("a", "b");
 
         strike("c", 0);
-        assertThat(counts.withRoutes(any -> true)).containsExactly("b", "c");
-        assertThat(counts.withRoutes(any -> false)).isEmpty();
+        assertThat(counts.withRoutes(_ -> true)).containsExactly("b", "c");
+        assertThat(counts.withRoutes(_ -> false)).isEmpty();
     }
 
     @Test

@@ -37,7 +37,7 @@ public final class CacheFreshness {
         }
         long date = times.date() == HttpDate.NONE ? responseTime : times.date();
         if (times.expires() != HttpDate.NONE && !targeted) {
-            return Math.max(0, Math.min(CacheControl.MAX, times.expires() - date));
+            return Math.clamp(times.expires() - date, 0, CacheControl.MAX);
         }
         return defaultLifetime(control, times, status, date, defaults);
     }

@@ -15,7 +15,7 @@ public final class DiskIndex {
     private final Part[] parts = new Part[PARTS];
 
     public DiskIndex() {
-        Arrays.setAll(parts, any -> new Part());
+        Arrays.setAll(parts, _ -> new Part());
     }
 
     private Part part(long hash) {

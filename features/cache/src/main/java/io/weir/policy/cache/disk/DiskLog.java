@@ -70,7 +70,7 @@ public final class DiskLog implements AutoCloseable {
     private DiskLog(Path folder, long maxBytes, FileChannel lockFile) {
         this.folder = folder;
         this.maxBytes = maxBytes;
-        this.segmentBytes = Math.max(MIN_SIZE, Math.min(MAX_SIZE, maxBytes / SEGMENTS));
+        this.segmentBytes = Math.clamp(maxBytes / SEGMENTS, MIN_SIZE, MAX_SIZE);
         this.lockFile = lockFile;
     }
 
@@ -213,7 +213,7 @@ public final class DiskLog implements AutoCloseable {
 
     private static boolean isIntact(Segment segment) throws IOException {
         List<Long> places = new ArrayList<>();
-        if (!read(segment, (kind, meta, place) -> places.add(place))) {
+        if (!read(segment, (_, _, place) -> places.add(place))) {
             return false;
         }
         for (long place : places) {

@@ -71,7 +71,7 @@ public final class PurgeSyncMarker {
         String said;
         try {
             said = Files.readString(file, StandardCharsets.ISO_8859_1);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Mark.NONE;
         }
         String[] words = said.split(" ", -1);

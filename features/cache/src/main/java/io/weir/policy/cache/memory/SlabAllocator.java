@@ -36,7 +36,7 @@ public final class SlabAllocator {
 
     /** @param max the total capacity in bytes; at least 64 KiB */
     public SlabAllocator(long max) {
-        slabBytes = (int) Math.max(MIN_SLAB, Math.min(MAX_SLAB, max / SLABS_AT_LEAST & -1024));
+        slabBytes = Math.clamp(max / SLABS_AT_LEAST & -1024, MIN_SLAB, MAX_SLAB);
         maxSlabs = (int) Math.min(Integer.MAX_VALUE / 2, Math.max(1, max / slabBytes));
     }
 
@@ -112,7 +112,9 @@ public final class SlabAllocator {
         if (slabCount == maxSlabs) {
             return NONE;
         }
-        NativeBlock memory; try { memory = new NativeBlock(slabBytes);
+        NativeBlock memory;
+        try {
+            memory = new NativeBlock(slabBytes);
         } catch (OutOfMemoryError e) {
             if (!full) {
                 full = true;
@@ -155,7 +157,8 @@ public final class SlabAllocator {
         if (slab == null) {
             throw new IllegalStateException("the block's slab was already freed");
         }
-        return slab.buffer(); }
+        return slab.buffer();
+    }
 
     /** The block's offset in its slab. */
     public static int at(long address) {

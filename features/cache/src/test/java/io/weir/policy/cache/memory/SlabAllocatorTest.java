@@ -58,8 +58,8 @@ final class SlabAllocatorTest {
             } else {
                 int place = random.nextInt(addresses.size());
                 long address = addresses.get(place);
-                addresses.set(place, addresses.get(addresses.size() - 1));
-                addresses.remove(addresses.size() - 1);
+                addresses.set(place, addresses.getLast());
+                addresses.removeLast();
                 check(slabs, address, Objects.requireNonNull(model.remove(address)), "seed " + seed);
                 slabs.release(address);
             }

@@ -65,9 +65,15 @@ final class AcmeAccounts {
 
     /** Replaces an account that the server no longer recognizes, reusing its key. */
     Login renew(Login lost, Acme terms) throws AcmeException, OrderFailure, InterruptedException {
-        LOG.warn("{} no longer recognises {}; creating a new account", terms.directory(), lost.getAccount().getLocation());
+        LOG.warn(
+                "{} no longer recognises {}; creating a new account",
+                terms.directory(),
+                lost.getAccount().getLocation());
         Optional<byte[]> kept = OrderAttempt.await(clock, vault.fetch(id(terms)));
-return create(lost.getSession(), terms, kept.isPresent() ? AccountRecord.parse(kept.get()).keys() : AcmeKeys.ec());
+        return create(
+                lost.getSession(),
+                terms,
+                kept.isPresent() ? AccountRecord.parse(kept.get()).keys() : AcmeKeys.ec());
     }
 
     private Login create(Session session, Acme terms, KeyPair keys)
@@ -83,7 +89,9 @@ return create(lost.getSession(), terms, kept.isPresent() ? AccountRecord.parse(k
                 terms.directory(),
                 session.getMetadata().getTermsOfService().map(Object::toString).orElse("(none given)"));
         Login login = builder.createLogin(session);
-        OrderAttempt.await(clock, vault.put(id(terms), new AccountRecord(keys, login.getAccount().getLocation()).bytes()));
+        OrderAttempt.await(
+                clock,
+                vault.put(id(terms), new AccountRecord(keys, login.getAccount().getLocation()).bytes()));
         LOG.info("ACME account {} was created", login.getAccount().getLocation());
         return login;
     }
@@ -94,7 +102,7 @@ return create(lost.getSession(), terms, kept.isPresent() ? AccountRecord.parse(k
             builder.withKeyIdentifier(bound.keyId(), secret.strip());
         } catch (IOException e) {
             throw new OrderFailure("external-account: " + e.getMessage());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new OrderFailure("external-account: " + bound.secret() + " is not a key in base64url");
         }
     }
@@ -143,7 +151,7 @@ return create(lost.getSession(), terms, kept.isPresent() ? AccountRecord.parse(k
                                 keys.generatePublic(new X509EncodedKeySpec(part(in))),
                                 keys.generatePrivate(new PKCS8EncodedKeySpec(part(in)))),
                         location);
-            } catch (IOException | GeneralSecurityException e) {
+            } catch (IOException | GeneralSecurityException _) {
                 throw new OrderFailure("its account cannot be read");
             }
         }

@@ -225,7 +225,7 @@ final class AcmeClient {
             return order.replaces(held.get()).create();
         } catch (AcmeRateLimitedException e) {
             throw e;
-        } catch (AcmeServerException e) {
+        } catch (AcmeServerException _) {
             // RFC 9773 §5: it was replaced already, or belongs to another account or server.
             return newOrder(login, terms, Optional.empty());
         }
@@ -235,8 +235,9 @@ final class AcmeClient {
     private static String persistentRecord(Challenge challenge, Login login, String host, Acme terms) {
         String issuer =
                 challenge.getJSON().get("issuer-domain-names").asArray().get(0).asString();
-        return "_validation-persist." + host + ". TXT \"" + issuer + "; accounturi=" + login.getAccount().getLocation()
-                + (terms.hosts().contains("*." + host) ? "; policy=wildcard" : "") + "\"";
+        return "_validation-persist." + host + ". TXT \"" + issuer + "; accounturi="
+                + login.getAccount().getLocation() + (terms.hosts().contains("*." + host) ? "; policy=wildcard" : "")
+                + "\"";
     }
 
     /** All records of dns-01 are written first, so that they spread at the same time. */

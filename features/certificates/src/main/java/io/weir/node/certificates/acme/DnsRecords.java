@@ -1,6 +1,5 @@
 package io.weir.node.certificates.acme;
 
-import tools.jackson.databind.node.JsonNodeFactory;
 import io.weir.config.model.Certificate.DnsUpdates;
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.NamedFiles;
@@ -40,6 +39,7 @@ import org.xbill.DNS.TSIG;
 import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 import org.xbill.DNS.Update;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** The TXT records of one order with {@code dns-01}. Closing removes them. Blocks. */
 final class DnsRecords implements AutoCloseable {
@@ -127,7 +127,7 @@ final class DnsRecords implements AutoCloseable {
             if (key.length > 0) {
                 return key;
             }
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // Its message would quote the secret.
         }
         throw new IOException(secret + " is not a key in base64");
@@ -236,7 +236,7 @@ final class DnsRecords implements AutoCloseable {
                 write(record, false);
             } catch (IOException e) {
                 LOG.warn("the DNS record {} cannot be removed: {}", record.name, e.getMessage());
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return;
             }

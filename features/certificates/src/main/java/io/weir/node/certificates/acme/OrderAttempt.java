@@ -186,7 +186,7 @@ final class OrderAttempt {
     private Optional<ValidityPeriod> held(String name) {
         try {
             return kept.get(Origin.ACME, name).map(material -> ValidityPeriod.of(material.chain()));
-        } catch (UnusableCertificateException e) {
+        } catch (UnusableCertificateException _) {
             return Optional.empty();
         }
     }

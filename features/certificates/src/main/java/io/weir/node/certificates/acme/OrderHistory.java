@@ -103,7 +103,7 @@ final class OrderHistory {
                             Instant.ofEpochMilli(in.readLong()),
                             in.readUTF(),
                             in.available() > 0 ? Optional.of(Instant.ofEpochMilli(in.readLong())) : Optional.empty());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return OrderState.NEW;
         }
     }

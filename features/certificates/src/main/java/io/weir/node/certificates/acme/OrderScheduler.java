@@ -89,8 +89,8 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
         return newReceiveBuilder()
                 .onMessageEquals(OrderCommand.Own.TICK, this::tick)
                 .onMessage(OrderCommand.Ended.class, this::ended)
-                .onSignal(PostStop.class, signal -> leave())
-                .onSignal(PreRestart.class, signal -> leave())
+                .onSignal(PostStop.class, _ -> leave())
+                .onSignal(PreRestart.class, _ -> leave())
                 .build();
     }
 
@@ -177,7 +177,7 @@ final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand>
                         }
                         ports.run().checkRenewal(certificate.name(), terms);
                         return Outcome.NOT_DUE;
-                    } catch (InterruptedException e) {
+                    } catch (InterruptedException _) {
                         Thread.currentThread().interrupt();
                         return Outcome.NOT_TRIED;
                     }

@@ -30,7 +30,7 @@ public final class CertificateWarnings {
         List<String> lines = new ArrayList<>();
         for (Listener listener : document.listeners()) {
             listener.tls()
-                    .filter(tls -> listener.tcp().isEmpty() && listener.sites().isEmpty())
+                    .filter(_ -> listener.tcp().isEmpty() && listener.sites().isEmpty())
                     .ifPresent(tls -> check(document, listener, tls, names, lines));
         }
         return lines;

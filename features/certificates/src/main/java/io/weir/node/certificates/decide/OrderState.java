@@ -90,7 +90,7 @@ public record OrderState(
             wait = wait.multipliedBy(FACTOR);
         }
         wait = wait.compareTo(MAX_WAIT) < 0 ? wait : MAX_WAIT;
-        return wait.plusMillis((long) (wait.toMillis() * Math.max(0, Math.min(1, jitter)) / 4));
+        return wait.plusMillis((long) (wait.toMillis() * Math.clamp(jitter, 0, 1) / 4));
     }
 
     /**

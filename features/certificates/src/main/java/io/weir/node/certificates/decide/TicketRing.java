@@ -52,7 +52,7 @@ public record TicketRing(List<Key> keys) {
 
     /** Whether a new key is due. A key dated in the future by a fast clock cannot block rotation forever. */
     public boolean isDue(long nowMillis) {
-        return keys.isEmpty() || Math.abs(nowMillis - keys.get(0).madeMillis()) >= ISSUE_PERIOD.toMillis();
+        return keys.isEmpty() || Math.abs(nowMillis - keys.getFirst().madeMillis()) >= ISSUE_PERIOD.toMillis();
     }
 
     /** Adds a new key and drops expired ones. */
@@ -80,7 +80,7 @@ public record TicketRing(List<Key> keys) {
         Optional<Key> spread = opening.stream()
                 .filter(key -> nowMillis - key.madeMillis() >= PROPAGATION_DELAY.toMillis())
                 .findFirst();
-        return spread.isPresent() || opening.isEmpty() ? spread : Optional.of(opening.get(opening.size() - 1));
+        return spread.isPresent() || opening.isEmpty() ? spread : Optional.of(opening.getLast());
     }
 
     /** As text: {@code MADE:SECRET,…}. */

@@ -9,7 +9,7 @@ import java.util.List;
 /** A chain's validity period. */
 public record ValidityPeriod(Instant from, Instant until) {
     public static ValidityPeriod of(List<X509Certificate> chain) {
-        return new ValidityPeriod(chain.get(0).getNotBefore().toInstant(), ExpiryLevel.end(chain));
+        return new ValidityPeriod(chain.getFirst().getNotBefore().toInstant(), ExpiryLevel.end(chain));
     }
 
     /** When the last certificate of the chain becomes valid; {@link Instant#MAX} if all have. */

@@ -198,7 +198,7 @@ public final class CertFolder {
                 return credential.key().getEncoded();
             }
             SubjectPublicKeyInfo own = SubjectPublicKeyInfo.getInstance(
-                    credential.chain().get(0).getPublicKey().getEncoded());
+                    credential.chain().getFirst().getPublicKey().getEncoded());
             var complete = new org.bouncycastle.asn1.sec.ECPrivateKey(
                     key.getParams().getOrder().bitLength(), key.getS(), own.getPublicKeyData(), null);
             return new PrivateKeyInfo(own.getAlgorithm(), complete).getEncoded();

@@ -92,7 +92,7 @@ record LeafSubject(String name, Set<String> alternatives, Use use) {
                     canonical(String.valueOf(name.get(1))).ifPresent(names::add);
                 }
             }
-        } catch (CertificateParsingException e) {
+        } catch (CertificateParsingException _) {
             // The certificate has no readable names.
         }
         return names;

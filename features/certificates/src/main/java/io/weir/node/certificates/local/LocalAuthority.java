@@ -106,7 +106,7 @@ public record LocalAuthority(CertifiedKey own) {
         try {
             certificate.verify(own.leaf().getPublicKey());
             return certificate.getIssuerX500Principal().equals(own.leaf().getSubjectX500Principal());
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }
@@ -165,7 +165,7 @@ public record LocalAuthority(CertifiedKey own) {
         }
 
         public X509Certificate leaf() {
-            return chain.get(0);
+            return chain.getFirst();
         }
 
         @Override

@@ -53,7 +53,7 @@ final class AcmeClientTest {
         return (Acme) ConfigReader.read(text, "test.yaml")
                 .orThrow()
                 .certificates()
-                .get(0)
+                .getFirst()
                 .source();
     }
 
@@ -132,7 +132,7 @@ final class AcmeClientTest {
 
     @Test
     void aReplyWithoutEndIsNotReadToIt() throws InterruptedException {
-        server.twist((path, usual) -> usual.saying("[" + " ".repeat(WholeBody.MAX_BYTES)));
+        server.twist((_, usual) -> usual.saying("[" + " ".repeat(WholeBody.MAX_BYTES)));
         assertThat(order(terms("")).reason())
                 .isEqualTo("the server cannot be reached: the response has more than 1048576 bytes");
     }
@@ -159,7 +159,7 @@ final class AcmeClientTest {
         Random random = new Random(seed);
         for (int i = 0; i < Scale.of(20, 300); i++) {
             BiFunction<String, Reply, Reply> twist =
-                    (path, usual) -> random.nextInt(3) == 0 ? usual.saying(changed(usual.body(), random)) : usual;
+                    (_, usual) -> random.nextInt(3) == 0 ? usual.saying(changed(usual.body(), random)) : usual;
             server.twist(twist);
             Throwable thrown = catchThrowable(() -> order(terms("")));
             assertThat(thrown).as("seed %d, round %d", seed, i).isNull();

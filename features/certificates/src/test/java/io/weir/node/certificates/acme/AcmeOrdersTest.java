@@ -94,7 +94,7 @@ final class AcmeOrdersTest {
                         .getSession()
                         .getPeerCertificates()[0]
                         .equals(expected.leaf());
-            } catch (UncheckedIOException | SSLPeerUnverifiedException e) {
+            } catch (UncheckedIOException | SSLPeerUnverifiedException _) {
                 return false;
             }
         });

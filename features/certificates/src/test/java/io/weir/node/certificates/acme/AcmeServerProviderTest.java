@@ -23,14 +23,14 @@ class AcmeServerProviderTest {
                 + "\r\n\r\n" + body;
         try (TestBackend server = TestBackend.secure(
                 ca.trusting(ca.leaf("x").hosts("step_ca").issue()),
-                connection -> connection.answerAll(request -> response))) {
+                connection -> connection.answerAll(_ -> response))) {
             URI directory = URI.create("https://step_ca:" + server.port() + "/directory");
             AcmeServerProvider provider = AcmeServerProvider.trusting(
                     directory,
                     Optional.of(new SecretRef(SecretRef.Kind.FILE, "ca.pem")),
-                    ref -> ca.pem().getBytes(StandardCharsets.UTF_8),
+                    _ -> ca.pem().getBytes(StandardCharsets.UTF_8),
                     Duration.ofMinutes(1),
-                    name -> InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
+                    _ -> InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
 
             assertThat(new Session(directory, provider).resourceUrl(Resource.NEW_NONCE))
                     .hasToString("https://step_ca/nonce");

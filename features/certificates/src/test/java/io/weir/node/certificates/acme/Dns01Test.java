@@ -1,10 +1,8 @@
 package io.weir.node.certificates.acme;
 
-import io.weir.protocol.json.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.outbound.OutboundCalls;
@@ -16,6 +14,7 @@ import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestClock;
 import io.weir.policy.api.testkit.Await;
+import io.weir.protocol.json.DataFormat;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -41,6 +40,7 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
+import tools.jackson.databind.JsonNode;
 
 /** Wildcards from Pebble, which looks for the records in a Knot DNS server. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -50,7 +50,7 @@ class Dns01Test {
     private static final String SECRET =
             Base64.getEncoder().encodeToString("a key of thirty-two bytes, or so".getBytes(StandardCharsets.US_ASCII));
 
-    private final int port = Ports.lasting(1).get(0);
+    private final int port = Ports.lasting(1).getFirst();
     private LocalSecrets secrets;
     private Process knot;
     private Pebble pebble;
@@ -118,7 +118,7 @@ class Dns01Test {
                             Message.newQuery(org.xbill.DNS.Record.newRecord(Name.fromString(name), type, DClass.IN)))
                     .getSection(Section.ANSWER)
                     .size();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return -1;
         }
     }
@@ -134,7 +134,7 @@ class Dns01Test {
         return (Acme) ConfigReader.read(text, "test.yaml")
                 .orThrow()
                 .certificates()
-                .get(0)
+                .getFirst()
                 .source();
     }
 

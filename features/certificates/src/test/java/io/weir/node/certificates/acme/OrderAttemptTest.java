@@ -65,7 +65,7 @@ final class OrderAttemptTest {
     private Certificate shop() {
         String text = "weir: 1\ncertificates: [{ name: shop, acme: { hosts: [shop.test], directory: \""
                 + server.directory() + "\" } }]\n";
-        return ConfigReader.read(text, "test.yaml").orThrow().certificates().get(0);
+        return ConfigReader.read(text, "test.yaml").orThrow().certificates().getFirst();
     }
 
     private Outcome order() throws InterruptedException {
@@ -190,7 +190,7 @@ final class OrderAttemptTest {
         return (Acme) ConfigReader.read(text, "test.yaml")
                 .orThrow()
                 .certificates()
-                .get(0)
+                .getFirst()
                 .source();
     }
 
@@ -240,7 +240,7 @@ final class OrderAttemptTest {
 
     @Test
     void failedPersistentChallengeShowsItsRecord() throws Exception {
-        server.twist((path, usual) -> usual.saying(usual.body()
+        server.twist((_, usual) -> usual.saying(usual.body()
                 .replace("\"http-01\"", "\"dns-persist-01\"")
                 .replace("\"token\":\"dG9rZW4\"", "\"issuer-domain-names\":[\"ca.test\"]")));
         assertThat(problem("hosts: ['*.shop.test'], challenge: dns-persist-01"))

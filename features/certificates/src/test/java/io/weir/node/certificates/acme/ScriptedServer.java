@@ -1,8 +1,8 @@
 package io.weir.node.certificates.acme;
 
-import io.weir.protocol.json.DataFormat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -29,7 +29,7 @@ final class ScriptedServer implements AutoCloseable {
     private final HttpServer server;
     private final List<String> orders = new CopyOnWriteArrayList<>();
     private final CountDownLatch ended = new CountDownLatch(1);
-    private volatile BiFunction<String, Reply, Reply> twist = (path, usual) -> usual;
+    private volatile BiFunction<String, Reply, Reply> twist = (_, usual) -> usual;
 
     /**
      * @param fields of the head
@@ -89,7 +89,8 @@ final class ScriptedServer implements AutoCloseable {
             if (path.equals("/order")) {
                 orders.add(new String(
                         Base64.getUrlDecoder()
-                                .decode(DataFormat.JSON.mapper()
+                                .decode(DataFormat.JSON
+                                        .mapper()
                                         .readTree(request)
                                         .get("payload")
                                         .asString()),
@@ -118,7 +119,7 @@ final class ScriptedServer implements AutoCloseable {
     private void awaitEnd() {
         try {
             ended.await();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

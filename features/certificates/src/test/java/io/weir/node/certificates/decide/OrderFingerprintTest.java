@@ -17,7 +17,7 @@ final class OrderFingerprintTest {
         return (Acme) ConfigReader.read(text, "test.yaml")
                 .orThrow()
                 .certificates()
-                .get(0)
+                .getFirst()
                 .source();
     }
 

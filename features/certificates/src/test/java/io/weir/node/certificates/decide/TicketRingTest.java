@@ -82,7 +82,7 @@ final class TicketRingTest {
         }
         assertThat(TicketRing.parse("").keys()).isEmpty();
         assertThat(ring.toString()).isEqualTo("3 ticket keys");
-        assertThat(ring.keys().get(0).toString()).isEqualTo("a ticket key of " + (START + 2));
+        assertThat(ring.keys().getFirst().toString()).isEqualTo("a ticket key of " + (START + 2));
     }
 
     @ParameterizedTest

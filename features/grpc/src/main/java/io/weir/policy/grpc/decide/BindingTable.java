@@ -55,7 +55,7 @@ public final class BindingTable<T> {
 
         Node<T> child(Segment segment) {
             if (segment instanceof Literal literal) {
-                return literals.computeIfAbsent(literal.text(), text -> new Node<>());
+                return literals.computeIfAbsent(literal.text(), _ -> new Node<>());
             }
             Node<T> known = one == null ? new Node<>() : one;
             one = known;

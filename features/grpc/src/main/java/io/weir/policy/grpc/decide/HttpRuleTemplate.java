@@ -68,7 +68,7 @@ public record HttpRuleTemplate(List<Segment> segments, String verb, List<Variabl
 
     /** Whether the template ends with {@code **}. */
     boolean isOpen() {
-        return !segments.isEmpty() && segments.get(segments.size() - 1) == Wild.REST;
+        return !segments.isEmpty() && segments.getLast() == Wild.REST;
     }
 
     /** Equal for templates that match the same paths. */
@@ -123,7 +123,7 @@ public record HttpRuleTemplate(List<Segment> segments, String verb, List<Variabl
         }
 
         private void segment(boolean inVariable) throws Malformed {
-            if (!segments.isEmpty() && segments.get(segments.size() - 1) == Wild.REST) {
+            if (!segments.isEmpty() && segments.getLast() == Wild.REST) {
                 throw wrong("has a segment after **, which must be last");
             }
             if (text.startsWith("**", at)) {
@@ -156,7 +156,7 @@ public record HttpRuleTemplate(List<Segment> segments, String verb, List<Variabl
             if (variables.stream().anyMatch(known -> known.field().equals(field))) {
                 throw wrong("has " + field + " twice");
             }
-            boolean open = segments.get(segments.size() - 1) == Wild.REST;
+            boolean open = segments.getLast() == Wild.REST;
             variables.add(new Variable(field, from, open ? Variable.OPEN : segments.size()));
         }
 

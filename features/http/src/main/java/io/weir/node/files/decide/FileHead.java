@@ -121,7 +121,7 @@ public final class FileHead {
         if (ranges.parts().size() != 1) {
             return whole;
         }
-        ByteRanges.Part part = ranges.parts().get(0);
+        ByteRanges.Part part = ranges.parts().getFirst();
         String range = "bytes " + part.start() + "-" + (part.end() - 1) + "/" + whole.length;
         return response("206 Partial Content", lines + line("Content-Range", range), part.start(), part.length());
     }

@@ -77,7 +77,7 @@ final class CorsRulesTest {
 
     @Test
     void thereIsAnEndToWhatIsLookedAt() {
-        String hundred = IntStream.range(0, 100).mapToObj(i -> "x").collect(Collectors.joining(","));
+        String hundred = IntStream.range(0, 100).mapToObj(_ -> "x").collect(Collectors.joining(","));
         assertThat(verdict(rules("*"), announcing(hundred))).isEqualTo(CorsRules.Verdict.ALLOWED);
         assertThat(verdict(rules("*"), announcing(hundred + ",x"))).isEqualTo(CorsRules.Verdict.OTHER_HEADER);
         assertThat(verdict(rules("*"), announcing(hundred) + announcing("x")))

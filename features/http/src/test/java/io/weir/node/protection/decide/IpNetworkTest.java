@@ -94,7 +94,7 @@ final class IpNetworkTest {
                 low = low << 8 | (bytes.length == 16 ? bytes[i + 8] & 0xff : 0);
             }
             return Optional.of(new IpNetwork(bytes.length == 4, high, low, bytes.length * 8));
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return Optional.empty();
         }
     }

@@ -129,8 +129,7 @@ final class AdaptiveLimit {
     }
 
     private void lower(Window window) {
-        max = (int) Math.max(
-                1, window.concurrency() * PROBE * Math.max(0.45, Math.min(1, baselineMicros / window.micros())));
+        max = (int) Math.max(1, window.concurrency() * PROBE * Math.clamp(baselineMicros / window.micros(), 0.45, 1));
     }
 
     private void probe(Window first, Window last, Window window, long nowNanos) {

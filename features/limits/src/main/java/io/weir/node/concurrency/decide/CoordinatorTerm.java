@@ -209,7 +209,7 @@ final class CoordinatorTerm {
         if (!isElected(nowNanos)) {
             begin(majority);
         }
-        endNanos = SlotTimes.later(endNanos, majority.get(majority.size() - 1).sentNanos() + SlotTimes.PROMISE);
+        endNanos = SlotTimes.later(endNanos, majority.getLast().sentNanos() + SlotTimes.PROMISE);
     }
 
     private void begin(List<Vote> majority) {

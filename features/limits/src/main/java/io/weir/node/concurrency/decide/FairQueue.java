@@ -62,8 +62,8 @@ final class FairQueue {
     void add(SlotRequest request) {
         byArrival.add(request);
         counts[rank(request)]++;
-        classes.computeIfAbsent(request.importance, any -> new LinkedHashMap<>())
-                .computeIfAbsent(request.client, any -> new ArrayDeque<>(2))
+        classes.computeIfAbsent(request.importance, _ -> new LinkedHashMap<>())
+                .computeIfAbsent(request.client, _ -> new ArrayDeque<>(2))
                 .add(request);
     }
 
@@ -103,8 +103,8 @@ final class FairQueue {
             return;
         }
         counts[rank(request)]--;
-        classes.computeIfPresent(request.importance, (importance, clients) -> {
-            clients.computeIfPresent(request.client, (client, requests) -> {
+        classes.computeIfPresent(request.importance, (_, clients) -> {
+            clients.computeIfPresent(request.client, (_, requests) -> {
                 if (requests.getLast().equals(request)) {
                     requests.removeLast();
                 } else {

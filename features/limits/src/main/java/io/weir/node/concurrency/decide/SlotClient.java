@@ -285,7 +285,7 @@ final class SlotClient {
 
     private void sendClaims(long nowNanos) {
         if (!cores.contains(coordinator) && !leased && !cores.isEmpty()) {
-            coordinator = cores.get(0);
+            coordinator = cores.getFirst();
             reset = true;
         }
         if (reset) {

@@ -142,7 +142,7 @@ final class SlotLedger {
         lease.outdated.remove(claim.key());
         Holder holder = lease.holders.computeIfAbsent(
                 claim.key(),
-                key -> pools.computeIfAbsent(key, absent -> new SlotPool(key, nowNanos))
+                key -> pools.computeIfAbsent(key, _ -> new SlotPool(key, nowNanos))
                         .add(lease.node, nowNanos));
         holder.claim(claim, granting, nowNanos);
         if (holder.isEmpty()) {

@@ -135,28 +135,27 @@ public final class SlotNode {
 
     /** Begins, changes or ends the hold of an upstream. */
     public void hold(GateTable table, Hold hold, long nowNanos) {
-        holds.computeIfAbsent(table, absent -> new HeldRequests(table, hold, nowNanos))
+        holds.computeIfAbsent(table, _ -> new HeldRequests(table, hold, nowNanos))
                 .change(hold);
     }
 
     public void receive(SlotMessage message, long nowNanos) {
         advance(nowNanos);
         switch (message) {
-case Claims claims -> onClaims(claims, nowNanos);
-case Grants grants -> client.onGrants(grants, nowNanos);
-case Unknown unknown -> client.onUnknown(unknown.sequence());
-case Coordinator found -> client.onCoordinator(found, nowNanos);
-case Find find -> {
-            term.needed(nowNanos);
-            if (term.isElected(nowNanos)) {
-                send(find.from(), new Coordinator(self, find.sequence(), self));
+            case Claims claims -> onClaims(claims, nowNanos);
+            case Grants grants -> client.onGrants(grants, nowNanos);
+            case Unknown unknown -> client.onUnknown(unknown.sequence());
+            case Coordinator found -> client.onCoordinator(found, nowNanos);
+            case Find find -> {
+                term.needed(nowNanos);
+                if (term.isElected(nowNanos)) {
+                    send(find.from(), new Coordinator(self, find.sequence(), self));
+                }
             }
+            case Candidacy candidacy -> term.onCandidacy(candidacy, nowNanos);
+            case Handover handover -> term.onHandover(handover, nowNanos);
+            case Promise promise -> term.onPromise(promise, nowNanos);
         }
-case Candidacy candidacy -> term.onCandidacy(candidacy, nowNanos);
-case Handover handover -> term.onHandover(handover, nowNanos);
-case Promise promise -> term.onPromise(promise, nowNanos);
-
-}
     }
 
     private void advance(long nowNanos) {

@@ -24,7 +24,7 @@ public final class AskPace {
     }
 
     public void setMembers(int count, long nowNanos) {
-        intervalNanos = Math.min(MAX_INTERVAL_NANOS, Math.max(MIN_INTERVAL_NANOS, count * NANOS_PER_MEMBER));
+        intervalNanos = Math.clamp(count * NANOS_PER_MEMBER, MIN_INTERVAL_NANOS, MAX_INTERVAL_NANOS);
         restedNanos = nowNanos + Math.min(restedNanos - nowNanos, BURST * intervalNanos);
     }
 

@@ -28,6 +28,6 @@ final class CopyWindow {
     }
 
     void confirmed(String witness, long bytes) {
-        emptyNanos.computeIfPresent(witness, (same, empty) -> empty - bytes * NANOS_PER_BYTE);
+        emptyNanos.computeIfPresent(witness, (_, empty) -> empty - bytes * NANOS_PER_BYTE);
     }
 }

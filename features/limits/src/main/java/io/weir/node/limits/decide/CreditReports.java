@@ -48,7 +48,7 @@ final class CreditReports {
 
     /** Records a ping with credit, before it is sent. */
     void granted(String member, long sentNanos) {
-        accounts.computeIfAbsent(member, unknown -> new Account(sentNanos)).grantedNanos = sentNanos;
+        accounts.computeIfAbsent(member, _ -> new Account(sentNanos)).grantedNanos = sentNanos;
     }
 
     /** All of the member's requests with lower numbers have been counted. */

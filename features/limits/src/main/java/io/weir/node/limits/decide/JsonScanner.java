@@ -58,7 +58,7 @@ public final class JsonScanner {
                 for (String token : JsonPointer.tokens(pointer)) {
                     place = place.members.computeIfAbsent(
                             new String(token.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1),
-                            absent -> new Place(places++));
+                            _ -> new Place(places++));
                 }
                 place.pointer = pointer;
                 byPointer.put(pointer, place);

@@ -248,7 +248,7 @@ public final class LimitCell {
     private long deny(long resetNanos) {
         DENIED.getAndAdd(this, 1L);
         nodeLeases.denied();
-        return -2 - Math.min(Math.max(0, resetNanos), MAX_RESET_NANOS);
+        return -2 - Math.clamp(resetNanos, 0, MAX_RESET_NANOS);
     }
 
     /** The retry delay encoded in a denial. */

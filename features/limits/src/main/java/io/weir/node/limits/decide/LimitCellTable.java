@@ -56,7 +56,7 @@ public final class LimitCellTable {
         BucketKey key = BucketKey.of(limit, seed, bytes);
         LimitCell cell = new LimitCell(key, nodeLeases.owner(key.partition()), nodeLeases, nowNanos);
         if (2 * (size + 1) > cells.length()) {
-            cells = copy(cells.length() * 2, any -> true);
+            cells = copy(cells.length() * 2, _ -> true);
         }
         put(cells, cell);
         size++;

@@ -65,7 +65,7 @@ public final class LimitNode {
     private OwnerDirectory directory = new OwnerDirectory();
     private LimitMembers members = LimitMembers.NONE;
 
-    private ToLongFunction<String> roundTrips = member -> 0;
+    private ToLongFunction<String> roundTrips = _ -> 0;
     private long sweptNanos;
     private long watchedNanos;
 
@@ -188,30 +188,33 @@ public final class LimitNode {
 
     public void receive(String member, MemberMessage message, long nowNanos) {
         switch (message) {
-case Ask ask -> {
-            if (!slowCapacity.hasRoom()) {
-                sweepIfDue(nowNanos); // buckets may have refilled while the node was at rest
+            case Ask ask -> {
+                if (!slowCapacity.hasRoom()) {
+                    sweepIfDue(nowNanos); // buckets may have refilled while the node was at rest
+                }
+                if (owners.ask(ask, nowNanos)) {
+                    pings.askedBy(member, ask, nowNanos);
+                }
             }
-            if (owners.ask(ask, nowNanos)) {
-                pings.askedBy(member, ask, nowNanos);
+            case Grant grant -> {
+                // An owner that still sees this node as joining replies without pings, so the next request is routed
+                // too.
+                search.found(grant.key().partition(), nowNanos);
+                LimitCell cell = leases.granted(grant, nowNanos);
+                if (cell != null) {
+                    onGrant.accept(cell);
+                }
             }
+            case Return back -> owners.returned(back, nowNanos);
+            case Pings received -> onPings(member, received, nowNanos);
+            case Pongs pongs -> onPongs(member, pongs, nowNanos);
+            case CopyMessage.Store store ->
+                copies.store(store, nowNanos).ifPresent(reply -> network.send(member, reply));
+            case CopyMessage.Fetch fetch ->
+                copies.fetch(fetch, nowNanos).ifPresent(reply -> network.send(member, reply));
+            case CopyMessage reply -> owners.onCopyReply(member, reply, nowNanos);
+            case Ping _, Pong _, TakeoverMessage _ -> {}
         }
-case Grant grant -> {
-            // An owner that still sees this node as joining replies without pings, so the next request is routed too.
-            search.found(grant.key().partition(), nowNanos);
-            LimitCell cell = leases.granted(grant, nowNanos);
-            if (cell != null) {
-                onGrant.accept(cell);
-            }
-        }
-case Return back -> owners.returned(back, nowNanos);
-case Pings received -> onPings(member, received, nowNanos);
-case Pongs pongs -> onPongs(member, pongs, nowNanos);
-case CopyMessage.Store store -> copies.store(store, nowNanos).ifPresent(reply -> network.send(member, reply));
-case CopyMessage.Fetch fetch -> copies.fetch(fetch, nowNanos).ifPresent(reply -> network.send(member, reply));
-case CopyMessage reply -> owners.onCopyReply(member, reply, nowNanos);
-case Ping _, Pong _, TakeoverMessage _ -> {}
-}
     }
 
     /**

@@ -123,7 +123,7 @@ final class LocalOwners {
         owners[partition] = null;
         count--;
         waiting.remove(owner);
-        return owner.state.carry(nowNanos).filter(carry -> !owner.outdated);
+        return owner.state.carry(nowNanos).filter(_ -> !owner.outdated);
     }
 
     int count() {

@@ -189,7 +189,7 @@ final class MemberHeartbeats {
     }
 
     private Beat beat(String member) {
-        return beats.computeIfAbsent(member, unknown -> new Beat());
+        return beats.computeIfAbsent(member, _ -> new Beat());
     }
 
     /** Records an unfenced ping without {@code rest}, before it is sent. */

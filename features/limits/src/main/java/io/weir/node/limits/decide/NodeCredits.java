@@ -112,7 +112,7 @@ final class NodeCredits {
         if (slots == null) {
             slots = new AtomicIntegerArray(SLOTS);
         }
-        Account account = accounts.computeIfAbsent(member, unknown -> new Account());
+        Account account = accounts.computeIfAbsent(member, _ -> new Account());
         account.terms = new Terms(partitions, members, untilNanos, slots);
         for (int at = partitions.nextSetBit(0); at >= 0; at = partitions.nextSetBit(at + 1)) {
             if (byPartition.get(at) != account) {
@@ -134,8 +134,7 @@ final class NodeCredits {
         Set<LimitSpec> limits = new HashSet<>();
         int bytes = 0;
         for (BucketKey key : account.unconfirmed) {
-            boolean repeated =
-                    !keys.isEmpty() && keys.get(keys.size() - 1).limit().equals(key.limit());
+            boolean repeated = !keys.isEmpty() && keys.getLast().limit().equals(key.limit());
             if (!repeated && limits.add(key.limit())) {
                 bytes += 3 * key.limit().name().length() + 50;
             }

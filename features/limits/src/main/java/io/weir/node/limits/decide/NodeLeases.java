@@ -120,7 +120,7 @@ public final class NodeLeases {
         owners.reset();
         credits.removeAll();
         installed.forEach(one -> one.lease().drain());
-        filled.values().forEach(table -> table.sweep(cell -> true, cell -> cell.lease = null));
+        filled.values().forEach(table -> table.sweep(_ -> true, cell -> cell.lease = null));
         filled.clear();
         installed.clear();
         asking.clear();
@@ -551,7 +551,7 @@ public final class NodeLeases {
         for (Installed one : installed) {
             Lease lease = one.lease();
             if (lease.isLive(nowNanos) && lease.left() > 0) {
-                found.computeIfAbsent(one.cell().key.partition(), partition -> new ArrayList<>())
+                found.computeIfAbsent(one.cell().key.partition(), _ -> new ArrayList<>())
                         .add(new Held(one.cell().key, lease.id, lease.left(), lease.expiresNanos - nowNanos));
             }
         }

@@ -31,7 +31,7 @@ final class OwnerCredit {
         if (members == 0 || burst < minBurst(members) || limit.fillNanos() > MAX_FILL_NANOS) {
             return 0;
         }
-        return (int) Math.max(1, Math.min(MAX_SIZE, burst / (8L * members)));
+        return Math.clamp(burst / (8L * members), 1, MAX_SIZE);
     }
 
     static long minBurst(int members) {

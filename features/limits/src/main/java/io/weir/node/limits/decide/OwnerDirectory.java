@@ -39,7 +39,7 @@ final class OwnerDirectory {
     /** Returns the claim that the pings stand for; null if they refer to one that this node does not have. */
     @Nullable
     Claim onPings(String member, Pings pings, long nowNanos) {
-        Sender sender = senders.computeIfAbsent(member, unknown -> new Sender());
+        Sender sender = senders.computeIfAbsent(member, _ -> new Sender());
         sender.pingSent = pings.pingSent();
         learned.clear();
         Claim claim = pings.claim();

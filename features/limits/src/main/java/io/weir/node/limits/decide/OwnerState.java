@@ -694,7 +694,7 @@ public final class OwnerState {
 
     /** Stops granting permanently and returns the handover state. Empty during recovery, when it is unreliable. */
     public Optional<HandoverState> carry(long nowNanos) {
-        cancelGrants(held -> true);
+        cancelGrants(_ -> true);
         forgetIdle(nowNanos);
         frozen = true;
         if (recovering) {

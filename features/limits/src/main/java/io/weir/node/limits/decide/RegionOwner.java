@@ -119,7 +119,7 @@ public final class RegionOwner {
         List<String> serving = view.ranked().stream()
                 .filter(member -> !resigned.contains(member))
                 .toList();
-        String first = serving.isEmpty() ? "" : serving.get(0);
+        String first = serving.isEmpty() ? "" : serving.getFirst();
         if (!first.equals(head)) {
             head = first;
             yielded.clear();
@@ -143,47 +143,52 @@ public final class RegionOwner {
 
     public void receive(String member, MemberMessage message, long nowNanos) {
         switch (message) {
-case TakeoverMessage.Takeover _ -> {
-            // A recovering owner has nothing to hand over yet.
-            if (member.equals(head) && !node.isRecovering()) {
-                yieldTo(member, nowNanos);
+            case TakeoverMessage.Takeover _ -> {
+                // A recovering owner has nothing to hand over yet.
+                if (member.equals(head) && !node.isRecovering()) {
+                    yieldTo(member, nowNanos);
+                }
+            }
+            case TakeoverMessage.Handover handover -> inherit(new Stopped(handover.state(), nowNanos));
+            case TakeoverMessage.Yielded reply -> {
+                if (reply.resigned() && resigned.add(member)) {
+                    update(nowNanos);
+                }
+                yielded.add(member);
+                seen("", reply.incarnation());
+            }
+            case LeaseMessage _, CopyMessage _, MemberMessage.Pings _, MemberMessage.Pongs _ -> {
+                node.receive(member, message, nowNanos);
+                observe(member, message, nowNanos);
             }
         }
-case TakeoverMessage.Handover handover -> inherit(new Stopped(handover.state(), nowNanos));
-case TakeoverMessage.Yielded reply -> {
-            if (reply.resigned() && resigned.add(member)) {
-                update(nowNanos);
-            }
-            yielded.add(member);
-            seen("", reply.incarnation());
-        }
-case LeaseMessage _, CopyMessage _, MemberMessage.Pings _, MemberMessage.Pongs _ -> {
-            node.receive(member, message, nowNanos);
-            observe(member, message, nowNanos);
-        }
-}
     }
 
     private void observe(String member, MemberMessage message, long nowNanos) {
         switch (message) {
-case LeaseMessage.Ask _ -> wanted = true;
-case MemberMessage.Pings pings -> {
-            MemberMessage.Claim claim = pings.claim();
-            if (claim != null && !claim.partitions().isEmpty()) {
-                seen(member, claim.partitions().get(0).incarnation());
-                if (!member.equals(self)) {
-                    yielded.remove(member);
+            case LeaseMessage.Ask _ -> wanted = true;
+            case MemberMessage.Pings pings -> {
+                MemberMessage.Claim claim = pings.claim();
+                if (claim != null && !claim.partitions().isEmpty()) {
+                    seen(member, claim.partitions().getFirst().incarnation());
+                    if (!member.equals(self)) {
+                        yielded.remove(member);
+                    }
                 }
             }
+            case MemberMessage.Pongs pongs
+            when !pongs.refused().isEmpty() && incarnation > 0 && pongs.pingSent() - ownedNanos > 0 -> {
+                release(nowNanos);
+                yielded.clear();
+            }
+            case LeaseMessage.Return _,
+                    LeaseMessage.Grant _,
+                    LeaseMessage.Ping _,
+                    LeaseMessage.Pong _,
+                    TakeoverMessage _,
+                    CopyMessage _,
+                    MemberMessage.Pongs _ -> {}
         }
-case MemberMessage.Pongs pongs when !pongs.refused().isEmpty()
-                && incarnation > 0
-                && pongs.pingSent() - ownedNanos > 0 -> {
-            release(nowNanos);
-            yielded.clear();
-        }
-case LeaseMessage.Return _, LeaseMessage.Grant _, LeaseMessage.Ping _, LeaseMessage.Pong _, TakeoverMessage _, CopyMessage _, MemberMessage.Pongs _ -> {}
-}
     }
 
     private void seen(String owner, long number) {

@@ -126,7 +126,7 @@ final class SilenceTimeline {
 
     /** The silent members change; never earlier than the last change. */
     void change(long fromNanos, List<Silent> silent) {
-        Segment last = segments.get(segments.size() - 1);
+        Segment last = segments.getLast();
         if (last.silent().equals(silent)) {
             return;
         }
@@ -135,12 +135,12 @@ final class SilenceTimeline {
     }
 
     boolean hasSilentMembers() {
-        return !segments.get(segments.size() - 1).silent().isEmpty();
+        return !segments.getLast().silent().isEmpty();
     }
 
     /** Whether buckets have filled at their whole rate since then. */
     boolean isUndisturbedSince(long sinceNanos) {
-        return !hasSilentMembers() && segments.get(segments.size() - 1).fromNanos() - sinceNanos <= 0;
+        return !hasSilentMembers() && segments.getLast().fromNanos() - sinceNanos <= 0;
     }
 
     /** Whether more than half of a bucket's rate was reserved for silent members at some time since then. */
@@ -163,7 +163,7 @@ final class SilenceTimeline {
     }
 
     long begin() {
-        return segments.get(0).fromNanos();
+        return segments.getFirst().fromNanos();
     }
 
     int size() {

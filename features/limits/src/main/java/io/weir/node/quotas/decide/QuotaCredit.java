@@ -194,7 +194,7 @@ public final class QuotaCredit {
     /** Takes back as much of this amount as is unreported, and returns that part. */
     long cancel(QuotaKey key, long maxAmount) {
         long amount = Math.min(maxAmount, unreported.getOrDefault(key, 0L));
-        unreported.computeIfPresent(key, (same, before) -> before == amount ? null : before - amount);
+        unreported.computeIfPresent(key, (_, before) -> before == amount ? null : before - amount);
         release(key.id(), amount);
         return amount;
     }

@@ -134,7 +134,7 @@ public record QuotaGrants(String version, String resets, Map<Long, Margin> margi
 
     /** The credit of the members that are not among these. */
     public long lost(QuotaAccount account, Set<Long> running) {
-        return sum(account, (uid, grant) -> !running.contains(uid));
+        return sum(account, (uid, _) -> !running.contains(uid));
     }
 
     /** The credit that nodes may still use for a key. One that has seen the key's threshold passed has reported all it used. */

@@ -449,7 +449,7 @@ public final class QuotaLedger {
         QuotaGrants known = holder.grants();
         if (known != null && !known.resets().equals(read.resets())) {
             ceilings.forgetObservations();
-            waiting.forgetCounts(any -> true);
+            waiting.forgetCounts(_ -> true);
         }
         holder.onGrants(read, reachable, nowNanos);
         progress.end();

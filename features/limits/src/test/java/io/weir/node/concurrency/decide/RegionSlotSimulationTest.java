@@ -33,7 +33,7 @@ class RegionSlotSimulationTest {
                     .forEach(region ->
                             world.load(0, 12_000, 50, () -> region + 5 * world.random.nextInt(10), () -> region));
             cut(world, seed % 5, 2000, 9000);
-            world.after(4000, world.nodes.get(0)::kill);
+            world.after(4000, world.nodes.getFirst()::kill);
             world.runUntil(18_000);
             assertThat(world.peak).isEqualTo(12);
             assertThat(world.requests).noneMatch(SlotWorld.Request::isRejected);

@@ -74,7 +74,7 @@ class SlotSimulationTest {
         SlotWorld world = new SlotWorld(3, 3, 2, limit(4, 0));
         for (int round = 0; round < 200; round++) {
             List<Request> four = IntStream.range(0, 4)
-                    .mapToObj(any -> world.send(world.random.nextInt(5), 7, NORMAL, 0))
+                    .mapToObj(_ -> world.send(world.random.nextInt(5), 7, NORMAL, 0))
                     .toList();
             while (four.stream().anyMatch(one -> one.ended < 0)) {
                 world.runUntil(world.now() + 1);
@@ -131,8 +131,8 @@ class SlotSimulationTest {
         SlotWorld world = new SlotWorld(10, 3, 1, limit(12, 30));
         world.load(0, 8000, 200, () -> 1 + world.random.nextInt(3), () -> 0);
         world.load(0, 8000, 30, () -> 1, () -> 1 + world.random.nextInt(100_000));
-        world.after(4000, () -> leave(world.nodes.get(0), 1));
-        world.after(4500, world.nodes.get(0)::kill);
+        world.after(4000, () -> leave(world.nodes.getFirst(), 1));
+        world.after(4500, world.nodes.getFirst()::kill);
         world.runUntil(9000);
 
         assertThat(world.peak).isEqualTo(12);
@@ -171,7 +171,7 @@ class SlotSimulationTest {
                                         world.now() + 4000 * world.random.nextDouble());
                     case 1 -> {
                         world.after(at, () -> world.isCut = (from, to) -> to == node || !oneWay && from == node);
-                        world.after(at + 2400 * world.random.nextDouble(), () -> world.isCut = (from, to) -> false);
+                        world.after(at + 2400 * world.random.nextDouble(), () -> world.isCut = (_, _) -> false);
                     }
                     case 2 -> world.after(at, () -> leave(world.nodes.get(node), (node + 1) % cores));
                     default -> world.after(at, world.nodes.get(node)::kill);
@@ -231,7 +231,7 @@ class SlotSimulationTest {
             world.nodes.forEach(node -> node.logic.majority(true, node.nanos()));
             world.load(0, 15_000, 10);
             double at = 4000 + 1000 * world.random.nextDouble();
-            world.after(at, () -> world.nodes.get(0).frozenUntil = at + pauseMillis);
+            world.after(at, () -> world.nodes.getFirst().frozenUntil = at + pauseMillis);
             world.runUntil(22_000);
 
             assertThat(world.requests)
@@ -279,7 +279,7 @@ class SlotSimulationTest {
             node.logic.continueAs(String.valueOf(removed), node.nanos());
             node.step();
         });
-        world.isCut = (from, to) -> false;
+        world.isCut = (_, _) -> false;
         world.serviceMillis = () -> 50;
         world.load(12_000, 16_000, 40);
         world.runUntil(17_000);
@@ -297,7 +297,7 @@ class SlotSimulationTest {
         world.load(0, 12_000, 20, () -> removed, () -> 0);
         world.runUntil(3000);
 
-        world.isCut = (from, to) -> true;
+        world.isCut = (_, _) -> true;
         node.run(5, () -> {
             node.logic.majority(false, node.nanos());
             node.logic.assumeIsolated(node.nanos());
@@ -349,7 +349,7 @@ class SlotSimulationTest {
         assertThat(world.nodes).map(node -> node.logic.isIsolated()).containsExactly(true, false, false);
         assertThat(world.peak).isEqualTo(16);
 
-        world.isCut = (from, to) -> false;
+        world.isCut = (_, _) -> false;
         world.runUntil(12_000);
         world.peak = 0;
         world.runUntil(20_000);
@@ -362,7 +362,7 @@ class SlotSimulationTest {
         world.serviceMillis = () -> 20_000;
         IntStream.range(0, 3000).forEach(key -> world.send(1, key, NORMAL, key));
         world.runUntil(1000);
-        world.nodes.get(0).kill();
+        world.nodes.getFirst().kill();
         IntStream.range(0, 3001).forEach(key -> world.send(2, key, NORMAL, key));
         world.runUntil(5000);
 
@@ -379,9 +379,8 @@ class SlotSimulationTest {
         world.send(0, 0, NORMAL, 9);
         world.runUntil(10);
         Request low = world.send(0, 0, LOW, 1);
-        List<Request> greedy = IntStream.range(0, 5)
-                .mapToObj(any -> world.send(0, 0, NORMAL, 2))
-                .toList();
+        List<Request> greedy =
+                IntStream.range(0, 5).mapToObj(_ -> world.send(0, 0, NORMAL, 2)).toList();
         Request modest = world.send(0, 0, NORMAL, 3);
         Request critical = world.send(0, 0, CRITICAL, 4);
         Request gone = world.send(0, 0, CRITICAL, 5);
@@ -481,7 +480,7 @@ class SlotSimulationTest {
         world.workers = 10;
         world.runUntil(21_000);
         assertServesNearCapacity(world, 17_000, 20_000, 50);
-        world.nodes.get(0).kill();
+        world.nodes.getFirst().kill();
         world.runUntil(31_000);
         assertServesNearCapacity(world, 26_000, 30_000, 50);
 

@@ -35,7 +35,7 @@ final class SlotWorld {
 
     double maxDelayMillis = 2;
     double loss;
-    BiPredicate<Integer, Integer> isCut = (from, to) -> false;
+    BiPredicate<Integer, Integer> isCut = (_, _) -> false;
 
     int messages;
 

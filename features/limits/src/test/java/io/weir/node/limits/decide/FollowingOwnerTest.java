@@ -39,7 +39,7 @@ class FollowingOwnerTest {
     /** The node "a". */
     private static final class Host implements LimitNode.Network {
         final List<Sent> sent = new ArrayList<>();
-        final LimitNode node = new LimitNode(Fixture.node("a"), this, new KeyCapacity(1_000_000), cell -> {}, 0);
+        final LimitNode node = new LimitNode(Fixture.node("a"), this, new KeyCapacity(1_000_000), _ -> {}, 0);
         OwnerState owner;
 
         Host(LimitMembers members) {
@@ -51,7 +51,7 @@ class FollowingOwnerTest {
         /** @param crash whether the last owner's state is lost */
         void replaceOwner(boolean crash, long now) {
             Optional<HandoverState> carry = node.release(KEY.partition(), Long.MAX_VALUE, now);
-            owner = node.successor(KEY.partition(), owner.incarnation() + 1, carry.filter(any -> !crash), now, now);
+            owner = node.successor(KEY.partition(), owner.incarnation() + 1, carry.filter(_ -> !crash), now, now);
             node.own(owner, now);
         }
 

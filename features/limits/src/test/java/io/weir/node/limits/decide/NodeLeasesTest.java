@@ -160,7 +160,7 @@ class NodeLeasesTest {
     void aRecalledLeaseIsReturnedAndOneThatHasNotArrivedIsVoid() {
         LimitCell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 3);
-        Ask ask = (Ask) a.process(ms(1)).get(0);
+        Ask ask = (Ask) a.process(ms(1)).getFirst();
         Grant first = owner.ask(ask, ms(1)).orElseThrow();
         a.granted(first, ms(1));
         admit(cell, 1, ms(2));
@@ -215,7 +215,7 @@ class NodeLeasesTest {
     void anEndlessPauseIsADenial() {
         LimitCell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 1);
-        Ask ask = (Ask) a.process(ms(1)).get(0);
+        Ask ask = (Ask) a.process(ms(1)).getFirst();
         a.granted(new Grant(KEY, 1, 0, 0, 0, Long.MAX_VALUE, ask.askSent(), 0), ms(1));
         assertThat(cell.admit(ms(1))).isLessThan(LimitCell.WAIT);
     }
@@ -224,7 +224,7 @@ class NodeLeasesTest {
     void aDoubledGrantIsInstalledOnce() {
         LimitCell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 3);
-        Ask ask = (Ask) a.process(ms(1)).get(0);
+        Ask ask = (Ask) a.process(ms(1)).getFirst();
         Grant grant = owner.ask(ask, ms(1)).orElseThrow();
         assertThat(a.granted(grant, ms(1))).isSameAs(cell);
         assertThat(a.granted(grant, ms(1))).isNull();
@@ -235,7 +235,7 @@ class NodeLeasesTest {
     void aGrantOfAnOlderIncarnationIsIgnoredOnceTheNodeHasReportedToANewOne() {
         LimitCell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 3);
-        Ask ask = (Ask) a.process(ms(1)).get(0);
+        Ask ask = (Ask) a.process(ms(1)).getFirst();
         Grant late = owner.ask(ask, ms(1)).orElseThrow();
         OwnerState next = OwnerState.recover(KEY.partition(), 2, "b", Fixture.ABC, Fixture.TIMES, ms(2));
         ping(next, ms(2), a, b, c);

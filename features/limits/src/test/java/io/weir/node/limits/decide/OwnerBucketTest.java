@@ -177,7 +177,7 @@ class OwnerBucketTest {
     void aResetIsKeptUntilANewBucketWouldBeFull() {
         SilenceTimeline young = new SilenceTimeline(0);
         OwnerBucket bucket = settled(young, ms(100));
-        bucket.reset(lease -> {});
+        bucket.reset(_ -> {});
         assertThat(bucket.isEvictable(young, ms(100))).isFalse();
         bucket.settle(young, ms(400));
         assertThat(bucket.isEvictable(young, ms(400))).isTrue();
@@ -198,8 +198,7 @@ class OwnerBucketTest {
         lease(bucket, 1, 30, 0);
         List<Long> recalled = new ArrayList<>();
         for (long at : new long[] {0, ms(80) - 1, ms(80), ms(160) - 1, ms(160)}) {
-            assertThat(bucket.awaitsReturns(0, 0, at, lease -> recalled.add(at)))
-                    .isEqualTo(at < ms(160));
+            assertThat(bucket.awaitsReturns(0, 0, at, _ -> recalled.add(at))).isEqualTo(at < ms(160));
         }
         assertThat(recalled).containsExactly(0L, ms(80));
     }

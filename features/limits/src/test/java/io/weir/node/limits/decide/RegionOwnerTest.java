@@ -35,7 +35,7 @@ class RegionOwnerTest {
         Node(String name) {
             this.name = name;
             leases = new NodeLeases(name, LimitTimes.DEFAULT, () -> {});
-            limits = new LimitNode(leases, this, new KeyCapacity(1 << 20), cell -> {}, now);
+            limits = new LimitNode(leases, this, new KeyCapacity(1 << 20), _ -> {}, now);
             region = new RegionOwner(name, limits, new int[] {KEY.partition()}, this::send, now);
             region.want();
             nodes.put(name, this);
@@ -53,9 +53,8 @@ class RegionOwnerTest {
             leases.await(cell, count);
             pass(100);
             leases.decided(cell, count);
-            return (int) IntStream.range(0, count)
-                    .filter(any -> cell.admit(now) >= 0)
-                    .count();
+            return (int)
+                    IntStream.range(0, count).filter(_ -> cell.admit(now) >= 0).count();
         }
 
         @Override

@@ -22,7 +22,7 @@ final class SilenceTimelineTest {
                 timeline.change(
                         from,
                         MEMBERS.stream()
-                                .filter(member -> random.nextInt(4) == 0)
+                                .filter(_ -> random.nextInt(4) == 0)
                                 .map(member ->
                                         new SilenceTimeline.Silent(member, MEMBERS, from - random.nextLong(ms(900))))
                                 .toList());

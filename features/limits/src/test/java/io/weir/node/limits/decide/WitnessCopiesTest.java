@@ -34,7 +34,7 @@ final class WitnessCopiesTest {
     private void exchange(OwnerState state, long now) {
         for (var sent = state.copyMessages(now); !sent.isEmpty(); sent = state.copyMessages(now)) {
             for (CopyMessage.Addressed one : sent) {
-                WitnessCopies witness = witnesses.computeIfAbsent(one.node(), name -> new WitnessCopies());
+                WitnessCopies witness = witnesses.computeIfAbsent(one.node(), _ -> new WitnessCopies());
                 Optional<CopyMessage> reply = one.message() instanceof CopyMessage.Store store
                         ? witness.store(store, now + witnessNanos)
                         : witness.fetch((CopyMessage.Fetch) one.message(), now + witnessNanos);
@@ -122,7 +122,7 @@ final class WitnessCopiesTest {
         assertThat(witness.fetch(fetch, Fixture.ms(3_000))).isPresent();
 
         CopyWriter writer = new CopyWriter(KEY.partition(), 2);
-        CopyWriter.Source source = (keys, now) -> reply.copy().state().orElseThrow();
+        CopyWriter.Source source = (_, _) -> reply.copy().state().orElseThrow();
         writer.update(Set.of("b", "c"), "b", true);
         assertThat(writer.copies(source, 0, 0)).hasSize(1);
         assertThat(writer.copies(source, 0, Fixture.ms(1_000))).isEmpty();
@@ -147,16 +147,14 @@ final class WitnessCopiesTest {
         for (long millis = 0; millis < 30_000; millis += 100) {
             for (CopyWriter writer : writers) {
                 sent += state.bytes()
-                        * writer.copies((keys, now) -> state, 0, Fixture.ms(millis))
-                                .size();
+                        * writer.copies((_, _) -> state, 0, Fixture.ms(millis)).size();
             }
         }
         assertThat(sent).isBetween(CopyWindow.MAX_BYTES, 10_000_000L);
 
         // Each confirmation makes room for the next copy.
         for (CopyWriter writer : writers) {
-            assertThat(writer.copies((keys, now) -> state, 0, Fixture.ms(40_000)))
-                    .hasSize(1);
+            assertThat(writer.copies((_, _) -> state, 0, Fixture.ms(40_000))).hasSize(1);
             writer.stored("b", 1);
         }
         assertThat(writers).noneMatch(CopyWriter::isUnconfirmed);
@@ -164,6 +162,6 @@ final class WitnessCopiesTest {
 
     private void sweep(long nowNanos) {
         witnessNanos = nowNanos;
-        witnesses.values().forEach(witness -> IntStream.range(0, 32).forEach(turn -> witness.forgetIdle(nowNanos)));
+        witnesses.values().forEach(witness -> IntStream.range(0, 32).forEach(_ -> witness.forgetIdle(nowNanos)));
     }
 }

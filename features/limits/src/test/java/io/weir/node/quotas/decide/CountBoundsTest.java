@@ -128,7 +128,7 @@ class CountBoundsTest {
     }
 
     private void miss(QuotaAccount account) {
-        IntStream.range(0, 100).forEach(any -> bounds.onMiss(account, nowNanos));
+        IntStream.range(0, 100).forEach(_ -> bounds.onMiss(account, nowNanos));
         pass(0);
     }
 
@@ -143,6 +143,6 @@ class CountBoundsTest {
         List<Poll> polls = bounds.nextPolls(accounts, INDEX, nowNanos);
         assertThat(polls).hasSize(1);
         Cursor cursor = new Cursor(1, 0, last ? null : new byte[1]);
-        bounds.onPoll(polls.get(0), new Page(INDEX, restarted, counts, cursor), nowNanos);
+        bounds.onPoll(polls.getFirst(), new Page(INDEX, restarted, counts, cursor), nowNanos);
     }
 }

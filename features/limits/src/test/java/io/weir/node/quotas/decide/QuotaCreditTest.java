@@ -96,14 +96,14 @@ final class QuotaCreditTest {
         assertThat(claims).containsExactly(new Claim(key, -1, 988));
         assertThat(refunds.isWriting(key)).isTrue();
 
-        refunds.onRefused(claims.get(0));
+        refunds.onRefused(claims.getFirst());
         assertThat(refunds.isWriting(key)).isFalse();
         assertThat(refunds.hasLow()).isFalse();
         assertThat(refunds.beginWrite(PLAIN, false, 0)).isEmpty();
         assertThat(refunds.isAnnouncementDue(3, false, 0)).isTrue();
         assertThat(refunds.beginWrite(PLAIN, true, 0)).containsExactly(new Claim(key, -1, Long.MAX_VALUE));
 
-        refunds.onRefused(claims.get(0));
+        refunds.onRefused(claims.getFirst());
         assertThat(refunds.isAnnouncementDue(3, false, 15 * SECOND - 1)).isFalse();
         assertThat(refunds.isAnnouncementDue(3, false, 15 * SECOND)).isTrue();
         assertThat(refunds.isAnnouncementDue(3, true, 0)).as("the node stops").isTrue();

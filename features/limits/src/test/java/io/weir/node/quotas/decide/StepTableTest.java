@@ -15,7 +15,7 @@ class StepTableTest {
     @Test
     void keepsTheLastNumberOfEachIdWhileItGrows() {
         StepTable table = filled(1 << 16, 20_000);
-        expected.replaceAll((id, number) -> number % 3);
+        expected.replaceAll((_, number) -> number % 3);
         expected.forEach(table::put);
 
         assertThat(expected)

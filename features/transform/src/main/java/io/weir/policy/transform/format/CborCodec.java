@@ -1,17 +1,7 @@
 package io.weir.policy.transform.format;
 
-import tools.jackson.core.StreamWriteConstraints;
-import tools.jackson.core.util.JsonRecyclerPools;
-import io.weir.protocol.json.JsonFactories;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.BooleanNode;
-import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.dataformat.cbor.CBORFactory;
 import io.weir.protocol.http.value.Utf8;
+import io.weir.protocol.json.JsonFactories;
 import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -20,13 +10,28 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamWriteConstraints;
+import tools.jackson.core.util.JsonRecyclerPools;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.cbor.CBORFactory;
 
 /**
  * CBOR (RFC 8949). Byte strings become base64url strings (§6.1). Numbers are written as integers or doubles, or as big
  * numbers if those would be inexact.
  */
 public final class CborCodec implements Codec {
-    private static final CBORFactory FACTORY = CBORFactory.builder().recyclerPool(JsonRecyclerPools.threadLocalPool()).streamWriteConstraints(StreamWriteConstraints.builder().maxNestingDepth(JsonFactories.MAX_DEPTH).build()).build();
+    private static final CBORFactory FACTORY = CBORFactory.builder()
+            .recyclerPool(JsonRecyclerPools.threadLocalPool())
+            .streamWriteConstraints(StreamWriteConstraints.builder()
+                    .maxNestingDepth(JsonFactories.MAX_DEPTH)
+                    .build())
+            .build();
 
     private final int depth;
 
@@ -55,7 +60,7 @@ public final class CborCodec implements Codec {
         ByteArrayOutputStream out = new ByteArrayOutputStream(512);
         try (JsonGenerator cbor = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
             write(cbor, tree, byteStrings);
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             throw BodyFault.unconvertible("The body cannot be represented in CBOR");
         }
         return out.toByteArray();
@@ -90,11 +95,11 @@ public final class CborCodec implements Codec {
 
     private static void number(JsonGenerator cbor, Number number) {
         switch (number) {
-case Long integer -> cbor.writeNumber(integer);
-case Double real -> cbor.writeNumber(real);
-case BigInteger large -> cbor.writeNumber(large);
-default -> cbor.writeNumber((BigDecimal) number);
-}
+            case Long integer -> cbor.writeNumber(integer);
+            case Double real -> cbor.writeNumber(real);
+            case BigInteger large -> cbor.writeNumber(large);
+            default -> cbor.writeNumber((BigDecimal) number);
+        }
     }
 
     /**
@@ -126,7 +131,7 @@ default -> cbor.writeNumber((BigDecimal) number);
         JsonNode read() throws BodyFault {
             try {
                 item(unsigned(), 0);
-            } catch (BufferUnderflowException e) {
+            } catch (BufferUnderflowException _) {
                 throw endsTooEarly();
             }
             if (in.hasRemaining()) {

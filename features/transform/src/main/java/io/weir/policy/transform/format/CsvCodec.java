@@ -1,10 +1,5 @@
 package io.weir.policy.transform.format;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.node.StringNode;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.Transform.Types;
 import io.weir.policy.transform.format.RecordSplitter.ItemReader;
@@ -18,6 +13,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** CSV (RFC 4180). The header row names the members, and each further row is an object. */
 public final class CsvCodec implements Codec {
@@ -277,8 +277,8 @@ public final class CsvCodec implements Codec {
 
         private void name(List<String> fields, CsvRecords records) throws BodyFault {
             columns = fields.size();
-            while (fields.size() > 1 && fields.get(fields.size() - 1).isEmpty()) {
-                fields.remove(fields.size() - 1);
+            while (fields.size() > 1 && fields.getLast().isEmpty()) {
+                fields.removeLast();
             }
             if (fields.stream().distinct().count() != fields.size() || fields.contains("")) {
                 throw BodyFault.malformed("The header row has a duplicate or empty name");

@@ -1,11 +1,11 @@
 package io.weir.policy.transform.format;
 
-import tools.jackson.databind.JsonNode;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Where the children of elements stood, for those in which a tree loses that, as in {@code <a/><b/><a/>}. Members are found again by the
@@ -45,7 +45,7 @@ final class ElementOrder {
         }
         Map<JsonNode, Deque<Integer>> byValue = new HashMap<>();
         for (int i = 0; read != null && i < Math.min(read.values.length, read.positions.length); i++) {
-            byValue.computeIfAbsent(read.values[i], any -> new ArrayDeque<>(1)).add(read.positions[i]);
+            byValue.computeIfAbsent(read.values[i], _ -> new ArrayDeque<>(1)).add(read.positions[i]);
         }
         int[] positions = new int[values.length];
         int last = read == null ? Integer.MAX_VALUE : read.positions[0];

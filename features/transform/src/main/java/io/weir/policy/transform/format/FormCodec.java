@@ -1,10 +1,5 @@
 package io.weir.policy.transform.format;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.node.StringNode;
 import io.weir.config.json.JsonEncoding;
 import io.weir.policy.transform.Transform.Types;
 import io.weir.protocol.http.value.Charsets;
@@ -19,6 +14,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Forms ({@code application/x-www-form-urlencoded}) with bracket paths: {@code a[b]=1} is a nested member, {@code
@@ -302,7 +302,7 @@ public final class FormCodec implements Codec {
 
         private void put(Node root, List<String> path, String text) throws BodyFault {
             Node node = root;
-            boolean append = path.size() > 1 && path.get(path.size() - 1).isEmpty();
+            boolean append = path.size() > 1 && path.getLast().isEmpty();
             for (String name : append ? path.subList(0, path.size() - 1) : path) {
                 if (node != root && name.isEmpty()) {
                     throw BodyFault.malformed("A name continues after [], where an index is required");
@@ -310,7 +310,7 @@ public final class FormCodec implements Codec {
                 if (!node.values.isEmpty()) {
                     throw mixed();
                 }
-                node = node.below.computeIfAbsent(name, missing -> new Node());
+                node = node.below.computeIfAbsent(name, _ -> new Node());
             }
             if (!node.below.isEmpty()) {
                 throw mixed();
@@ -328,7 +328,7 @@ public final class FormCodec implements Codec {
             if (node.below.isEmpty()) {
                 boolean one = node.values.size() == 1 && !node.items;
                 return one
-                        ? node.values.get(0)
+                        ? node.values.getFirst()
                         : JsonNodeFactory.instance.arrayNode().addAll(node.values);
             }
             // The indexes may come in any order: encoders that sort names write 10 before 2.

@@ -1,20 +1,20 @@
 package io.weir.policy.transform.format;
 
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.TokenStreamLocation;
-import tools.jackson.core.JsonParser;
+import io.weir.config.json.BoundedJsonParser;
+import java.io.ByteArrayOutputStream;
+import java.util.Map;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.BooleanNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
-import io.weir.config.json.BoundedJsonParser;
-import java.io.ByteArrayOutputStream;
-import java.util.Map;
 
 /** Strict JSON (RFC 8259): UTF-8, a single value, no duplicate names. */
 public final class JsonCodec implements Codec {
@@ -58,7 +58,7 @@ public final class JsonCodec implements Codec {
             }
         } catch (JacksonException e) {
             throw malformed(e.getLocation());
-        } 
+        }
         return tree.tree();
     }
 
@@ -93,7 +93,7 @@ public final class JsonCodec implements Codec {
         ByteArrayOutputStream out = new ByteArrayOutputStream(512);
         try (JsonGenerator json = BoundedJsonParser.FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
             write(json, tree);
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             throw BodyFault.unconvertible("The body cannot be represented in JSON");
         }
         return out.toByteArray();

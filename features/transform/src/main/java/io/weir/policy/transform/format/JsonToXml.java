@@ -1,6 +1,5 @@
 package io.weir.policy.transform.format;
 
-import tools.jackson.core.JsonToken;
 import io.weir.config.json.JsonTokens;
 import io.weir.config.json.JsonTokens.MalformedException;
 import io.weir.config.json.MemberNames;
@@ -9,6 +8,7 @@ import io.weir.policy.transform.format.XmlElement.XmlNames;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonToken;
 
 /**
  * Writes what {@link XmlWriter} writes, from the tokens of a JSON text and without a tree. It gives up on attributes, which must precede
@@ -62,7 +62,7 @@ final class JsonToXml {
         }
         try {
             return new JsonToXml(json, form).document(depth);
-        } catch (MalformedException | BodyFault e) {
+        } catch (MalformedException | BodyFault _) {
             return null;
         }
     }

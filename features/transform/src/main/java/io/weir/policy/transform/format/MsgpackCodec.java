@@ -1,9 +1,5 @@
 package io.weir.policy.transform.format;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.BooleanNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.protocol.http.value.Utf8;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
@@ -12,6 +8,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * MessagePack. Binary values become base64url strings, as in CBOR; extensions are unsupported. Implemented here, so
@@ -112,11 +112,12 @@ public final class MsgpackCodec implements Codec {
 
         private void number(Number number) throws BodyFault {
             switch (number) {
-case Long integer -> integer(integer);
-case Double real -> bytes(0xcb, Double.doubleToRawLongBits(real), 8);
-case BigInteger large when large.signum() > 0 && large.bitLength() <= 64 -> bytes(0xcf, large.longValue(), 8);
-default -> throw BodyFault.unconvertible("A number cannot be represented exactly in MessagePack");
-}
+                case Long integer -> integer(integer);
+                case Double real -> bytes(0xcb, Double.doubleToRawLongBits(real), 8);
+                case BigInteger large
+                when large.signum() > 0 && large.bitLength() <= 64 -> bytes(0xcf, large.longValue(), 8);
+                default -> throw BodyFault.unconvertible("A number cannot be represented exactly in MessagePack");
+            }
         }
 
         private void integer(long value) {
@@ -149,7 +150,7 @@ default -> throw BodyFault.unconvertible("A number cannot be represented exactly
         JsonNode read() throws BodyFault {
             try {
                 value();
-            } catch (BufferUnderflowException e) {
+            } catch (BufferUnderflowException _) {
                 throw BodyFault.malformed("The body is truncated");
             }
             if (in.hasRemaining()) {

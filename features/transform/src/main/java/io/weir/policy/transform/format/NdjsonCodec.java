@@ -1,10 +1,10 @@
 package io.weir.policy.transform.format;
 
+import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
-import java.io.ByteArrayOutputStream;
-import java.util.Arrays;
 
 /** One JSON value per line, represented as an array. A non-array is written as a single line. */
 public final class NdjsonCodec implements Codec {

@@ -1,8 +1,8 @@
 package io.weir.policy.transform.format;
 
-import tools.jackson.databind.JsonNode;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import tools.jackson.databind.JsonNode;
 
 /** Finds the smallest exact binary form of a number. {@code 0.1} counts as an exact double, because it prints as 0.1. */
 final class PlainNumber {

@@ -1,13 +1,13 @@
 package io.weir.policy.transform.format;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.format.TextBytes.XmlCharsets;
 import io.weir.policy.transform.format.XmlCodec.XmlReader;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Problems in XML (RFC 9457, appendix B): members are elements of one namespace, items of arrays are elements {@code i}. */
 public final class ProblemXmlCodec implements Codec {

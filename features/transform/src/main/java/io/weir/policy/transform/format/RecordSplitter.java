@@ -1,9 +1,9 @@
 package io.weir.policy.transform.format;
 
-import tools.jackson.databind.JsonNode;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Splits a byte stream into JSON array items, JSON lines or CSV records. Tracks only brackets, quotes and line ends;

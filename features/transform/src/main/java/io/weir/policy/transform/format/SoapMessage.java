@@ -1,9 +1,5 @@
 package io.weir.policy.transform.format;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.Transform.SoapVersion;
 import io.weir.policy.transform.format.TextBytes.XmlCharsets;
@@ -11,6 +7,10 @@ import io.weir.policy.transform.format.XmlCodec.XmlReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A parsed SOAP envelope (SOAP 1.1 §4, SOAP 1.2 part 1 §5), without prefixes and namespace declarations.
@@ -39,7 +39,7 @@ public record SoapMessage(String namespace, String name, JsonNode value, boolean
             throw BodyFault.malformed("The body is not an envelope of SOAP " + version.spelling());
         }
         List<XmlElement> bodies = envelope.children("Body");
-        if (bodies.size() != 1 || !bodies.get(0).isNamed(own, "Body")) {
+        if (bodies.size() != 1 || !bodies.getFirst().isNamed(own, "Body")) {
             throw BodyFault.malformed("The SOAP envelope has no body");
         }
         boolean obliges = false;
@@ -48,14 +48,14 @@ public record SoapMessage(String namespace, String name, JsonNode value, boolean
                 obliges |= block.isTrue("@mustUnderstand");
             }
         }
-        List<XmlElement> elements = bodies.get(0).children();
+        List<XmlElement> elements = bodies.getFirst().children();
         if (elements.size() > 1) {
             throw BodyFault.malformed("The SOAP body has more than one element");
         }
         if (elements.isEmpty()) {
             return new SoapMessage("", "", JsonNodeFactory.instance.objectNode(), obliges);
         }
-        XmlElement only = elements.get(0);
+        XmlElement only = elements.getFirst();
         return new SoapMessage(only.namespace(), only.name(), orObject(only.value()), obliges);
     }
 

@@ -1,14 +1,14 @@
 package io.weir.policy.transform.format;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.DecimalNode;
-import tools.jackson.databind.node.IntNode;
-import tools.jackson.databind.node.StringNode;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.IntNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * How the names and scalars of one body were written. They are found again by identity, so that they keep their spelling wherever a step
@@ -37,7 +37,7 @@ final class Spellings {
      */
     JsonNode add(String member, JsonNode value, String spelling) {
         if (mayLoseIdentity(value)) {
-            byValue.computeIfAbsent(member, any -> new HashMap<>())
+            byValue.computeIfAbsent(member, _ -> new HashMap<>())
                     .merge(
                             key(value),
                             Optional.of(spelling),

@@ -1,10 +1,10 @@
 package io.weir.policy.transform.format;
 
+import io.weir.config.json.BoundedJsonParser.JsonNumber;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.BooleanNode;
 import tools.jackson.databind.node.StringNode;
-import io.weir.config.json.BoundedJsonParser.JsonNumber;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Infers types in formats that have only strings. A number must be in plain JSON notation and fit a double, which most

@@ -2,8 +2,6 @@ package io.weir.policy.transform.format;
 
 import com.ctc.wstx.api.WstxInputProperties;
 import com.ctc.wstx.stax.WstxInputFactory;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.format.TextBytes.XmlCharsets;
 import io.weir.policy.transform.format.XmlElement.XmlNames;
@@ -16,6 +14,8 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 import org.codehaus.stax2.XMLInputFactory2;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** XML 1.0 by the convention of docs/reference/policies/transform.md. */
 public final class XmlCodec implements Codec {
@@ -92,7 +92,7 @@ public final class XmlCodec implements Codec {
             factory.setProperty(WstxInputProperties.P_MAX_ATTRIBUTES_PER_ELEMENT, MAX_ATTRIBUTES);
             factory.setProperty(WstxInputProperties.P_MAX_ATTRIBUTE_SIZE, MAX_ATTRIBUTE_LENGTH);
             factory.setProperty(WstxInputProperties.P_MAX_ELEMENT_DEPTH, MAX_DEPTH);
-            factory.setXMLResolver((publicId, systemId, base, namespace) -> {
+            factory.setXMLResolver((_, _, _, _) -> {
                 throw new XMLStreamException("external resources are not fetched");
             });
             return factory;

@@ -1,12 +1,5 @@
 package io.weir.policy.transform.format;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.BooleanNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.NullNode;
-import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.node.StringNode;
 import io.weir.policy.transform.Transform;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,6 +8,13 @@ import java.util.List;
 import java.util.Map;
 import javax.xml.stream.XMLStreamReader;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** An element being parsed, and its conversion to a JSON value. */
 final class XmlElement {
@@ -170,9 +170,9 @@ final class XmlElement {
         if (children.isEmpty()) {
             children = new LinkedHashMap<>(4);
         }
-        List<XmlElement> alike = children.computeIfAbsent(child.name, name -> new ArrayList<>(1));
+        List<XmlElement> alike = children.computeIfAbsent(child.name, _ -> new ArrayList<>(1));
         child.position = childCount++;
-        interleaved |= !alike.isEmpty() && alike.get(alike.size() - 1).position != child.position - 1;
+        interleaved |= !alike.isEmpty() && alike.getLast().position != child.position - 1;
         alike.add(child);
     }
 
@@ -209,7 +209,7 @@ final class XmlElement {
     }
 
     private JsonNode member(String key, List<XmlElement> elements) throws BodyFault {
-        XmlElement first = elements.get(0);
+        XmlElement first = elements.getFirst();
         boolean alone = elements.size() == 1;
         boolean listed = first.array.isEmpty() ? form.arrays().contains(key) : !first.array.equals("false");
         if (alone && !listed) {

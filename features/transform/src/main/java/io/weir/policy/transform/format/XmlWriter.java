@@ -1,8 +1,5 @@
 package io.weir.policy.transform.format;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.format.XmlElement.XmlNames;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +9,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Writes a tree as XML; the inverse of {@link XmlReader}. Single use. */
 final class XmlWriter {

@@ -1,11 +1,5 @@
 package io.weir.policy.transform.format;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.BooleanNode;
-import tools.jackson.databind.node.NullNode;
-import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.node.StringNode;
 import java.io.StringReader;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +20,12 @@ import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.events.SequenceStartEvent;
 import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.StreamReader;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * A single YAML 1.2 document with the core schema. Tags, anchors and aliases are not allowed, so the tree is no larger
@@ -94,7 +94,7 @@ public final class YamlCodec implements Codec {
                     event = parser.getEvent();
                     take(event);
                 } while (!event.is(Event.ID.StreamEnd));
-            } catch (YAMLException e) {
+            } catch (YAMLException _) {
                 throw BodyFault.malformed("The body is not valid YAML");
             }
             return tree.tree();

@@ -64,11 +64,11 @@ final class CostMeter {
 
     /** @param functions from {@link #functionsIn} */
     void watch(Jsonata.Frame frame, List<String> functions) {
-        frame.setEvaluateEntryCallback((part, input, at) -> {
+        frame.setEvaluateEntryCallback((_, input, _) -> {
             copies.enter(input);
             begin();
         });
-        frame.setEvaluateExitCallback((part, input, at, result) -> {
+        frame.setEvaluateExitCallback((part, _, _, result) -> {
             if (result instanceof Jsonata.JFunction made) {
                 copies.watch(made);
             }
@@ -168,7 +168,7 @@ final class CostMeter {
         }
         if (value instanceof ArrayList<?> list
                 && list.size() == 1
-                && (list.get(0) instanceof Number || list.get(0) instanceof String)) {
+                && (list.getFirst() instanceof Number || list.getFirst() instanceof String)) {
             return weight(list); // the result of most paths, which is not worth an entry
         }
         int size = (int) shallow(value);
@@ -234,7 +234,7 @@ final class CostMeter {
             @Override
             @SuppressWarnings("rawtypes") // as the library declares it
             public @Nullable Object call(Object input, List arguments) throws Throwable {
-                original = arguments.isEmpty() ? null : arguments.get(0);
+                original = arguments.isEmpty() ? null : arguments.getFirst();
                 try {
                     return plain.call(input, arguments);
                 } finally {
@@ -274,24 +274,27 @@ final class CostMeter {
         @SuppressWarnings("unchecked")
         private static void restore(Object from, @Nullable Object copy) {
             switch (from) {
-case Map<?, ?> map when copy instanceof Map<?, ?> to -> {
-                for (Map.Entry<?, ?> member : map.entrySet()) {
-                    if (to.containsKey(member.getKey())) { // the original name is the one that has a spelling
-                        Object value = restored(member.getValue(), to.remove(member.getKey()));
-                        ((Map<Object, Object>) to).put(member.getKey(), value);
+                case Map<?, ?> map
+                when copy instanceof Map<?, ?> to -> {
+                    for (Map.Entry<?, ?> member : map.entrySet()) {
+                        if (to.containsKey(member.getKey())) { // the original name is the one that has a spelling
+                            Object value = restored(member.getValue(), to.remove(member.getKey()));
+                            ((Map<Object, Object>) to).put(member.getKey(), value);
+                        }
                     }
                 }
-            }
-case List<?> list when copy instanceof List<?> to && list.size() == to.size() -> {
-                for (int i = 0; i < list.size(); i++) {
-                    ((List<Object>) to).set(i, restored(list.get(i), to.get(i)));
+                case List<?> list
+                when copy instanceof List<?> to && list.size() == to.size() -> {
+                    for (int i = 0; i < list.size(); i++) {
+                        ((List<Object>) to).set(i, restored(list.get(i), to.get(i)));
+                    }
                 }
+                case List<?> list
+                when list.size() == 1 -> {
+                    restore(list.getFirst(), copy); // the library's wrapping of an array
+                }
+                default -> throw new IllegalStateException("a copy differs from its original");
             }
-case List<?> list when list.size() == 1 -> {
-                restore(list.get(0), copy); // the library's wrapping of an array
-            }
-default -> throw new IllegalStateException("a copy differs from its original");
-}
         }
     }
 
@@ -372,13 +375,13 @@ default -> throw new IllegalStateException("a copy differs from its original");
         }
 
         private static void sorted(List<?> arguments, CostMeter meter) {
-            long items = arguments.isEmpty() ? 0 : CostMeter.shallow(arguments.get(0));
+            long items = arguments.isEmpty() ? 0 : CostMeter.shallow(arguments.getFirst());
             meter.chargeFor(8 * items * (64 - Long.numberOfLeadingZeros(items)));
         }
 
         /** Quadratic, because a crafted body can cause hash collisions. */
         private static void pairs(List<?> arguments, CostMeter meter) {
-            long items = arguments.isEmpty() ? 0 : CostMeter.shallow(arguments.get(0));
+            long items = arguments.isEmpty() ? 0 : CostMeter.shallow(arguments.getFirst());
             whole(arguments, meter);
             meter.chargeFor(items * items);
         }

@@ -33,8 +33,8 @@ final class ExactNumbers {
     }
 
     static final Map<String, Function> ALL = Map.ofEntries(
-            Map.entry("max", (input, all, library) -> extreme(list(all), ExactNumbers::compare)),
-            Map.entry("min", (input, all, library) -> extreme(list(all), (a, b) -> compare(b, a))),
+            Map.entry("max", (_, all, _) -> extreme(list(all), ExactNumbers::compare)),
+            Map.entry("min", (_, all, _) -> extreme(list(all), (a, b) -> compare(b, a))),
             Map.entry("number", ExactNumbers::number),
             Map.entry(
                     "abs",
@@ -50,17 +50,14 @@ final class ExactNumbers {
             Map.entry("round", ExactNumbers::round),
             Map.entry("formatBase", ExactNumbers::inBase),
             Map.entry("formatInteger", ExactNumbers::inWords),
-            Map.entry("clone", (input, all, library) -> copy(argument(all, 0))),
-            Map.entry("single", (input, all, library) -> Functions.single(list(all), argument(all, 1))),
-            Map.entry(
-                    "reduce",
-                    (input, all, library) -> Functions.foldLeft(list(all), argument(all, 1), argument(all, 2))),
-            Map.entry("sort", (input, all, library) -> sorted(list(all), argument(all, 1))),
-            Map.entry("distinct", (input, all, library) -> Functions.distinct(argument(all, 0))),
-            Map.entry("append", (input, all, library) -> Functions.append(argument(all, 0), argument(all, 1))),
-            Map.entry("spread", (input, all, library) -> Functions.spread(argument(all, 0))),
-            Map.entry(
-                    "lookup", (input, all, library) -> Functions.lookup(argument(all, 0), (String) argument(all, 1))));
+            Map.entry("clone", (_, all, _) -> copy(argument(all, 0))),
+            Map.entry("single", (_, all, _) -> Functions.single(list(all), argument(all, 1))),
+            Map.entry("reduce", (_, all, _) -> Functions.foldLeft(list(all), argument(all, 1), argument(all, 2))),
+            Map.entry("sort", (_, all, _) -> sorted(list(all), argument(all, 1))),
+            Map.entry("distinct", (_, all, _) -> Functions.distinct(argument(all, 0))),
+            Map.entry("append", (_, all, _) -> Functions.append(argument(all, 0), argument(all, 1))),
+            Map.entry("spread", (_, all, _) -> Functions.spread(argument(all, 0))),
+            Map.entry("lookup", (_, all, _) -> Functions.lookup(argument(all, 0), (String) argument(all, 1))));
 
     private ExactNumbers() {}
 
@@ -78,7 +75,7 @@ final class ExactNumbers {
     }
 
     private static BigDecimal exact(List<?> arguments) {
-        return exact((Number) arguments.get(0));
+        return exact((Number) arguments.getFirst());
     }
 
     private static int compare(Number one, Number other) {

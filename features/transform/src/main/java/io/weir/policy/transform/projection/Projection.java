@@ -2,16 +2,6 @@ package io.weir.policy.transform.projection;
 
 import com.dashjoin.jsonata.JException;
 import com.dashjoin.jsonata.Jsonata;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.BooleanNode;
-import tools.jackson.databind.node.DecimalNode;
-import tools.jackson.databind.node.IntNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.LongNode;
-import tools.jackson.databind.node.NullNode;
-import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.node.StringNode;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,6 +18,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.IntNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * A compiled JSONata expression. {@link CostMeter} bounds the steps, depth, value sizes and time of an evaluation. Regular
@@ -135,9 +135,9 @@ public final class Projection {
             int at = e.getLocation();
             return Optional.of(
                     "is not valid JSONata: " + oneLine(e.getMessage()) + (at > 0 ? " (at character " + at + ")" : ""));
-        } catch (StackOverflowError e) {
+        } catch (StackOverflowError _) {
             return Optional.of("is nested too deeply");
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return Optional.of("is not valid JSONata");
         }
     }
@@ -194,9 +194,9 @@ public final class Projection {
             return new Result(values.node(result, deepest), !JsonataValues.isSame(input, result));
         } catch (ProjectionException e) {
             throw e;
-        } catch (StackOverflowError e) {
+        } catch (StackOverflowError _) {
             throw new ProjectionException(ProjectionException.Kind.TOO_COSTLY);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             throw new ProjectionException(
                     meter.isExhausted() ? ProjectionException.Kind.TOO_COSTLY : ProjectionException.Kind.UNFIT);
         } finally {
@@ -431,14 +431,15 @@ public final class Projection {
 
         private static JsonNode scalar(Object value) throws ProjectionException {
             return switch (value) {
-case String text -> StringNode.valueOf(text);
-case Boolean truth -> BooleanNode.valueOf(truth);
-case Integer whole -> IntNode.valueOf(whole);
-case Long whole -> LongNode.valueOf(whole);
-case BigDecimal exact -> DecimalNode.valueOf(exact);
-case Number number when Double.isFinite(number.doubleValue()) -> DecimalNode.valueOf(new BigDecimal(number.toString()));
-default -> throw new ProjectionException(ProjectionException.Kind.UNFIT); // e.g. a function
-};
-}
+                case String text -> StringNode.valueOf(text);
+                case Boolean truth -> BooleanNode.valueOf(truth);
+                case Integer whole -> IntNode.valueOf(whole);
+                case Long whole -> LongNode.valueOf(whole);
+                case BigDecimal exact -> DecimalNode.valueOf(exact);
+                case Number number
+                when Double.isFinite(number.doubleValue()) -> DecimalNode.valueOf(new BigDecimal(number.toString()));
+                default -> throw new ProjectionException(ProjectionException.Kind.UNFIT); // e.g. a function
+            };
+        }
     }
 }

@@ -1,8 +1,6 @@
 package io.weir.policy.transform.projection;
 
 import com.dashjoin.jsonata.Jsonata;
-import tools.jackson.core.JsonToken;
-import tools.jackson.databind.JsonNode;
 import io.weir.config.json.BoundedJsonParser.JsonNumber;
 import io.weir.config.json.JsonTokens;
 import io.weir.config.json.JsonTokens.MalformedException;
@@ -13,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
 
 /** Makes the values of {@link JsonataValues#of} from the tokens of a JSON text, without a tree. Each method returns null in any doubt. */
 final class TokenValues {

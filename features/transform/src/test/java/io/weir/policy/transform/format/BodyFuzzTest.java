@@ -1,16 +1,9 @@
 package io.weir.policy.transform.format;
 
-import io.weir.protocol.json.JsonFactories;
-import tools.jackson.databind.json.JsonMapper;
 import static io.weir.policy.api.testkit.Fuzzing.allocatingAtMost;
 import static io.weir.policy.api.testkit.Fuzzing.check;
 import static io.weir.policy.api.testkit.Fuzzing.checkEqual;
 
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.policy.api.testkit.Fuzzing;
@@ -19,12 +12,19 @@ import io.weir.policy.transform.Transform.SoapVersion;
 import io.weir.policy.transform.Transform.Types;
 import io.weir.policy.transform.format.RecordSplitter.Form;
 import io.weir.policy.transform.format.RecordSplitter.ItemReader;
+import io.weir.protocol.json.JsonFactories;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.msgpack.core.MessagePack;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Body formats: a parser returns a bounded tree or a {@link BodyFault}, also in pieces, and the formats can carry that tree. */
 public final class BodyFuzzTest {
@@ -57,7 +57,9 @@ public final class BodyFuzzTest {
             new YamlCodec(4 * DEPTH),
             new XmlCodec(Transform.Xml.DEFAULT, 4 * DEPTH));
 
-    private static final ObjectMapper JACKSON = JsonMapper.builder(JsonFactories.PLAIN).enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).build();
+    private static final ObjectMapper JACKSON = JsonMapper.builder(JsonFactories.PLAIN)
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .build();
 
     private interface Parser<T> {
         T parse() throws BodyFault;
@@ -111,7 +113,7 @@ public final class BodyFuzzTest {
             return;
         }
         checkSame(tree, Optional.ofNullable(guarded), "the parser of the JSON limits");
-            checkSame(tree, Optional.of(JACKSON.readTree(body)), "Jackson's tree");
+        checkSame(tree, Optional.of(JACKSON.readTree(body)), "Jackson's tree");
         if (tree.get().isArray()) {
             checkSame(tree, attempt(() -> inPieces(body, Form.ARRAY, BodyFuzzTest::item)), "in pieces");
         }
@@ -152,7 +154,7 @@ public final class BodyFuzzTest {
             written.filter(bytes -> bytes.length > 0)
                     .ifPresent(bytes ->
                             checkSame(Optional.of(tree), attempt(() -> source.read(bytes, "")), "written and read"));
-            written.filter(bytes -> source == MSGPACK).ifPresent(BodyFuzzTest::checkWithMessagePack);
+            written.filter(_ -> source == MSGPACK).ifPresent(BodyFuzzTest::checkWithMessagePack);
         } else {
             attempt(() ->
                     READERS.get(Math.floorMod(tree.hashCode(), READERS.size())).write(tree));

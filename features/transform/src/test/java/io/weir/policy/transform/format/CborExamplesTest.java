@@ -2,15 +2,15 @@ package io.weir.policy.transform.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.dataformat.cbor.CBORFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.dataformat.cbor.CBORFactory;
 
 /** CBOR as RFC 8949 has it, and as another's writer does. */
 final class CborExamplesTest {
@@ -74,8 +74,7 @@ final class CborExamplesTest {
         ObjectMapper other = new ObjectMapper(new CBORFactory());
         for (long seed = 0; seed < 300; seed++) {
             JsonNode tree = new RandomTrees(new Random(seed)).form(4);
-            byte[] bytes = other
-                    .writeValueAsBytes(tree);
+            byte[] bytes = other.writeValueAsBytes(tree);
             assertThat(new CborCodec(64).read(bytes, "")).as("seed %d", seed).isEqualTo(tree);
         }
     }

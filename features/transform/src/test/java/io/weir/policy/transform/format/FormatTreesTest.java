@@ -2,9 +2,6 @@ package io.weir.policy.transform.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.StringNode;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.Transform.Types;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.msgpack.core.MessagePack;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.StringNode;
 
 /** Laws: what a format writes it reads again, for any tree that it has a form for. */
 final class FormatTreesTest {
@@ -78,7 +78,7 @@ final class FormatTreesTest {
             byte[] own;
             try {
                 own = new MsgpackCodec(DEPTH).write(tree);
-            } catch (BodyFault e) {
+            } catch (BodyFault _) {
                 continue;
             }
             var packer = MessagePack.newDefaultBufferPacker();
@@ -179,7 +179,7 @@ final class FormatTreesTest {
         byte[] bytes;
         try {
             bytes = codec.write(new RandomTrees(random).form(3));
-        } catch (BodyFault e) {
+        } catch (BodyFault _) {
             bytes = "a,\"b\"\r\n1,2\n".getBytes(StandardCharsets.UTF_8);
         }
         for (int i = random.nextInt(4); i >= 0 && bytes.length > 0; i--) {

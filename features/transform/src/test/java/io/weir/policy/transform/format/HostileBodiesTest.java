@@ -3,7 +3,6 @@ package io.weir.policy.transform.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import tools.jackson.databind.JsonNode;
 import com.sun.management.ThreadMXBean;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.Transform.Types;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** Bodies that mean harm: each is refused with a clear word, at once, and costs no more memory than a few times its size. */
 final class HostileBodiesTest {

@@ -2,7 +2,6 @@ package io.weir.policy.transform.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.weir.policy.api.testkit.Seeds;
 import io.weir.policy.transform.projection.Projection;
 import io.weir.policy.transform.projection.Projection.Budget;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 final class ProjectedTextTest {
     private static final String DAMAGE = "\"\\{}[],:e-0.a\u0000";
@@ -23,7 +23,7 @@ final class ProjectedTextTest {
         try {
             JsonCodec.read(json, depth);
             tree = JsonCodec.read(json, depth, true);
-        } catch (BodyFault e) {
+        } catch (BodyFault _) {
             assertThat(direct).as(new String(json, StandardCharsets.UTF_8)).isNull();
             return;
         }

@@ -1,5 +1,11 @@
 package io.weir.policy.transform.format;
 
+import io.weir.config.json.BoundedJsonParser.JsonNumber;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.BooleanNode;
@@ -7,12 +13,6 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
-import io.weir.config.json.BoundedJsonParser.JsonNumber;
-import java.util.Comparator;
-import java.util.Iterator;
-import java.util.List;
-import java.util.Objects;
-import java.util.Random;
 
 /** Makes trees that try what formats have no words for. */
 final class RandomTrees {

@@ -61,7 +61,7 @@ final class HealthStatusTest {
     })
     void atMostHalfOfAnUpstreamIsEjected(String endpoints, String expected, String reason) {
         Map<String, HealthStatus> verdicts =
-                HealthStatus.ofUpstream(upstream(endpoints), false, Set.of(), endpoint -> HealthStatus.HEALTHY);
+                HealthStatus.ofUpstream(upstream(endpoints), false, Set.of(), _ -> HealthStatus.HEALTHY);
         StringBuilder actual = new StringBuilder();
         verdicts.values().forEach(verdict -> actual.append(verdict.usable() ? '.' : 'x'));
         assertThat(actual).as(reason).hasToString(expected);
@@ -87,7 +87,7 @@ final class HealthStatusTest {
         List<EndpointView> views = List.of(
                 new EndpointView("e", List.of(), List.of(), List.of(new Ejection("a", 0, "5 failures")), DrainMode.NO),
                 new EndpointView("f", List.of(), List.of(), List.of(), DrainMode.NO));
-        assertThat(HealthStatus.ofUpstream(views, false, Set.of(), endpoint -> HealthStatus.HEALTHY))
+        assertThat(HealthStatus.ofUpstream(views, false, Set.of(), _ -> HealthStatus.HEALTHY))
                 .containsEntry("e", HealthStatus.HEALTHY);
     }
 
@@ -136,9 +136,9 @@ final class HealthStatusTest {
                     shuffled(view.ejections(), random),
                     view.drain())));
             Collections.shuffle(shuffled, random);
-            assertThat(HealthStatus.ofUpstream(shuffled, false, Set.of(), endpoint -> HealthStatus.HEALTHY))
+            assertThat(HealthStatus.ofUpstream(shuffled, false, Set.of(), _ -> HealthStatus.HEALTHY))
                     .as("seed %s", seed)
-                    .isEqualTo(HealthStatus.ofUpstream(views, false, Set.of(), endpoint -> HealthStatus.HEALTHY));
+                    .isEqualTo(HealthStatus.ofUpstream(views, false, Set.of(), _ -> HealthStatus.HEALTHY));
         }
     }
 
@@ -177,9 +177,8 @@ final class HealthStatusTest {
     }
 
     private static HealthStatus of(EndpointView view) {
-        return Objects.requireNonNull(
-                HealthStatus.ofUpstream(List.of(view), false, Set.of(), endpoint -> HealthStatus.HEALTHY)
-                        .get(view.endpoint()));
+        return Objects.requireNonNull(HealthStatus.ofUpstream(List.of(view), false, Set.of(), _ -> HealthStatus.HEALTHY)
+                .get(view.endpoint()));
     }
 
     @ParameterizedTest(name = "{0}, then {1}: {2}")
@@ -208,7 +207,7 @@ final class HealthStatusTest {
         EndpointView view = new EndpointView("e", NODES.subList(0, 3), reports, List.of(), DrainMode.NO);
 
         HealthStatus status =
-                Objects.requireNonNull(HealthStatus.ofUpstream(List.of(view), false, Set.of(), id -> previous)
+                Objects.requireNonNull(HealthStatus.ofUpstream(List.of(view), false, Set.of(), _ -> previous)
                         .get("e"));
 
         assertThat(status.hasPassed()).isEqualTo(!after.startsWith("new"));
@@ -223,7 +222,7 @@ final class HealthStatusTest {
                         id, List.of(), List.of(), List.of(new EndpointView.Ejection("n", 1, "")), DrainMode.NO))
                 .toList();
 
-        assertThat(HealthStatus.ofUpstream(views, true, Set.of("b", "c"), id -> HealthStatus.HEALTHY)
+        assertThat(HealthStatus.ofUpstream(views, true, Set.of("b", "c"), _ -> HealthStatus.HEALTHY)
                         .values())
                 .extracting(HealthStatus::usable)
                 .containsExactly(true, false, false);

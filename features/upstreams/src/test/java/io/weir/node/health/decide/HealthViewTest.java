@@ -38,7 +38,7 @@ final class HealthViewTest {
         assertThat(verdict(Set.of("a"), "e:1").usable()).isFalse();
         assertThat(verdict(Set.of("a"), "e:2").usable()).isTrue();
         HealthView view = new HealthView(observed, Set.of("a"), Set.of());
-        assertThat(view.verdicts("other", ENDPOINTS, 3, false, Set.of(), any -> HealthStatus.HEALTHY))
+        assertThat(view.verdicts("other", ENDPOINTS, 3, false, Set.of(), _ -> HealthStatus.HEALTHY))
                 .containsOnlyKeys("e:1", "e:2")
                 .containsEntry("e:1", HealthStatus.HEALTHY);
     }
@@ -47,12 +47,12 @@ final class HealthViewTest {
     void anEjectionByAnyMemberHoldsWithoutActiveChecksToo() {
         saw("a", "u/e:1", EJECTED);
         HealthView view = new HealthView(observed, Set.of("a", "b"), Set.of());
-        assertThat(Objects.requireNonNull(view.verdicts("u", ENDPOINTS, 0, false, Set.of(), any -> HealthStatus.HEALTHY)
+        assertThat(Objects.requireNonNull(view.verdicts("u", ENDPOINTS, 0, false, Set.of(), _ -> HealthStatus.HEALTHY)
                                 .get("e:1"))
                         .usable())
                 .isFalse();
         HealthView without = new HealthView(observed, Set.of("b"), Set.of());
-        assertThat(without.verdicts("u", ENDPOINTS, 0, false, Set.of(), any -> HealthStatus.HEALTHY))
+        assertThat(without.verdicts("u", ENDPOINTS, 0, false, Set.of(), _ -> HealthStatus.HEALTHY))
                 .as("the member that ejected it is gone")
                 .containsEntry("e:1", HealthStatus.HEALTHY);
     }
@@ -60,7 +60,7 @@ final class HealthViewTest {
     @Test
     void whatAnOperatorDrainsIsDraining() {
         HealthView view = new HealthView(observed, Set.of("a"), Set.of("u/e:2"));
-        assertThat(view.verdicts("u", ENDPOINTS, 3, false, Set.of(), any -> HealthStatus.HEALTHY)
+        assertThat(view.verdicts("u", ENDPOINTS, 3, false, Set.of(), _ -> HealthStatus.HEALTHY)
                         .values())
                 .extracting(HealthStatus::draining)
                 .containsExactly(false, true);
@@ -94,7 +94,7 @@ final class HealthViewTest {
 
     private HealthStatus verdict(Set<String> live, String endpoint) {
         return Objects.requireNonNull(new HealthView(observed, live, Set.of())
-                .verdicts("u", ENDPOINTS, 3, false, Set.of(), any -> HealthStatus.HEALTHY)
+                .verdicts("u", ENDPOINTS, 3, false, Set.of(), _ -> HealthStatus.HEALTHY)
                 .get(endpoint));
     }
 }

@@ -66,7 +66,7 @@ final class ProberSelectionTest {
             List<String> before =
                     new ArrayList<>(HealthView.chooseProbers("orders/10.1.0." + i, members, Map.of(), PROBERS));
             List<String> after = HealthView.chooseProbers("orders/10.1.0." + i, left, Map.of(), PROBERS);
-            before.remove(members.get(0));
+            before.remove(members.getFirst());
             assertThat(after).containsAll(before);
         }
     }

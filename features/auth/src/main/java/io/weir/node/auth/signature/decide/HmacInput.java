@@ -80,7 +80,7 @@ public record HmacInput(
 
     /** The signing string; null if the request lacks a signed header. */
     public byte @Nullable [] base(SignedRequest request) {
-        return base(request, false, VERSIONS.get(0));
+        return base(request, false, VERSIONS.getFirst());
     }
 
     /** Other signing strings of the same request. Clients of Kong sign names as they write them, and their own HTTP version, which a proxy in between may have changed. */
@@ -239,7 +239,7 @@ public record HmacInput(
                         : DateTimeFormatter.RFC_1123_DATE_TIME
                                 .parse(text, Instant::from)
                                 .getEpochSecond();
-            } catch (DateTimeException e) {
+            } catch (DateTimeException _) {
                 return UNDATED;
             }
         }

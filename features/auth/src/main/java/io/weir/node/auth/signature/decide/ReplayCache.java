@@ -64,7 +64,7 @@ public final class ReplayCache {
             return Vote.FULL;
         }
         marks.put(mark, true);
-        byEnd.computeIfAbsent(untilSeconds / SLICE_SECONDS, slice -> new ArrayList<>())
+        byEnd.computeIfAbsent(untilSeconds / SLICE_SECONDS, _ -> new ArrayList<>())
                 .add(mark);
         return Vote.FIRST;
     }

@@ -120,7 +120,7 @@ final class ReplayVoteTest {
                 }
                 List<Integer> asked = List.of(random.nextInt(3), random.nextInt(3));
                 List<ReplayVote> ballots =
-                        asked.stream().map(mark -> new ReplayVote(size, size)).toList();
+                        asked.stream().map(_ -> new ReplayVote(size, size)).toList();
                 List<int[]> messages = new ArrayList<>();
                 for (int i = 0; i < 2 * size; i++) {
                     messages.add(new int[] {i % 2, i / 2});

@@ -96,7 +96,7 @@ final class SignedRequestTest {
         SignedRequest request =
                 new SignedRequest(TestHead.of("GET / HTTP/1.1\r\nHost: " + host + "\r\n"), secure, false);
         assertThat(request.value(
-                        one("a=(\"@authority\");created=1").components().get(0)))
+                        one("a=(\"@authority\");created=1").components().getFirst()))
                 .isEqualTo(expected);
     }
 
@@ -132,6 +132,6 @@ final class SignedRequestTest {
     private static SignatureInput one(String input) {
         SignatureInput.ParseOutcome reading = SignatureInput.read(input, "a=:AAAA:", "", "");
         assertThat(reading).as(input).isInstanceOf(SignatureInput.ParseOutcome.Some.class);
-        return ((SignatureInput.ParseOutcome.Some) reading).found().get(0);
+        return ((SignatureInput.ParseOutcome.Some) reading).found().getFirst();
     }
 }

@@ -43,7 +43,7 @@ final class Chaos {
             case HANDOVER -> world.placement().handOver();
             case OWNER_LOST -> world.placement().lose();
             case JOIN -> world.newcomer(false);
-            case EDGES_JOIN -> IntStream.range(0, world.edges()).forEach(i -> world.newcomer(true));
+            case EDGES_JOIN -> IntStream.range(0, world.edges()).forEach(_ -> world.newcomer(true));
             case EDGES_END ->
                 able.stream().filter(SimNode::isEdge).forEach(edge -> {
                     edge.end();

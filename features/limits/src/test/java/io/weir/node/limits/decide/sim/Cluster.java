@@ -128,7 +128,7 @@ final class Cluster {
             if (isReachable(node)) {
                 troubles.remove(node.name());
             } else {
-                Trouble trouble = troubles.computeIfAbsent(node.name(), unknown -> trouble(now));
+                Trouble trouble = troubles.computeIfAbsent(node.name(), _ -> trouble(now));
                 if (!world.slip().ignoresRemoval()
                         && !world.regions().scoped()
                         && now >= trouble.ends()

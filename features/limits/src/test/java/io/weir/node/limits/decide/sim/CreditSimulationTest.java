@@ -96,11 +96,11 @@ final class CreditSimulationTest {
             World world = withCredit(seed);
             List<Long> admitted = new ArrayList<>();
             world.onAdmission(() -> admitted.add(world.scheduler().now()));
-            world.onDenial((node, key) -> {
+            world.onDenial((_, _) -> {
                 throw new AssertionError("denied after " + admitted.size());
             });
             for (int i = 0; i < 100; i++) {
-                world.cluster().able().get(0).request(KEY);
+                world.cluster().able().getFirst().request(KEY);
             }
             pass(world, 100 * MS + 20 * MS);
             assertThat(admitted).hasSize(100);
@@ -111,7 +111,7 @@ final class CreditSimulationTest {
     void aSlowClientIsNotDeniedForCreditThatAHandoverWritesOff() {
         Seeds.fixed(Scale.of(100, 2_000)).forEach(seed -> {
             World world = withCredit(seed);
-            world.onDenial((node, key) -> {
+            world.onDenial((_, _) -> {
                 throw new AssertionError("denied");
             });
             world.placement().handOver();
@@ -165,7 +165,7 @@ final class CreditSimulationTest {
         World world = new World(setting, slip, tally, false);
         world.edges(random.nextInt(3));
         for (long time = SECOND / 2; time < setting.duration(); time += random.nextLong(200 * MS)) {
-            request(world, random, time, keys.get(0), 1);
+            request(world, random, time, keys.getFirst(), 1);
         }
         BucketKey flooded = keys.get(random.nextInt(2));
         for (int i = 0; i < 10; i++) {
@@ -179,7 +179,7 @@ final class CreditSimulationTest {
         world.scheduler().after(time, () -> {
             List<SimNode> nodes = world.nodes();
             SimNode node = nodes.get(random.nextInt(nodes.size()));
-            world.scheduler().after(0, node, () -> LongStream.range(0, count).forEach(i -> node.request(key)));
+            world.scheduler().after(0, node, () -> LongStream.range(0, count).forEach(_ -> node.request(key)));
         });
     }
 }

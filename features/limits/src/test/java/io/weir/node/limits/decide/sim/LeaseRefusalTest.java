@@ -73,7 +73,7 @@ class LeaseRefusalTest {
             Setting setting = setting(seed, demand, faults(seed, kinds));
             World world = new World(setting, Slip.NONE, tally, Seeds.isReplay());
             world.placeAfter(latestPlacement == 0 ? 0 : new SplittableRandom(seed).nextLong(latestPlacement));
-            world.onDenial((node, key) -> complain(world, setting, node));
+            world.onDenial((node, _) -> complain(world, setting, node));
             world.run();
         });
         assertThat(tally.admissions.sum()).isPositive();
@@ -91,7 +91,7 @@ class LeaseRefusalTest {
         boolean left = node.view().hasRemoved(node.name());
         if (!joined && !isolated && !left && !isExcused(setting.faults(), now)) {
             throw new World.Broken("seed " + setting.seed() + ": at " + now / 1e9 + " s " + node + " refuses one of "
-                    + setting.keys().get(0).limit() + "; " + setting.faults());
+                    + setting.keys().getFirst().limit() + "; " + setting.faults());
         }
     }
 

@@ -39,7 +39,7 @@ final class LeaseScaleTest {
             world = new World(setting, Slip.NONE, tally, false);
             world.edges(edges);
             world.onAdmission(() -> admitted++);
-            world.onDenial((node, key) -> denied++);
+            world.onDenial((_, _) -> denied++);
             world.begin();
             pass(SECOND);
         }
@@ -79,7 +79,7 @@ final class LeaseScaleTest {
             assertThat(run.pass(600 * SECOND)).isZero();
 
             run.admitted = 0;
-            SimNode node = run.world.cluster().able().get(0);
+            SimNode node = run.world.cluster().able().getFirst();
             for (int i = 0; i < KEY.limit().burst(); i++) {
                 node.request(KEY);
             }

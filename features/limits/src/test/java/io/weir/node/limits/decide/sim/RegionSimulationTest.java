@@ -43,7 +43,7 @@ class RegionSimulationTest {
                 false);
         world.wire().regions = regions;
         world.edges(edges);
-        world.onDenial((node, key) -> denials++);
+        world.onDenial((_, _) -> denials++);
         world.begin();
         return world;
     }
@@ -125,7 +125,7 @@ class RegionSimulationTest {
     @CsvSource({"1, true", "0.5, true", "0.5, false"})
     void theBucketsMoveToAnEdgeNodeAndBack(double rate, boolean orderly) {
         World world = five(2, true, rate, 400, Traffic.Demand.SCRIPTED);
-        SimNode core = world.nodes().get(0);
+        SimNode core = world.nodes().getFirst();
         load(world, world.nodes(), key(rate, 400), 50, 8);
         if (orderly) {
             core.resign();

@@ -146,7 +146,7 @@ record Setting(
         List<BucketKey> keys = new ArrayList<>(List.of(BucketKey.of(limit, "k")));
         for (int i = 0; keys.size() < count; i++) {
             BucketKey key = BucketKey.of(limit, "k" + i);
-            if (key.partition() == keys.get(0).partition()) {
+            if (key.partition() == keys.getFirst().partition()) {
                 keys.add(key);
             }
         }

@@ -50,7 +50,7 @@ final class SimNode implements LimitNode.Network, Scheduler.Host {
         this.clock = clock;
         this.random = random;
         this.leases = new NodeLeases(name, world.times(), this::attendSoon);
-        this.limits = new LimitNode(leases, this, slowCapacity, cell -> traffic.forEach(Traffic::decide), now());
+        this.limits = new LimitNode(leases, this, slowCapacity, _ -> traffic.forEach(Traffic::decide), now());
         this.view = new View(world, this);
         this.region = region;
         this.regionOwner = world.regions().scoped()
@@ -58,7 +58,7 @@ final class SimNode implements LimitNode.Network, Scheduler.Host {
                 : null;
         if (world.regions().count() > 1) {
             limits.roundTrips(member -> world.regions()
-                    .roundTrip(this, world.cluster().nodes(List.of(member)).get(0)));
+                    .roundTrip(this, world.cluster().nodes(List.of(member)).getFirst()));
         }
     }
 
@@ -161,7 +161,7 @@ final class SimNode implements LimitNode.Network, Scheduler.Host {
 
     private void attend() {
         attending = false;
-        step(now -> {});
+        step(_ -> {});
     }
 
     @Override

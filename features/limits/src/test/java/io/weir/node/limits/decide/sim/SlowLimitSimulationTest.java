@@ -48,7 +48,7 @@ final class SlowLimitSimulationTest {
                     new Tally(),
                     false);
             world.onAdmission(() -> admitted++);
-            world.onDenial((node, key) -> denied++);
+            world.onDenial((_, _) -> denied++);
             world.begin();
             pass(SECOND);
         }
@@ -132,7 +132,7 @@ final class SlowLimitSimulationTest {
     void grantsThatNoWitnessConfirmsAreHeldBackAndCostNothing() {
         Run run = new Run(1, 3, daily(5), WireSetting.QUIET, List.of());
         run.others().forEach(other -> run.world.wire().breakLink(run.owner(), other, 2 * SECOND));
-        run.owner().request(run.keys.get(0));
+        run.owner().request(run.keys.getFirst());
         run.pass(3 * SECOND / 2);
         assertThat(run.admitted).isZero();
         run.pass(2 * SECOND);
@@ -149,9 +149,9 @@ final class SlowLimitSimulationTest {
             SplittableRandom random = new SplittableRandom(seed);
             Run run = new Run(seed, 2 + (int) (seed % 2), daily(3), WireSetting.QUIET, List.of());
             for (int i = 0; i < 3; i++) {
-                SimNode asking = run.others().get(0);
+                SimNode asking = run.others().getFirst();
                 SimNode stalling = random.nextBoolean() ? asking : run.owner();
-                asking.request(run.keys.get(0));
+                asking.request(run.keys.getFirst());
                 run.pass(random.nextLong(3 * Setting.MS));
                 stalling.pause(random.nextLong(2 * SECOND));
                 run.pass(4 * SECOND);
@@ -166,13 +166,13 @@ final class SlowLimitSimulationTest {
     @Test
     void aResetGivesTheWholeBurstAlthoughASpentLeaseIsNotReportedYet() {
         Run run = new Run(1, 2, daily(3), WireSetting.QUIET, List.of());
-        SimNode other = run.others().get(0);
+        SimNode other = run.others().getFirst();
         run.send(0, 2, SECOND / 10);
         run.world.onAdmission(() -> run.world.wire().breakLink(other, run.owner(), SECOND / 10));
-        other.request(run.keys.get(0));
+        other.request(run.keys.getFirst());
         run.pass(SECOND / 20);
         List<OwnerState.View> views = new ArrayList<>();
-        run.owner().step(now -> run.owner().limits().inspect(run.keys.get(0), true, views::add, now));
+        run.owner().step(now -> run.owner().limits().inspect(run.keys.getFirst(), true, views::add, now));
         assertThat(views).containsExactly(new OwnerState.View(3, 0, List.of()));
     }
 

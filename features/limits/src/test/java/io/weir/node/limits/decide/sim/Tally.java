@@ -32,7 +32,7 @@ final class Tally {
     private final Map<Fault, LongAdder> faults = new ConcurrentHashMap<>();
 
     void happened(Fault fault) {
-        faults.computeIfAbsent(fault, unknown -> new LongAdder()).increment();
+        faults.computeIfAbsent(fault, _ -> new LongAdder()).increment();
     }
 
     long count(Fault fault) {

@@ -40,7 +40,7 @@ final class World {
     private long placedAfter;
     private long cost = 1;
     private Runnable onAdmission = () -> {};
-    private BiConsumer<SimNode, BucketKey> onDenial = (node, key) -> {};
+    private BiConsumer<SimNode, BucketKey> onDenial = (_, _) -> {};
 
     /** The promise is broken. */
     static final class Broken extends RuntimeException {
@@ -63,7 +63,7 @@ final class World {
         this.wire = new Wire(scheduler, random.split(), tally, setting.wire());
         this.cluster = new Cluster(this, random.split());
         this.placement =
-                new Placement(this, random.split(), setting.keys().get(0).partition());
+                new Placement(this, random.split(), setting.keys().getFirst().partition());
         setting.keys().forEach(key -> promises.put(key, promise(key)));
     }
 
@@ -101,7 +101,7 @@ final class World {
         try {
             run();
             return false;
-        } catch (Broken e) {
+        } catch (Broken _) {
             return true;
         }
     }
@@ -182,13 +182,13 @@ final class World {
             trace(node, "admits");
         }
         if (regions().scoped()) {
-            promise = regional.computeIfAbsent(node.region + " " + key, any -> promise(key));
+            promise = regional.computeIfAbsent(node.region + " " + key, _ -> promise(key));
         } else if (node.hasAdmittedApart()) {
             LimitSpec limit = key.limit();
             long parts = Math.min(2, limit.burst());
             promise = apart.computeIfAbsent(
                     node + " " + key,
-                    any -> new Promise(limit.ratePerSecond() / parts, (limit.burst() + parts - 1) / parts));
+                    _ -> new Promise(limit.ratePerSecond() / parts, (limit.burst() + parts - 1) / parts));
             tally.apart.increment();
         }
         if (!promise.admit(scheduler.now())) {
