@@ -1,8 +1,8 @@
 package io.weir.suite;
 
+import tools.jackson.databind.json.JsonMapper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.weir.protocol.json.DataFormat;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -57,7 +57,7 @@ final class Worker {
                     System.setOut(output);
                     System.setErr(output);
                     ClassResult result = run(session.getLauncher(), name, excluded);
-                    results.println("\n" + RESULT + DataFormat.JSON.mapper().writeValueAsString(result));
+                    results.println("\n" + RESULT + JsonMapper.shared().writeValueAsString(result));
                 }
             }
         }

@@ -1,8 +1,8 @@
 package io.weir.suite;
 
+import tools.jackson.databind.json.JsonMapper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.weir.protocol.json.DataFormat;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -65,7 +65,7 @@ final class WorkerProcess implements AutoCloseable {
         StringBuilder other = new StringBuilder();
         for (String line = output.readLine(); line != null; line = output.readLine()) {
             if (line.startsWith(Worker.RESULT)) {
-                return DataFormat.JSON.mapper().readValue(line.substring(Worker.RESULT.length()), ClassResult.class);
+                return JsonMapper.shared().readValue(line.substring(Worker.RESULT.length()), ClassResult.class);
             }
             other.append("\n    ").append(line);
         }
