@@ -67,12 +67,10 @@ final class CredentialChecks {
                         && old.algorithms().containsAll(now.algorithms())
                         && isAtMost(now.clockSkew(), old.clockSkew())
                         && now.replay().compareTo(old.replay()) >= 0;
-            default -> {
-                // Without the name, a disabled or revoked consumer gets in.
-                yield !(credential instanceof Credential.ForwardAuth now
-                                && former instanceof Credential.ForwardAuth old)
-                        || keeps(now.consumerField(), old.consumerField());
-            }
+            // Without the name, a disabled or revoked consumer gets in.
+            case Credential.ForwardAuth now
+            when former instanceof Credential.ForwardAuth old -> keeps(now.consumerField(), old.consumerField());
+            default -> true;
         };
     }
 

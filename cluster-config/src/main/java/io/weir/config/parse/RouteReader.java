@@ -310,7 +310,7 @@ final class RouteReader {
                                     .ifPresent(regexes::add));
                     return host;
                 });
-            case SyntaxNode.Sequence _, SyntaxNode.Scalar _ -> {
+            case null, default -> {
                 return hosts(fields);
             }
         }

@@ -161,10 +161,7 @@ public final class ConfigControl implements ConfigService {
                                         "weir.node.document is not live yet, and is proposed again: {}",
                                         initialObstacle);
                             }
-                            case ConfigService.Outcome.Stale _,
-                                    ConfigService.Outcome.Unavailable _,
-                                    ConfigService.Outcome.Cancelled _,
-                                    ConfigService.Outcome.Unknown _ -> {}
+                            case null, default -> {}
                         }
                         proposingInitial.set(false);
                     });

@@ -391,13 +391,12 @@ public final class ClusterQuotas {
     /** Completes with the call that ends the step. */
     private CompletionStage<Runnable> take(QuotaLedger.Step step) {
         return switch (step) {
-            case QuotaLedger.Write write -> {
-                // The log repeats a command without applying it twice, for as long as its caller waits.
-                yield log.writeRows(QuotaRows.command(write), ClusterLog.UNTIL_WRITTEN)
+            // The log repeats a command without applying it twice, for as long as its caller waits.
+            case QuotaLedger.Write write ->
+                log.writeRows(QuotaRows.command(write), ClusterLog.UNTIL_WRITTEN)
                         .thenApply(result -> () -> result.ifPresentOrElse(
                                 done -> ledger.onWritten(done.index(), done.refused(), done.counts()),
                                 ledger::onRejected));
-            }
             case QuotaLedger.Peek peek -> counts(peek.keys()).thenApply(counts -> () -> ledger.onCounts(counts));
             case QuotaLedger.Read _ ->
                 grants().thenApply(grants -> () -> ledger.onGrants(grants, reachable(), System.nanoTime()));

@@ -65,8 +65,7 @@ final class ConsumerEvents {
                 events.add(new Event("key.created", data(consumer).set("key", key.getValue())));
             } else if (!old.equals(key.getValue())) {
                 events.add(new Event(
-                        "key.updated",
-                        data(consumer).<ObjectNode>set("key", key.getValue()).set("previous", old)));
+                        "key.updated", data(consumer).set("key", key.getValue()).set("previous", old)));
             }
         });
         before.path("keys").properties().stream()

@@ -96,7 +96,7 @@ final class CombinedSchemas {
             // Other users of the target may not have these members as readOnly, so this one gets a copy.
             tree.dropIgnoredSiblings(schema);
             schema.remove("$ref");
-            schema.withArray("allOf").add(target.<JsonNode>deepCopy());
+            schema.withArray("allOf").add(target.deepCopy());
         }
         for (JsonNode part : inline(schema).toList()) {
             if (part instanceof ObjectNode object) {

@@ -118,7 +118,8 @@ public final class Claims {
             }
             case Integer number -> number.longValue();
             case BigDecimal number -> number.doubleValue();
-            case String _, BigInteger _ -> Unicode.normalize(value.toString());
+            case String text -> Unicode.normalize(text);
+            case BigInteger number -> number.toString();
             case null, default -> value;
         };
     }

@@ -1,6 +1,6 @@
 package io.weir.policy.cache.memory;
 
-import io.weir.node.support.NativeBlock;
+import io.weir.policy.api.support.NativeBlock;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.weir.node.support;
+package io.weir.policy.api.support;
 
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
