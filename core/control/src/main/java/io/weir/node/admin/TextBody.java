@@ -21,7 +21,7 @@ public final class TextBody {
 
     private TextBody() {}
 
-    /** @throws AdminException if the body is too large or not UTF-8. */
+    /** @throws AdminException if the body is too large or not UTF-8 */
     public static String read(HttpRequest request, ActorSystem<?> system) {
         return read(request, system, MAX_BYTES);
     }

@@ -42,7 +42,6 @@ final class LimitEntity {
     private final PartitionRange range;
     private final AgentMailbox agent;
     private final String member;
-
     private final ActorContext<Command> context;
     private final OwnerRecords records;
     private final String id = Long.toHexString(ThreadLocalRandom.current().nextLong());
@@ -61,7 +60,6 @@ final class LimitEntity {
     private LimitEntity(PartitionRange range, AgentMailbox agent, ActorContext<Command> context) {
         this.range = range;
         this.agent = agent;
-
         this.context = context;
         this.member = Members.id(Members.of(context.getSystem()).self());
         this.records = new OwnerRecords(context.getSystem());
