@@ -229,7 +229,6 @@ final class RuntimeCommands {
         long used = method.equals("DELETE")
                 ? call.api().get(target).at("/quota/used").asLong(0)
                 : 0;
-
         if (used > 0 && call.terminal().interactive()) {
             call.approve("erase a quota's count of " + used);
         }

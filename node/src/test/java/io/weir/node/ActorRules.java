@@ -1,5 +1,11 @@
 package io.weir.node;
 
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
+import java.io.UncheckedIOException;
+import java.io.IOException;
+import java.io.InputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
@@ -17,7 +23,7 @@ import java.util.TreeSet;
 
 /**
  * Typed actors drop what they do not match without a word. So each kind of command must be asked for by some class of
- * its actor's package: by {@code onMessage(Command.class)}, by {@code instanceof}, or by naming the constant of an enum.
+ * its actor's package: by {@code onMessage(Command.class)}, by {@code instanceof} or a switch, or by naming the constant of an enum.
  * (What is done then is for each actor's own test.)
  */
 final class ActorRules {
@@ -98,12 +104,28 @@ final class ActorRules {
                             .forEach(it -> handled.add(it.getRawType().getName()));
                     type.getInstanceofChecks()
                             .forEach(it -> handled.add(it.getRawType().getName()));
+                    handled.addAll(typesInSwitches(type));
                     type.getFieldAccessesFromSelf().stream()
                             .filter(it -> it.getTargetOwner().isEnum()
                                     && !it.getOriginOwner().equals(it.getTargetOwner()))
                             .forEach(it -> handled.add(it.getTargetOwner().getName()));
                 });
         return handled;
+    }
+
+    /** ArchUnit does not see the patterns of a switch. They are the arguments of its bootstrap method. */
+    private static List<String> typesInSwitches(JavaClass type) {
+        try (InputStream file = type.getSource().orElseThrow().getUri().toURL().openStream()) {
+            return ClassFile.of().parse(file.readAllBytes()).findAttribute(Attributes.bootstrapMethods()).stream()
+                    .flatMap(methods -> methods.bootstrapMethods().stream())
+                    .filter(method -> method.bootstrapMethod().reference().name().equalsString("typeSwitch"))
+                    .flatMap(method -> method.arguments().stream())
+                    .filter(ClassEntry.class::isInstance)
+                    .map(label -> ((ClassEntry) label).asInternalName().replace('/', '.'))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** For each record or enum the way to it, without the root: whoever handles one on the way handles it. */

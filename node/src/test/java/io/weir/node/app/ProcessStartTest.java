@@ -45,6 +45,7 @@ class ProcessStartTest {
             "kamon.prometheus",
             "okhttp3",
             "org.bouncycastle",
+            "org.lmdbjava",
             "org.shredzone",
             "org.xbill");
 
@@ -55,7 +56,7 @@ class ProcessStartTest {
     void aPlainProxyLoadsNoUnusedLibraryAndMostClassesFromTheArchive() throws IOException {
         List<String> loaded = classesOfAStart();
 
-        assertThat(loaded).anyMatch(line -> line.startsWith("org.lmdbjava."));
+        assertThat(loaded).anyMatch(line -> line.startsWith("io.netty.channel."));
         assertThat(UNUSED)
                 .as("libraries that are loaded")
                 .filteredOn(library ->

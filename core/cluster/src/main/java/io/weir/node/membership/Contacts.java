@@ -49,7 +49,6 @@ final class Contacts {
     private final ActorRef<Runnable> actor;
     private final OnDemandTask timer;
     private final OnDemandTask storing;
-
     private volatile KnownCores known;
     private volatile List<String> referred = List.of();
     /** The core nodes that have replied without a majority since a member has last replied. */
@@ -250,7 +249,6 @@ final class Contacts {
     }
 
     void onReply(Reply reply) {
-
         List<String> cores = reply.cores();
         clusterExists = clusterExists || reply.founded();
         CoreLog.get(system).meet(cores);

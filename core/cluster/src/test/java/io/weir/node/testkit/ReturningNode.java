@@ -29,7 +29,6 @@ public final class ReturningNode implements AutoCloseable {
                 "weir.node.data-dir=" + directory,
                 "weir.cluster.port=" + Ports.lasting(1).getFirst(),
                 "pekko.coordinated-shutdown.run-by-actor-system-terminate=off");
-
         membership = Membership.start(
                 NodeSettingsReader.read(new SettingSources(Optional.empty(), settings, Map.of(), "returning")),
                 () -> UnmergedData.NONE,

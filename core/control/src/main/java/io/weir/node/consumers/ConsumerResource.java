@@ -396,7 +396,6 @@ public final class ConsumerResource implements AdminExtension {
         call.allowQuery("merge");
         // Generated clients encode a body as JSON once more if its type has "json" in it.
         requireType(call, LINES, "application/octet-stream");
-
         List<String> options = List.of(call.header("Weir-Import").orElse("").split("\\s*,\\s*", -1));
         ImportLine.Mode merge = options.contains("text") ? ImportLine.Mode.MERGE_TEXT : ImportLine.Mode.MERGE;
         ConsumerImport.Scope scope = options.contains("more")

@@ -123,7 +123,6 @@ public final class ConsumerLimitsResource implements AdminExtension {
     /** One after the other, so that requests for leases do not queue behind them. */
     private static LimitView.OfConsumers lookUp(Set<Bucket> buckets, LimitQuery limits) {
         List<LimitView.Use> uses = new ArrayList<>();
-
         for (Bucket bucket : buckets) {
             byte[] key = CombinedKey.of(bucket.key.stream()
                     .map(text -> text.getBytes(StandardCharsets.UTF_8))
