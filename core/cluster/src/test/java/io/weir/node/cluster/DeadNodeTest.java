@@ -31,6 +31,7 @@ class DeadNodeTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "--add-opens=java.base/java.nio=ALL-UNNAMED",
                         "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+                        "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
                         "-Xmx128m",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
