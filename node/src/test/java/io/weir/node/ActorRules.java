@@ -1,11 +1,5 @@
 package io.weir.node;
 
-import java.lang.classfile.constantpool.ClassEntry;
-import java.lang.classfile.Attributes;
-import java.lang.classfile.ClassFile;
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import java.io.InputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
@@ -14,6 +8,12 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import io.weir.protocol.cluster.ClusterMessage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.constantpool.ClassEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -118,7 +118,8 @@ final class ActorRules {
         try (InputStream file = type.getSource().orElseThrow().getUri().toURL().openStream()) {
             return ClassFile.of().parse(file.readAllBytes()).findAttribute(Attributes.bootstrapMethods()).stream()
                     .flatMap(methods -> methods.bootstrapMethods().stream())
-                    .filter(method -> method.bootstrapMethod().reference().name().equalsString("typeSwitch"))
+                    .filter(method ->
+                            method.bootstrapMethod().reference().name().equalsString("typeSwitch"))
                     .flatMap(method -> method.arguments().stream())
                     .filter(ClassEntry.class::isInstance)
                     .map(label -> ((ClassEntry) label).asInternalName().replace('/', '.'))
