@@ -1,6 +1,5 @@
 package io.weir.suite;
 
-import tools.jackson.databind.json.JsonMapper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A {@link Worker} as the suite sees it. It starts with the first class, and again after a class has ended its JVM. */
 final class WorkerProcess implements AutoCloseable {
