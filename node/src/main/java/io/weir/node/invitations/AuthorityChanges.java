@@ -11,6 +11,7 @@ import io.weir.node.peers.PeerPort;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.secrets.Vault;
 import io.weir.node.state.NodeCalls;
+import io.weir.node.support.Waits;
 import io.weir.protocol.admin.ClusterReport;
 import io.weir.protocol.admin.InvitationsReport.Authority;
 import java.io.IOException;
@@ -81,8 +82,7 @@ final class AuthorityChanges {
         List<String> others = calls.cores().stream()
                 .filter(core -> !core.equals(calls.self()))
                 .toList();
-        return InvitationStore.await(
-                        calls.gather(others, core -> calls.call(core, FACTS, false, Duration.ofSeconds(1))))
+        return Waits.await(calls.gather(others, core -> calls.call(core, FACTS, false, Duration.ofSeconds(1))))
                 .byNode()
                 .values()
                 .stream()
@@ -171,7 +171,7 @@ final class AuthorityChanges {
         List<String> lacking = survey().waitsFor(authority.step(), authority.certificate());
         if (lacking.isEmpty()) {
             ClusterAuthority next = authority.afterStep();
-            if (InvitationStore.await(vault().replace(ClusterAuthority.RECORD, before, next.encode()))) {
+            if (Waits.await(vault().replace(ClusterAuthority.RECORD, before, next.encode()))) {
                 return report(next, List.of());
             }
         }
@@ -204,7 +204,7 @@ final class AuthorityChanges {
             throws IOException {
         ClusterAuthority next = new ClusterAuthority(issuer, Pem.of(trust), all.sharedNames(), step);
         next.issueWithKey(new NodeIdentity("trial", 0, ""), node.clock().instant());
-        if (!InvitationStore.await(vault().replace(ClusterAuthority.RECORD, before, next.encode()))) {
+        if (!Waits.await(vault().replace(ClusterAuthority.RECORD, before, next.encode()))) {
             throw new JoinException("somebody else has just changed the authority, or this node cannot decrypt it."
                     + " See `weir status`, and repeat the command");
         }
@@ -230,7 +230,7 @@ final class AuthorityChanges {
     }
 
     private Optional<byte[]> agreed() {
-        return InvitationStore.await(vault().fetchAgreed(ClusterAuthority.RECORD));
+        return Waits.await(vault().fetchAgreed(ClusterAuthority.RECORD));
     }
 
     private Authority report(ClusterAuthority authority, List<String> waitsFor) throws JoinException {
@@ -250,7 +250,7 @@ final class AuthorityChanges {
     private Set<String> awaited() {
         Set<String> names = new TreeSet<>();
         node.membership().view().members().forEach(member -> names.add(member.name()));
-        InvitationStore.await(node.membership().view().voters()).stream()
+        Waits.await(node.membership().view().voters()).stream()
                 .map(ClusterReport.Voter::name)
                 .forEach(names::add);
         return names;
@@ -258,8 +258,8 @@ final class AuthorityChanges {
 
     private Survey survey() {
         NodeCalls calls = node.calls();
-        NodeCalls.Replies<Facts> replies = InvitationStore.await(
-                calls.gather(List.copyOf(awaited()), name -> calls.call(name, FACTS, true, TIMEOUT)));
+        NodeCalls.Replies<Facts> replies =
+                Waits.await(calls.gather(List.copyOf(awaited()), name -> calls.call(name, FACTS, true, TIMEOUT)));
         return new Survey(new TreeMap<>(replies.byNode()), replies.missing());
     }
 

@@ -1,5 +1,7 @@
 package io.weir.node.invitations;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.ExpiredEntries;
 import io.weir.node.cluster.SharedEntries;
@@ -9,7 +11,6 @@ import io.weir.node.log.Change;
 import io.weir.node.log.Command;
 import io.weir.node.log.Position;
 import io.weir.node.membership.RevokedNodes;
-import io.weir.node.support.Failures;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,8 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -110,15 +109,6 @@ final class InvitationStore {
     Edit edit() {
         await(log.catchUp(ClusterLog.TIMEOUT));
         return new Edit();
-    }
-
-    /** Throws the cause of a failure itself, if it is unchecked. */
-    static <T> T await(CompletionStage<T> stage) {
-        try {
-            return stage.toCompletableFuture().join();
-        } catch (CompletionException e) {
-            throw Failures.unwrap(e) instanceof RuntimeException cause ? cause : e;
-        }
     }
 
     /** Takes effect only if the entries that it has read or changes are still the same. */

@@ -15,6 +15,7 @@ import io.weir.node.membership.RevokedNodes;
 import io.weir.node.peers.PeerPort;
 import io.weir.node.secrets.Vault;
 import io.weir.node.support.Failures;
+import io.weir.node.support.Waits;
 import io.weir.protocol.admin.InvitationsReport;
 import io.weir.protocol.admin.StatusReport.Finding;
 import java.io.IOException;
@@ -227,7 +228,7 @@ final class Invitations implements InvitationService {
                 Pem.of(ClusterAuthority.signer(issuer).own().chain()),
                 Set.of(CertFolder.EVERY_NODE),
                 RotationStep.NONE);
-        InvitationStore.await(node.get(Vault.class).put(ClusterAuthority.RECORD, authority.encode()));
+        Waits.await(node.get(Vault.class).put(ClusterAuthority.RECORD, authority.encode()));
         InvitationStore.Edit edit = store.edit();
         long generation = edit.generation(settings.name(), RevokedNodes.read(settings.dataDir()));
         edit.put(

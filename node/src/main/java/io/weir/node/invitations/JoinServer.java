@@ -28,6 +28,7 @@ import io.weir.node.secrets.Sealer;
 import io.weir.node.state.JoinHandler;
 import io.weir.node.state.TlsContexts;
 import io.weir.node.support.Daemons;
+import io.weir.node.support.Waits;
 import io.weir.protocol.admin.ClusterReport;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
@@ -299,7 +300,7 @@ final class JoinServer implements JoinHandler {
         return new Admission.Cluster(
                 ClusterLog.get(node.system()).position().history().cluster(),
                 running,
-                InvitationStore.await(view.voters()).stream()
+                Waits.await(view.voters()).stream()
                         .map(ClusterReport.Voter::name)
                         .collect(Collectors.toSet()),
                 oldest.number(),
@@ -367,7 +368,7 @@ final class JoinServer implements JoinHandler {
                 rejection == null ? "joins with" : "is rejected (" + rejection.problem() + ") with",
                 invitation);
         long revision = node.snapshots().current().revision();
-        InvitationStore.await(node.get(ClusterAudit.class)
+        Waits.await(node.get(ClusterAudit.class)
                 .append(new AuditLog.Event(
                         "invitation " + invitation,
                         "",

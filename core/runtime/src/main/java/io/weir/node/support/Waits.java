@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** For code on a virtual thread, such as the resources of the admin API. Never call these on a loop or in an actor. */
+/** For code that may block, such as the resources of the admin API. Never call these on a loop or in an actor. */
 public final class Waits {
     private Waits() {}
 
