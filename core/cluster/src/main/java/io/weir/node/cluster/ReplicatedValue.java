@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * {@code LWWRegister}. Thread-safe, never blocks.
  */
 public final class ReplicatedValue<D extends ReplicatedData> {
-    /** The longest time between two notifications of subscribers. */
-    public static final Duration NOTIFY_INTERVAL = Duration.ofMillis(250);
-
     /** Timeout for replies from all nodes, and then from a majority. */
     private static final Duration QUORUM_TIMEOUT = Duration.ofMillis(1500);
 
