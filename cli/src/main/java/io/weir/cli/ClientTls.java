@@ -1,6 +1,6 @@
 package io.weir.cli;
 
-import java.io.ByteArrayInputStream;
+import io.weir.protocol.text.Pem;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -11,16 +11,12 @@ import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -78,10 +74,14 @@ final class ClientTls {
     }
 
     private static KeyManager[] keys(String pem) throws GeneralSecurityException, IOException {
-        List<Certificate> chain = certificates(pem, "--cert-file");
+        List<X509Certificate> chain = certificates(pem, "--cert-file");
+        Pem.Block block = Pem.blocks(pem).stream()
+                .filter(one -> one.label().equals("PRIVATE KEY"))
+                .findFirst()
+                .orElseThrow(() -> new CliException("--cert-file has no PEM block BEGIN PRIVATE KEY"));
         PrivateKey key = KeyFactory.getInstance(chain.getFirst().getPublicKey().getAlgorithm())
                 .generatePrivate(new PKCS8EncodedKeySpec(
-                        blocks(pem, "PRIVATE KEY", "--cert-file").getFirst()));
+                        block.der()));
         KeyStore store = emptyStore();
         store.setKeyEntry("client", key, new char[0], chain.toArray(Certificate[]::new));
         KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
@@ -96,24 +96,16 @@ final class ClientTls {
         return store;
     }
 
-    private static List<Certificate> certificates(String pem, String source) throws CertificateException {
-        List<Certificate> all = new ArrayList<>();
-        for (byte[] der : blocks(pem, "CERTIFICATE", source)) {
-            all.add(CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der)));
+    private static List<X509Certificate> certificates(String pem, String source) {
+        try {
+            List<X509Certificate> found = Pem.certificates(pem);
+            if (found.isEmpty()) {
+                throw new IOException("has no PEM block BEGIN CERTIFICATE");
+            }
+            return found;
+        } catch (IOException e) {
+            throw new CliException(source + " " + e.getMessage());
         }
-        return all;
-    }
-
-    private static List<byte[]> blocks(String pem, String type, String source) {
-        List<byte[]> blocks = Pattern.compile("-----BEGIN " + type + "-----([^-]+)")
-                .matcher(pem)
-                .results()
-                .map(block -> Base64.getMimeDecoder().decode(block.group(1)))
-                .toList();
-        if (blocks.isEmpty()) {
-            throw new CliException(source + " has no PEM block BEGIN " + type);
-        }
-        return blocks;
     }
 
     private static final class Pinned extends X509ExtendedTrustManager {

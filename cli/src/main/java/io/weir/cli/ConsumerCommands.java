@@ -50,7 +50,7 @@ final class ConsumerCommands {
                                 "--allow-short-keys",
                                 "accept an api-key below 16 characters, or one that looks like a placeholder"),
                         new Option("--skip-column NAME...", "a column of the CSV that is not imported"),
-                        new Option("--encoding NAME", "of a file that is not Unicode; default: windows-1252"),
+                        new Option("--encoding NAME", "of a file that is not UTF-8, such as windows-1252"),
                         Command.OUTPUT),
                 new Command(
                         "consumer export",

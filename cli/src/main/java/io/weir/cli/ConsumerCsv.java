@@ -2,13 +2,10 @@ package io.weir.cli;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.Reader;
 import java.text.Normalizer;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -16,17 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.dataformat.csv.CsvFactory;
-import tools.jackson.dataformat.csv.CsvReadFeature;
-import tools.jackson.dataformat.csv.CsvSchema;
 
 /** Consumers as rows of a spreadsheet. A column is a field, and a cell that is a list or an object has it as JSON. A row becomes a merge patch. */
 final class ConsumerCsv {
@@ -46,7 +35,8 @@ final class ConsumerCsv {
     /** Stands for bytes that are not valid in the file's encoding. */
     static final char UNDECODABLE = '\uffff';
 
-    static final String NOT_TEXT = "The line has bytes that are not valid in the encoding of the file.";
+    static final String NOT_TEXT = "The line has bytes that are not valid in the encoding of the file."
+            + " Save the file as UTF-8, or name its encoding with --encoding.";
 
     private static final String METADATA = "metadata.";
     private static final List<String> SHORTCUTS = List.of("api-key", "sha256");
@@ -57,8 +47,6 @@ final class ConsumerCsv {
             Set.of("true", "t", "yes", "y", "1", "x", "wahr", "vrai", "verdadero", "vero", "waar");
     private static final Set<String> NO = Set.of("false", "f", "no", "n", "0", "falsch", "faux", "falso", "onwaar");
 
-    /** Spreadsheets save titles and a line such as {@code sep=;} above the header. */
-    private static final int MAX_TITLE_LINES = 20;
 
     /** Some spreadsheets split cells at semicolons, whatever the quotes say. Text that has apostrophes there gets one more. */
     private static final String BEFORE_FORMULA = "(?:^(?='*[\t\r])|(?<![^;\t\r\n])(?='*[ \"]*[-=+@]))";
@@ -72,8 +60,6 @@ final class ConsumerCsv {
     /** Exporters write this formula so that a spreadsheet keeps the leading zeros. */
     private static final Pattern TEXT_FORMULA = Pattern.compile("=\"([^\"]*)\"");
 
-    /** Copied text and joined files have these at the ends of cells, and {@link String#strip} leaves them. */
-    private static final String INVISIBLE = "\u2007\u200b\u202f\u2060\ufeff";
 
     private static final int MIN_KEY_LENGTH = 16;
     private static final Pattern SEVERAL_KEYS =
@@ -84,14 +70,10 @@ final class ConsumerCsv {
     private static final List<String> UNIQUE =
             List.of("name", "external-id", "basic", "jwt", "certificates", "signature-keys");
 
-    /** Ends a table that was copied from Markdown. */
-    private static final Pattern FENCE = Pattern.compile("`{3,}|~{3,}");
 
-    /** The line below the header of a table in Markdown. */
-    private static final Pattern RULE = Pattern.compile("(:?-{3,}:?)?");
 
-    /** Also matches the errors of spreadsheets, such as {@code #N/A}, but no customer number. */
-    private static final Pattern COMMENT = Pattern.compile("(?s)#(?!\\d+$).*");
+    /** A comment, a rule, or an error of a spreadsheet such as {@code #N/A}, but no customer number. */
+    private static final Pattern NO_NAME = Pattern.compile("(?s)#(?!\\d+$).*|\\p{Punct}{3,}");
 
     /** How databases export a missing value. Other placeholders, such as {@code none}, can be real plans. */
     private static final Set<String> NULLS = Set.of("NULL", "\\N");
@@ -156,28 +138,14 @@ final class ConsumerCsv {
     }
 
     private static String column(String heading) {
-        String text = trim(heading.replace("\"", ""));
+        String text = CsvTable.trim(heading.replace("\"", ""));
         String lower = text.toLowerCase(Locale.ROOT);
         return lower.startsWith(METADATA)
                 ? METADATA + text.substring(METADATA.length())
                 : lower.replaceAll("[ _]+", "-");
     }
 
-    private static String trim(String cell) {
-        int start = 0;
-        int end = cell.length();
-        while (start < end && isBlank(cell.charAt(start))) {
-            start++;
-        }
-        while (start < end && isBlank(cell.charAt(end - 1))) {
-            end--;
-        }
-        return cell.substring(start, end).replace('\u00a0', ' ');
-    }
 
-    private static boolean isBlank(char c) {
-        return Character.isWhitespace(c) || c == '\u00a0' || INVISIBLE.indexOf(c) >= 0;
-    }
 
     /** Throws if the header or a quote is wrong. */
     static void check(BufferedReader text, Options options) throws IOException {
@@ -189,32 +157,22 @@ final class ConsumerCsv {
     }
 
     private static void read(BufferedReader text, Options options, Sink sink, boolean converts) throws IOException {
-        for (int line = 1; line <= MAX_TITLE_LINES; line++) {
-            String header = Objects.requireNonNullElse(text.readLine(), "");
-            for (char separator : ",;\t|".toCharArray()) {
-                List<String> cells = headings(header, separator);
-                if (cells.stream().map(ConsumerCsv::column).anyMatch("name"::equals)) {
-                    new ConsumerCsv(cells, options, sink).readRows(text, separator, line, converts);
-                    return;
-                }
-            }
+        CsvTable table = CsvTable.find(text, heading -> column(heading).equals("name"))
+                .orElseThrow(() -> new CliException(
+                        "expected one JSON object on each line, or CSV whose header is one line with the column 'name'"));
+        if (table.header().stream().anyMatch(heading -> heading.indexOf(UNDECODABLE) >= 0)) {
+            throw new CliException("line " + table.headerLine() + ": " + NOT_TEXT);
         }
-        throw new CliException("expected one JSON object on each line, or CSV whose header has the column 'name'");
+        ConsumerCsv csv = new ConsumerCsv(table.header(), options, sink);
+        table.forEachRow((cells, line) -> {
+            if (csv.repeatsHeader(cells, line)) {
+                sink.accept(line, "{}", "The row repeats the header. Delete it.");
+            } else if (converts) {
+                csv.convert(cells, line);
+            }
+        });
     }
 
-    /** A heading in quotes may contain the separator. A title need not be valid CSV. */
-    private static List<String> headings(String line, char separator) {
-        List<String> cells = new ArrayList<>();
-        boolean quoted = false;
-        for (String piece : line.split(Pattern.quote(String.valueOf(separator)), -1)) {
-            cells.add((quoted ? cells.removeLast() + separator : "") + piece.replace("\"", ""));
-            quoted ^= piece.chars().filter(c -> c == '"').count() % 2 == 1;
-        }
-        if (quoted && cells.stream().map(ConsumerCsv::column).anyMatch("name"::equals)) {
-            throw new CliException("the header has a quote that is not closed; expected all headings on one line");
-        }
-        return cells;
-    }
 
     /** Whether it is the header again, of another page or file. Under a different one, the cells would be misread. */
     private boolean repeatsHeader(List<String> cells, long line) {
@@ -230,63 +188,8 @@ final class ConsumerCsv {
         return others.equals(headings);
     }
 
-    private void readRows(Reader text, char separator, long linesBefore, boolean converts) throws IOException {
-        long line = linesBefore + 1;
-        // Otherwise the quotes of a cell that follows a space become a part of its value.
-        CsvFactory factory =
-                CsvFactory.builder().enable(CsvReadFeature.TRIM_SPACES).build();
-        ObjectReadContext context = new ObjectReadContext.Base() {
-            @Override
-            public CsvSchema getSchema() {
-                return CsvSchema.emptySchema().withColumnSeparator(separator);
-            }
-        };
-        try (JsonParser parser = factory.createParser(context, text)) {
-            while (parser.nextToken() != null) {
-                List<String> cells = new ArrayList<>();
-                while (parser.nextToken() == JsonToken.VALUE_STRING) {
-                    cells.add(parser.getString());
-                }
-                List<String> trimmed = cells.stream().map(ConsumerCsv::trim).toList();
-                if (!trimmed.isEmpty() && FENCE.matcher(trimmed.getFirst()).matches()) {
-                    if (hasMoreText(parser)) {
-                        sink.warn("the table ends in line " + line + ", and the text after it is not imported");
-                    }
-                    return;
-                }
-                if (!repeatsHeader(trimmed, line) && converts && !isBlankOrRule(trimmed, separator)) {
-                    convert(trimmed, line);
-                }
-                line += 1
-                        + cells.stream()
-                                .mapToLong(cell -> (cell + ".").lines().count() - 1)
-                                .sum();
-            }
-        } catch (JacksonIOException e) {
-            throw e.getCause();
-        } catch (JacksonException _) {
-            throw new CliException("line " + line + " is not valid CSV: a quote is missing or in the wrong place");
-        }
-    }
 
-    private static boolean isBlankOrRule(List<String> cells, char separator) {
-        return cells.stream().allMatch(separator == '|' ? RULE.asMatchPredicate() : String::isEmpty);
-    }
 
-    private static boolean hasMoreText(JsonParser parser) throws IOException {
-        try {
-            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token == JsonToken.VALUE_STRING && !parser.getString().isBlank()) {
-                    return true;
-                }
-            }
-            return false;
-        } catch (JacksonIOException e) {
-            throw e.getCause();
-        } catch (JacksonException noCsv) {
-            return true;
-        }
-    }
 
     private void convert(List<String> cells, long line) {
         ObjectNode consumer = Json.object();
@@ -335,8 +238,8 @@ final class ConsumerCsv {
             return "The row looks like a total, and not like a consumer. Delete it, or import this consumer as JSON.";
         }
         int name = columns.indexOf("name");
-        if (name < cells.size() && COMMENT.matcher(cells.get(name)).matches()) {
-            return "The name begins with #, like a comment or an error of the spreadsheet."
+        if (name < cells.size() && NO_NAME.matcher(cells.get(name)).matches()) {
+            return "The name looks like a comment, a rule or an error of the spreadsheet."
                     + " Delete the row, or import this consumer as JSON.";
         }
         return cells.size() == 1

@@ -1,20 +1,20 @@
 package io.weir.cli;
 
+import io.weir.protocol.text.SavedText;
+import java.util.Optional;
+import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.Reader;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CodingErrorAction;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -105,11 +105,10 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
 
     private void read() throws IOException {
         Path path = call.terminal().folder().resolve(file);
-        byte[] piped = Files.isRegularFile(path) && !file.equals("-") ? null : readAll(path);
-        Opener opener = () -> piped == null ? Files.newInputStream(path) : new ByteArrayInputStream(piped);
-        Charset charset = charset(opener);
+        byte[] piped = Files.isRegularFile(path) && !file.equals("-") ? null : call.terminal().readBytes(file);
+        Opener opener = () -> open(piped == null ? Files.newInputStream(path) : new ByteArrayInputStream(piped));
         ConsumerCsv.Options options = new ConsumerCsv.Options(call.has("allow-short-keys"), call.all("skip-column"));
-        try (BufferedReader text = open(opener, charset)) {
+        try (BufferedReader text = opener.open()) {
             isCsv = !isJson(text);
             if (!isCsv) {
                 long number = 0;
@@ -121,73 +120,41 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
             // A stray quote spoils all rows after it, so it must be found before any is stored.
             ConsumerCsv.check(text, options);
         }
-        try (BufferedReader text = open(opener, charset)) {
+        try (BufferedReader text = opener.open()) {
             ConsumerCsv.read(text, options, this);
         }
     }
 
-    private static BufferedReader open(Opener opener, Charset charset) throws IOException {
-        CharsetDecoder decoder = charset.newDecoder()
+    private interface Opener {
+        BufferedReader open() throws IOException;
+    }
+
+    /** Bytes that are no text become a character for which their line is rejected. */
+    private BufferedReader open(InputStream bytes) throws IOException {
+        InputStream in = new BufferedInputStream(bytes);
+        in.mark(2);
+        Charset marked = SavedText.charset(in.readNBytes(2));
+        in.reset();
+        CharsetDecoder decoder = encoding()
+                .orElse(marked)
+                .newDecoder()
                 .onMalformedInput(CodingErrorAction.REPLACE)
                 .onUnmappableCharacter(CodingErrorAction.REPLACE)
                 .replaceWith(String.valueOf(ConsumerCsv.UNDECODABLE));
-        BufferedReader text = new BufferedReader(new InputStreamReader(opener.open(), decoder));
+        BufferedReader text = new BufferedReader(new InputStreamReader(in, decoder));
         text.mark(1);
-        if (text.read() != '\ufeff') {
+        if (text.read() != SavedText.MARK.charAt(0)) {
             text.reset();
         }
         return text;
     }
 
-    private interface Opener {
-        InputStream open() throws IOException;
-    }
-
-    private byte[] readAll(Path path) throws IOException {
-        return file.equals("-") ? call.terminal().in().readAllBytes() : Files.readAllBytes(path);
-    }
-
-    /** Spreadsheets on Windows save in the code page of their region, which the file does not name. */
-    private Charset charset(Opener opener) throws IOException {
-        if (call.has("encoding")) {
-            try {
-                return Charset.forName(call.option("encoding").orElseThrow());
-            } catch (IllegalArgumentException _) {
-                throw call.usage("--encoding is not known; expected a name such as windows-1252");
-            }
+    private Optional<Charset> encoding() {
+        try {
+            return call.option("encoding").map(Charset::forName);
+        } catch (IllegalArgumentException _) {
+            throw call.usage("--encoding is not known; expected a name such as windows-1252");
         }
-        byte[] start;
-        try (InputStream in = opener.open()) {
-            start = Arrays.copyOf(in.readNBytes(2), 2);
-        }
-        if (start[0] == -1 && start[1] == -2 || start[0] == -2 && start[1] == -1) {
-            return StandardCharsets.UTF_16;
-        }
-        if (start[0] == 0 != (start[1] == 0)) {
-            return start[0] == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
-        }
-        if (start[0] == (byte) 0xef && start[1] == (byte) 0xbb || isMostlyUtf8(opener)) {
-            return StandardCharsets.UTF_8;
-        }
-        call.terminal()
-                .note("warning: " + file + " is not UTF-8, and is read as windows-1252; --encoding sets another");
-        return Charset.forName("windows-1252");
-    }
-
-    /** A few damaged lines do not change the encoding of the others. */
-    private static boolean isMostlyUtf8(Opener opener) throws IOException {
-        long balance = 0;
-        char[] chunk = new char[8192];
-        try (Reader text = open(opener, StandardCharsets.UTF_8)) {
-            for (int count = text.read(chunk); count >= 0; count = text.read(chunk)) {
-                for (int i = 0; i < count; i++) {
-                    if (chunk[i] > 0x7f) {
-                        balance += chunk[i] == ConsumerCsv.UNDECODABLE ? -1 : 1;
-                    }
-                }
-            }
-        }
-        return balance >= 0;
     }
 
     private boolean isJson(BufferedReader text) throws IOException {
@@ -195,6 +162,9 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
         text.mark(start.length);
         String first = new String(start, 0, Math.max(0, text.read(start))).stripLeading();
         text.reset();
+        if (first.indexOf('\0') >= 0) {
+            throw new CliException(file + ":1: " + ConsumerCsv.NOT_TEXT);
+        }
         return first.startsWith("{") || first.isEmpty() || file.endsWith(".ndjson") || file.endsWith(".jsonl");
     }
 

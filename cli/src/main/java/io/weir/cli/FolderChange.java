@@ -102,7 +102,7 @@ final class FolderChange {
                 throw new CliException(
                         file + ": is the part " + part + ", like " + other + " (expected files with different names)");
             }
-            texts.put(part, ConfigCommands.read(call, file).replaceFirst("\\A\\uFEFF", ""));
+            texts.put(part, ConfigCommands.read(call, file));
             call.noteFile(part, file);
         }
         if (texts.isEmpty()) {

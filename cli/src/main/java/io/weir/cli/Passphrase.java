@@ -1,9 +1,9 @@
 package io.weir.cli;
 
+import io.weir.protocol.text.StoredText;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.weir.protocol.bundle.SavedText;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -13,7 +13,7 @@ public final class Passphrase {
 
     /** Without the byte-order mark and the line breaks that editors add. Any bytes are accepted. */
     public static String of(byte[] saved) {
-        return trimmed(SavedText.decodeAny(saved));
+        return trimmed(StoredText.anyText(saved));
     }
 
     /**

@@ -1,13 +1,11 @@
 package io.weir.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.weir.protocol.text.SavedText;
 
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,19 +118,12 @@ public record Terminal(
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
     }
 
-    /** A file in UTF-8, or in UTF-16 with its byte-order mark; {@code -} is the standard input. */
+    /** {@code -} is the standard input. */
     String read(String file) {
-        try (InputStream content = open(file)) {
-            byte[] bytes = content.readAllBytes();
-            boolean marked = bytes.length > 1 && (bytes[0] == -1 && bytes[1] == -2 || bytes[0] == -2 && bytes[1] == -1);
-            return (marked ? StandardCharsets.UTF_16 : UTF_8)
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            throw new CliException(file + " is not UTF-8 text", e);
-        } catch (IOException e) {
-            throw new CliException("cannot read " + file, e);
+        try {
+            return SavedText.decode(readBytes(file));
+        } catch (SavedText.NotTextException e) {
+            throw new CliException((file.equals("-") ? "the standard input" : file) + ": " + e.getMessage());
         }
     }
 
@@ -142,19 +133,16 @@ public record Terminal(
     }
 
     byte[] readBytes(String file) {
-        try (InputStream content = open(file)) {
-            return content.readAllBytes();
+        try {
+            return file.equals("-") ? in.readAllBytes() : Files.readAllBytes(folder.resolve(file));
         } catch (IOException e) {
             throw new CliException("cannot read " + file, e);
         }
     }
 
-    private InputStream open(String file) throws IOException {
-        return file.equals("-") ? in : Files.newInputStream(folder.resolve(file));
-    }
 
-    /** A secret, without the byte-order mark and the line breaks that editors add. */
+    /** A secret, without the line breaks that editors add. */
     String readValue(String file) {
-        return read(file).replaceAll("\\A\\uFEFF|[\\r\\n]+\\z", "");
+        return read(file).replaceAll("[\\r\\n]+\\z", "");
     }
 }

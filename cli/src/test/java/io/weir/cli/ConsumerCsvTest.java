@@ -100,7 +100,7 @@ class ConsumerCsvTest {
         assertThatThrownBy(() -> read("Name,Our customers\nname,plan\na,gold"))
                 .hasMessageContaining("line 2 looks like a second header");
         assertThatThrownBy(() -> read("name,\"Sales\nnet\",plan\na,1,gold"))
-                .hasMessageContaining("all headings on one line");
+                .hasMessageContaining("header is one line");
     }
 
     @ParameterizedTest
@@ -223,24 +223,23 @@ class ConsumerCsvTest {
     }
 
     @Test
-    void aFenceOrARepeatedHeaderIsNoConsumer() throws IOException {
-        assertThat(read("```csv\nname,plan\nTotal,gold\nName,Plan\n```\n\n"))
-                .containsExactly("3 {'name':'Total','plan':'gold'}");
-        assertThat(read("name\n```\nAnything \"else?"))
-                .containsExactly("the table ends in line 2, and the text after it is not imported");
+    void namesEachStrayLineBelowTheHeader() throws IOException {
+        assertThat(read("A \"title\n\nname,plan\nTotal,gold\n,\nName,Plan\n---,---\n```\nAnything else?\n\n"))
+                .satisfiesExactly(
+                        row -> assertThat(row).isEqualTo("4 {'name':'Total','plan':'gold'}"),
+                        row -> assertThat(row).startsWith("6 The row repeats the header"),
+                        row -> assertThat(row).startsWith("7 The name looks like a comment, a rule"),
+                        row -> assertThat(row).startsWith("8 The name looks like a comment, a rule"),
+                        row -> assertThat(row).startsWith("9 The row has only one cell"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"\ufeffname,plan,groups", "\ufeff\"name\",\"plan\",\"groups\""})
     void findsTheHeaderOfAJoinedFile(String header) throws IOException {
-        assertThat(read("name,plan,groups\n" + header + "\n")).isEmpty();
+        assertThat(read("name,plan,groups\n" + header + "\n")).containsExactly("2 The row repeats the header. Delete it.");
         assertThatThrownBy(() -> read("name,groups,plan\n" + header)).hasMessageContaining("a second header");
     }
 
-    @Test
-    void theRuleOfAMarkdownTableIsNoConsumer() throws IOException {
-        assertThat(read("| name | plan |\n|---|:---:|\n| a | gold |")).containsExactly("3 {'name':'a','plan':'gold'}");
-    }
 
     @ParameterizedTest
     @ValueSource(strings = {"{'a':1} {'b':2}", "{'a':1},b", "{'a':1,'a':2}"})

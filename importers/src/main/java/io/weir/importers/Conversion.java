@@ -2,7 +2,6 @@ package io.weir.importers;
 
 import io.weir.config.parse.NamedFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -102,7 +101,7 @@ public record Conversion(String yaml, List<Line> report, int routes, int blocked
 
     static String read(Path file) throws IOException {
         try {
-            return NamedFiles.decodeAny(Files.readAllBytes(file)).replaceAll("\r\n?", "\n");
+            return NamedFiles.read(file).replaceAll("\r\n?", "\n");
         } catch (IOException e) {
             throw new IOException(NamedFiles.unreadable(file, e), e);
         }

@@ -1,67 +1,19 @@
 package io.weir.config.parse;
 
-import io.weir.protocol.bundle.SavedText;
+import io.weir.protocol.text.SavedText;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Reads operator-configured files and explains I/O failures. The JDK's own messages are often just a path. */
 public final class NamedFiles {
-    private static final Pattern PEM_BLOCK = Pattern.compile(
-            "^[ \t\ufeff]*(-----BEGIN [^\r\n]*-----.*?-----END [^\r\n-]*-----)", Pattern.DOTALL | Pattern.MULTILINE);
-
     private NamedFiles() {}
 
-    /** Reads UTF-8 or UTF-16. */
     public static String read(Path file) throws IOException {
-        return decode(Files.readAllBytes(file));
-    }
-
-    /** See {@link SavedText#decode}. */
-    public static String decode(byte[] bytes) throws CharacterCodingException {
-        return SavedText.decode(bytes);
-    }
-
-    /** See {@link SavedText#decodeAny}. */
-    public static String decodeAny(byte[] bytes) {
-        return SavedText.decodeAny(bytes);
-    }
-
-    /** See {@link SavedText#charset}. */
-    public static Charset charset(byte[] bytes) {
-        return SavedText.charset(bytes);
-    }
-
-    /** The PEM blocks of a text, without indentation, blank lines and comments. A text with a broken block stays as it is. */
-    public static String pem(String text) {
-        List<String> blocks =
-                PEM_BLOCK.matcher(text).results().map(block -> block.group(1)).toList();
-        long begun = text.lines()
-                .filter(line ->
-                        line.contains("-----BEGIN ") && !line.stripLeading().startsWith("#"))
-                .count();
-        return blocks.isEmpty() || blocks.size() != begun
-                ? text
-                : blocks.stream()
-                        .flatMap(String::lines)
-                        .map(String::strip)
-                        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                        .collect(Collectors.joining("\n", "", "\n"));
-    }
-
-    /** The same for a file in any encoding. Other content, such as DER, stays as it is. */
-    public static byte[] pem(byte[] bytes) {
-        String text = decodeAny(bytes);
-        return text.contains("-----BEGIN ") ? pem(text).getBytes(StandardCharsets.UTF_8) : bytes;
+        return SavedText.decode(Files.readAllBytes(file));
     }
 
     /**
@@ -83,8 +35,8 @@ public final class NamedFiles {
         if (Files.isDirectory(file)) {
             return file + " is a folder, not a file";
         }
-        if (failure instanceof CharacterCodingException) {
-            return file + " is not UTF-8 text";
+        if (failure instanceof SavedText.NotTextException) {
+            return file + ": " + failure.getMessage();
         }
         return other(file, failure, "read");
     }

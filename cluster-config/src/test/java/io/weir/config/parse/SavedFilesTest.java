@@ -2,37 +2,12 @@ package io.weir.config.parse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Files as editors save them, and text as it is pasted. */
 class SavedFilesTest {
-    private static final String BLOCK = "-----BEGIN CERTIFICATE-----\nAAAA\nBBBB\n-----END CERTIFICATE-----\n";
-
-    @ParameterizedTest
-    @CsvSource({
-        "UTF-8, true",
-        "UTF-8, false",
-        "UTF-16LE, true",
-        "UTF-16LE, false",
-        "UTF-16BE, true",
-        "windows-1252, false"
-    })
-    void pemIsFoundInAnyEncoding(String charset, boolean mark) {
-        String saved = (mark ? "\ufeff" : "") + BLOCK.replace("\n", " \r\n\r\n") + "# f\u00fcr alle\r\n"
-                + BLOCK.replaceAll("(?m)^", "# ") + BLOCK.indent(2);
-        assertThat(new String(NamedFiles.pem(saved.getBytes(Charset.forName(charset))), StandardCharsets.UTF_8))
-                .isEqualTo(BLOCK + BLOCK);
-    }
-
-    @Test
-    void aChainThatIsCutOffIsNotShortenedSilently() {
-        assertThat(NamedFiles.pem(BLOCK + BLOCK.substring(0, 35))).endsWith("AAAA\nBB");
-    }
-
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -1,13 +1,12 @@
 package io.weir.kubernetes.translate;
 
+import java.io.IOException;
+import io.weir.protocol.text.Pem;
 import static io.weir.kubernetes.translate.Json.mapping;
 
-import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.cert.CRL;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -188,12 +187,11 @@ final class Secrets {
     static String revocations(Inputs inputs, ObjectKey secret, Fragment target) {
         List<X509Certificate> authorities = certificates(value(inputs, secret, "ca.crt"));
         try {
-            Collection<? extends CRL> lists =
-                    CertificateFactory.getInstance("X.509").generateCRLs(bytes(value(inputs, secret, "ca.crl")));
-            if (!lists.isEmpty() && lists.stream().allMatch(list -> isSigned((X509CRL) list, authorities))) {
+            List<X509CRL> lists = Pem.revocationLists(value(inputs, secret, "ca.crl").getBytes(StandardCharsets.ISO_8859_1));
+            if (!lists.isEmpty() && lists.stream().allMatch(list -> isSigned(list, authorities))) {
                 return reference(inputs, secret, "ca.crl", target);
             }
-        } catch (GeneralSecurityException _) {
+        } catch (IOException _) {
             // Reported below.
         }
         throw Problem.failure(INVALID, "ca.crl of " + secret + " is not a revocation list of its ca.crt");
@@ -212,18 +210,11 @@ final class Secrets {
                 .noneMatch(one -> one.getSubjectX500Principal().equals(list.getIssuerX500Principal()));
     }
 
-    private static ByteArrayInputStream bytes(String text) {
-        return new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1));
-    }
 
     private static List<X509Certificate> certificates(String pem) {
         try {
-            return pem.contains("-----BEGIN CERTIFICATE-----")
-                    ? CertificateFactory.getInstance("X.509").generateCertificates(bytes(pem)).stream()
-                            .map(X509Certificate.class::cast)
-                            .toList()
-                    : List.of();
-        } catch (CertificateException _) {
+            return Pem.certificates(Pem.text(pem.getBytes(StandardCharsets.ISO_8859_1)));
+        } catch (IOException _) {
             return List.of();
         }
     }

@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import io.weir.protocol.text.StoredText;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.SecretRef;
 import io.weir.node.certificates.NodeCertificates;
@@ -84,6 +85,8 @@ final class GatewayStager implements Stager {
                     node.checkRevision(document, snapshots.current().document(), occasion);
                     if (occasion == Occasion.CHANGE) {
                         checkNewBundles(document);
+                        return StoredText.rejectingNew(
+                                () -> prepare(revision, documentHash, document, occasion, compilation));
                     }
                     return prepare(revision, documentHash, document, occasion, compilation);
                 },
@@ -98,7 +101,7 @@ final class GatewayStager implements Stager {
     @Override
     public void compileOnly(GatewayConfig document) {
         checkNewBundles(document);
-        candidate(document);
+        StoredText.rejectingNew(() -> candidate(document));
     }
 
     /** A file that is live already never rejects a change, even if it has expired since. */
@@ -110,7 +113,7 @@ final class GatewayStager implements Stager {
     @Override
     public void checkSecret(GatewayConfig document, SecretRef secret) {
         certificates.check(document, secret::equals);
-        candidate(document);
+        StoredText.rejectingNew(() -> candidate(document));
         node.checkLiveRevision(document);
     }
 

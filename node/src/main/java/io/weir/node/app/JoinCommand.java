@@ -1,12 +1,12 @@
 package io.weir.node.app;
 
+import io.weir.protocol.text.SavedText;
 import io.weir.cli.PackageLayout;
 import io.weir.config.formation.InvitedSettings;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
-import io.weir.config.parse.NamedFiles;
 import io.weir.config.parse.ValueParsers;
 import io.weir.node.app.Main.BuildVersion;
 import io.weir.node.invitations.Enrolment;
@@ -157,7 +157,7 @@ final class JoinCommand implements Callable<Integer> {
             return Enrolment.readToken("--token-file", tokenFile);
         }
         if (argument == null || argument.equals("-")) {
-            return JoinToken.parse(NamedFiles.decodeAny(in.readNBytes(MAX_TOKEN_BYTES)));
+            return JoinToken.parse(SavedText.decode(in.readNBytes(MAX_TOKEN_BYTES)));
         }
         JoinToken token = JoinToken.parse(argument);
         if (token.reusable()) {

@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import io.weir.protocol.text.StoredText;
 import io.weir.cli.EnvironmentText;
 import io.weir.config.formation.Setting;
 import io.weir.config.formation.SettingHelp;
@@ -168,7 +169,7 @@ public final class Main {
             List<String> mistakes = new ArrayList<>();
             List<String> warnings = new ArrayList<>();
             for (PolicyModule module : PolicyModule.all()) {
-                ConfigChecker.Findings found = module.checkFiles(document, files);
+                ConfigChecker.Findings found = StoredText.rejectingNew(() -> module.checkFiles(document, files));
                 mistakes.addAll(found.mistakes());
                 warnings.addAll(found.warnings());
             }

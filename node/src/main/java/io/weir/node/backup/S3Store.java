@@ -2,7 +2,6 @@ package io.weir.node.backup;
 
 import io.weir.config.model.BackupSchedule;
 import io.weir.config.model.SecretRef;
-import io.weir.config.parse.NamedFiles;
 import io.weir.config.parse.ServerUrls;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
@@ -70,7 +69,7 @@ public final class S3Store implements BackupStore {
     }
 
     private static String word(SecretRef ref, Secrets secrets) throws IOException {
-        String text = NamedFiles.decodeAny(secrets.read(ref)).strip();
+        String text = secrets.text(ref).strip();
         if (!text.matches("[!-~]+")) {
             throw new IOException(ref + " must contain one word of printable ASCII characters");
         }

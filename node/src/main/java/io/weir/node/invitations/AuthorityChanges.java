@@ -1,5 +1,6 @@
 package io.weir.node.invitations;
 
+import io.weir.protocol.text.Pem;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
 import io.weir.node.certificates.local.CertFolder;
@@ -68,8 +69,8 @@ final class AuthorityChanges {
         ClusterTls.Identity own = tls.identity();
         Optional<HostPort> peer = node.get(PeerPort.class).addressForJoins();
         return new Facts(
-                own.trusted().stream().map(Pem::fingerprint).collect(Collectors.toSet()),
-                own.authority().map(Pem::fingerprint).orElse(""),
+                own.trusted().stream().map(JoinTexts::fingerprint).collect(Collectors.toSet()),
+                own.authority().map(JoinTexts::fingerprint).orElse(""),
                 own.names(),
                 node.membership().settings().cluster().invited(),
                 peer.map(HostPort::host).orElse(""),
@@ -267,7 +268,7 @@ final class AuthorityChanges {
         List<String> waitsFor(RotationStep step, X509Certificate authority) {
             List<String> all = new ArrayList<>();
             missing.forEach(name -> all.add(name + " does not reply"));
-            facts.forEach((name, own) -> step.lacks(Pem.fingerprint(authority), own.trusted, own.issuer)
+            facts.forEach((name, own) -> step.lacks(JoinTexts.fingerprint(authority), own.trusted, own.issuer)
                     .ifPresent(task -> all.add(
                             own.invited && step != RotationStep.NONE
                                     ? name + " has not replaced its files yet; see its log"

@@ -1,5 +1,6 @@
 package io.weir.node.invitations;
 
+import io.weir.protocol.text.Pem;
 import io.weir.node.certificates.PemText;
 import io.weir.node.certificates.local.LocalAuthority;
 import io.weir.node.invitations.decide.Invitation;
@@ -33,7 +34,7 @@ record ClusterAuthority(String issuer, String trust, Set<String> names, Rotation
         try {
             LocalAuthority.CertifiedKey own =
                     LocalAuthority.create("Weir cluster CA", now).own();
-            return Pem.of(own.chain()) + Pem.ofPrivate(own.key());
+            return Pem.of(own.chain()) + Pem.of(own.key());
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
@@ -41,7 +42,7 @@ record ClusterAuthority(String issuer, String trust, Set<String> names, Rotation
 
     /** @throws JoinException unless the text has the certificate of an authority and its key */
     static LocalAuthority signer(String issuer) throws JoinException {
-        PemText text = Pem.read(issuer, "the authority");
+        PemText text = JoinTexts.read(issuer, "the authority");
         if (text.key() == null
                 || text.certificates().size() != 1
                 || text.certificates().getFirst().getBasicConstraints() < 0) {
@@ -90,7 +91,7 @@ record ClusterAuthority(String issuer, String trust, Set<String> names, Rotation
     /** A new key with its certificate, in PEM. */
     String issueWithKey(NodeIdentity node, Instant now) throws IOException {
         KeyPair keys = newKeys();
-        return Pem.of(List.of(issue(node, keys.getPublic(), now))) + Pem.ofPrivate(keys.getPrivate());
+        return Pem.of(List.of(issue(node, keys.getPublic(), now))) + Pem.of(keys.getPrivate());
     }
 
     static KeyPair newKeys() throws IOException {

@@ -144,7 +144,7 @@ public final class Enrolment {
         try {
             JoinToken token = readToken("weir.cluster.join-token-file", tokenFile);
             if (!files.invitation().equals(token.id())
-                    && files.trust().stream().map(Pem::fingerprint).noneMatch(token.authority()::equals)) {
+                    && files.trust().stream().map(JoinTexts::fingerprint).noneMatch(token.authority()::equals)) {
                 join(token, Options.NONE);
             }
         } catch (IOException e) {
@@ -368,7 +368,7 @@ public final class Enrolment {
                     .orElseThrow(() -> new IOException("no authority"));
             JoinClient client = new JoinClient(
                     TlsContexts.presenting(Objects.requireNonNull(own.key()), own.certificates()),
-                    Pem.fingerprint(authority),
+                    JoinTexts.fingerprint(authority),
                     ClusterTls.names(leaf),
                     clock);
             try (JoinClient.Connection member = client.connect(files.peers())) {

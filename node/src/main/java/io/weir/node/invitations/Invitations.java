@@ -1,5 +1,6 @@
 package io.weir.node.invitations;
 
+import io.weir.protocol.text.Pem;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
 import io.weir.node.admin.ConfigService;
@@ -133,7 +134,7 @@ final class Invitations implements InvitationService {
         if (authority.step() != RotationStep.NONE) {
             throw AuthorityChanges.rotating();
         }
-        String fingerprint = Pem.fingerprint(authority.certificate());
+        String fingerprint = JoinTexts.fingerprint(authority.certificate());
         JoinToken token = JoinToken.create(
                 fingerprint,
                 Collections.min(authority.names()),
@@ -168,7 +169,7 @@ final class Invitations implements InvitationService {
         }
         if (!ClusterTls.find(node.system())
                 .flatMap(tls -> tls.identity().authority())
-                .map(Pem::fingerprint)
+                .map(JoinTexts::fingerprint)
                 .orElse("")
                 .equals(authority)) {
             throw new JoinException("this node's certificate is from another authority than the cluster has stored."

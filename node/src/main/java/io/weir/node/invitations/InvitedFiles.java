@@ -1,5 +1,6 @@
 package io.weir.node.invitations;
 
+import io.weir.protocol.text.Pem;
 import io.weir.config.formation.InvitedSettings;
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.ValueParsers;
@@ -36,7 +37,7 @@ record InvitedFiles(InvitedSettings layer) {
         String proofFor(JoinToken token) throws IOException {
             try {
                 Signature signature = Signature.getInstance(JoinMessages.PROOF_ALGORITHM);
-                signature.initSign(Pem.read(privatePem, APPLICANT).key());
+                signature.initSign(JoinTexts.read(privatePem, APPLICANT).key());
                 signature.update(token.keyHash().getBytes(StandardCharsets.US_ASCII));
                 return Base64.getEncoder().encodeToString(signature.sign());
             } catch (GeneralSecurityException e) {
@@ -66,7 +67,7 @@ record InvitedFiles(InvitedSettings layer) {
         }
         KeyPair keys = ClusterAuthority.newKeys();
         return new ApplicantKey(
-                Base64.getEncoder().encodeToString(keys.getPublic().getEncoded()), Pem.ofPrivate(keys.getPrivate()));
+                Base64.getEncoder().encodeToString(keys.getPublic().getEncoded()), Pem.of(keys.getPrivate()));
     }
 
     void beginJoin(ApplicantKey key) throws IOException {
@@ -94,7 +95,7 @@ record InvitedFiles(InvitedSettings layer) {
     /** Empty if the file is missing or damaged. */
     Optional<PemText> credential() {
         try {
-            return Optional.of(Pem.read(read(layer.tls().certificate()), ""))
+            return Optional.of(JoinTexts.read(read(layer.tls().certificate()), ""))
                     .filter(text -> text.key() != null && !text.certificates().isEmpty());
         } catch (IOException _) {
             return Optional.empty();
@@ -106,7 +107,7 @@ record InvitedFiles(InvitedSettings layer) {
     }
 
     List<X509Certificate> trust() throws IOException {
-        return Pem.read(read(layer.tls().trust()), layer.tls().trust().toString())
+        return JoinTexts.read(read(layer.tls().trust()), layer.tls().trust().toString())
                 .certificates();
     }
 

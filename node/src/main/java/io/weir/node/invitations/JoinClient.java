@@ -199,7 +199,7 @@ final class JoinClient {
         public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
             X509Certificate last = chain[chain.length - 1];
             if (chain.length < 2
-                    || !Pem.fingerprint(last).equals(authority)
+                    || !JoinTexts.fingerprint(last).equals(authority)
                     || Collections.disjoint(names, ClusterTls.names(chain[0]))) {
                 throw reject("is not a member of the token's cluster, or the cluster has replaced its authority."
                         + " Run `weir invite` on a member for a new token");

@@ -1,5 +1,6 @@
 package io.weir.node.invitations;
 
+import io.weir.protocol.text.Pem;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.Units;

@@ -3,7 +3,6 @@ package io.weir.node.sheets;
 import static io.weir.node.support.Waits.runOn;
 
 import io.weir.cli.ConsumerSheet;
-import io.weir.config.parse.ConfigText;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminRequest;
 import io.weir.node.admin.AdminResponses;
@@ -41,7 +40,7 @@ public final class SheetsModule implements NodeModule {
 
     private static SheetReport read(String text, boolean allowsShortKeys, List<String> skipped) {
         try {
-            ConsumerSheet sheet = ConsumerSheet.read(ConfigText.stripBom(text), allowsShortKeys, skipped);
+            ConsumerSheet sheet = ConsumerSheet.read(text, allowsShortKeys, skipped);
             return new SheetReport(
                     sheet.lines().stream()
                             .map(line -> new SheetReport.Line(line.number(), line.json(), line.cause()))

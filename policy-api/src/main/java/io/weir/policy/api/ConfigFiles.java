@@ -1,5 +1,7 @@
 package io.weir.policy.api;
 
+import io.weir.protocol.text.StoredText;
+import io.weir.protocol.text.SavedText;
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.NamedFiles;
 import io.weir.protocol.bundle.Bundle;
@@ -41,9 +43,18 @@ public record ConfigFiles(
         this(folder, _ -> {});
     }
 
-    /** As {@link #read}, for text in any of the usual encodings. */
+    /** As {@link #read}, for text in UTF-8, or in UTF-16 with a byte-order mark. */
     public String text(String reference, int maxBytes) {
-        return NamedFiles.decodeAny(read(reference, maxBytes));
+        return text(reference, read(reference, maxBytes));
+    }
+
+    /** For bytes that {@link #read} has returned. */
+    public static String text(String reference, byte[] bytes) {
+        try {
+            return Bundle.isResolved(reference) ? StoredText.decode(bytes) : SavedText.decode(bytes);
+        } catch (SavedText.NotTextException e) {
+            throw new StagingException(reference + ": " + e.getMessage());
+        }
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.weir.node.membership;
 
+import io.weir.node.x509.PemKeys;
 import io.weir.config.parse.NamedFiles;
 import io.weir.node.state.TlsContexts;
 import io.weir.node.state.TrustAnchors;
@@ -7,18 +8,15 @@ import io.weir.node.x509.decide.CertificateFault;
 import io.weir.node.x509.decide.CertificatePurpose;
 import io.weir.node.x509.decide.CertificateRules;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
-import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -32,13 +30,6 @@ import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
-import org.bouncycastle.cert.X509CertificateHolder;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
-import org.bouncycastle.openssl.PEMException;
-import org.bouncycastle.openssl.PEMKeyPair;
-import org.bouncycastle.openssl.PEMParser;
-import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 
 /**
  * A snapshot of the node's cluster certificate, key and trusted CAs. Immutable.
@@ -190,56 +181,23 @@ record ClusterCredential(
     }
 
     static List<X509Certificate> certificates(String pem, String setting) throws IOException {
-        List<X509Certificate> certificates = new ArrayList<>();
-        for (Object part : parts(pem, setting)) {
-            if (part instanceof X509CertificateHolder holder) {
-                try {
-                    certificates.add(new JcaX509CertificateConverter().getCertificate(holder));
-                } catch (GeneralSecurityException e) {
-                    throw new IOException("weir.cluster.tls." + setting + " has a certificate that cannot be read", e);
-                }
-            }
-        }
-        if (certificates.isEmpty()) {
-            throw new IOException("weir.cluster.tls." + setting + " has no certificate (expected PEM)");
-        }
-        return certificates;
+        return TlsContexts.certificates(pem.getBytes(StandardCharsets.UTF_8), "weir.cluster.tls." + setting);
     }
 
     private static PrivateKey key(String pem) throws IOException {
-        for (Object part : parts(pem, "key")) {
-            try {
-                if (part instanceof PrivateKeyInfo info) {
-                    return new JcaPEMKeyConverter().getPrivateKey(info);
-                }
-                if (part instanceof PEMKeyPair pair) {
-                    KeyPair both = new JcaPEMKeyConverter().getKeyPair(pair);
-                    return both.getPrivate();
-                }
-            } catch (PEMException _) {
-                throw new IOException("weir.cluster.tls.key cannot be read (expected PKCS#8, PKCS#1 or SEC1)");
-            }
-        }
-        throw new IOException("weir.cluster.tls.key has no private key (expected PEM, not encrypted)");
-    }
-
-    private static List<Object> parts(String pem, String setting) throws IOException {
-        List<Object> parts = new ArrayList<>();
-        try (PEMParser parser = new PEMParser(new StringReader(NamedFiles.pem(pem)))) {
-            for (Object part = parser.readObject(); part != null; part = parser.readObject()) {
-                parts.add(part);
-            }
-            return parts;
-        } catch (IOException | RuntimeException _) {
-            // The parser's message may quote the content.
-            throw new IOException("weir.cluster.tls." + setting + " is not PEM");
+        try {
+            return PemKeys.privateKeys(pem).stream()
+                    .findFirst()
+                    .orElseThrow(() -> new IOException("has no private key (expected PEM, not encrypted)"));
+        } catch (IOException e) {
+            throw new IOException("weir.cluster.tls.key " + e.getMessage(), e);
         }
     }
 
     /** Checks that a key matches a certificate by signing and verifying a sample. */
     private static void checkKeyMatches(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
         String algorithm = switch (key.getAlgorithm()) {
-            case "EC", "ECDSA" -> "SHA256withECDSA";
+            case "EC" -> "SHA256withECDSA";
             case "RSA" -> "SHA256withRSA";
             default -> key.getAlgorithm();
         };

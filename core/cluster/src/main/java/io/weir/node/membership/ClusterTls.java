@@ -1,5 +1,6 @@
 package io.weir.node.membership;
 
+import io.weir.protocol.text.Pem;
 import com.typesafe.config.Config;
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.membership.ClusterCredential.Texts;
@@ -11,7 +12,6 @@ import io.weir.node.x509.decide.CertificateFault;
 import io.weir.node.x509.decide.CertificateRules;
 import io.weir.node.x509.decide.ExpiryLevel;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -36,7 +36,6 @@ import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
-import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
@@ -231,15 +230,7 @@ public final class ClusterTls implements SSLEngineProvider {
 
     /** The chain from the last reload, in PEM. */
     public String chainPem() {
-        StringWriter text = new StringWriter();
-        try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
-            for (X509Certificate one : held.credential.chain()) {
-                writer.writeObject(one);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return text.toString();
+        return Pem.of(held.credential.chain());
     }
 
     /** Why this node would reject a new connection of the node with that {@link #chainPem}. That node reports its expiry itself. */

@@ -1,9 +1,8 @@
 package io.weir.node.admin;
 
+import io.weir.protocol.text.SavedText;
 import static io.weir.node.support.Waits.await;
 
-import io.weir.config.parse.NamedFiles;
-import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -92,9 +91,9 @@ public final class TextBody {
 
     private static String text(ByteString body) {
         try {
-            return NamedFiles.decode(body.toArrayUnsafe());
-        } catch (CharacterCodingException _) {
-            throw AdminException.badRequest("body", "The body is not UTF-8 text.", "text in UTF-8");
+            return SavedText.decode(body.toArrayUnsafe());
+        } catch (SavedText.NotTextException e) {
+            throw AdminException.badRequest("body", "In the body, " + e.getMessage() + ".", "text in UTF-8");
         }
     }
 

@@ -1,8 +1,8 @@
 package io.weir.node.configuration;
 
+import io.weir.protocol.text.SavedText;
 import io.weir.config.change.TextDiff;
 import io.weir.config.parse.Manifest;
-import io.weir.config.parse.NamedFiles;
 import io.weir.config.parse.Parts;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminRequest.AdminCaller;
@@ -111,6 +111,14 @@ final class BundleRules {
     private static Optional<String> text(Manifest.Content content, Function<String, Optional<byte[]>> contents) {
         return content.size() > MAX_SHOWN_FILE
                 ? Optional.empty()
-                : contents.apply(content.sha256()).map(NamedFiles::decodeAny).filter(text -> text.indexOf('\0') < 0);
+                : contents.apply(content.sha256()).flatMap(BundleRules::text);
+    }
+
+    private static Optional<String> text(byte[] content) {
+        try {
+            return Optional.of(SavedText.decode(content));
+        } catch (SavedText.NotTextException binary) {
+            return Optional.empty();
+        }
     }
 }

@@ -1,11 +1,11 @@
 package io.weir.node.configuration;
 
+import io.weir.protocol.text.SavedText;
 import static io.weir.node.support.Waits.await;
 import static io.weir.node.support.Waits.runOn;
 
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.Configuration;
-import io.weir.config.parse.NamedFiles;
 import io.weir.config.parse.PartText;
 import io.weir.config.parse.Parts;
 import io.weir.config.parse.SyntaxNode;
@@ -165,7 +165,7 @@ final class SecretResource implements AdminExtension {
 
     /** Running nodes would keep the previous value, but a node that starts could not. Blocks. */
     private void requireUsable(String name, byte[] value, List<String> uses) {
-        if (NamedFiles.decodeAny(value).isBlank()) {
+        if (new String(value, SavedText.charset(value)).replace(SavedText.MARK, "").isBlank()) {
             throw AdminException.badRequest("body", "The value is empty. Nothing was changed.", "the secret");
         }
         if (uses.isEmpty()) {

@@ -1,6 +1,8 @@
 package io.weir.node.networks;
 
-import io.weir.config.parse.NamedFiles;
+import io.weir.protocol.bundle.Bundle;
+import io.weir.protocol.text.StoredText;
+import io.weir.protocol.text.SavedText;
 import io.weir.config.size.HeapGuard;
 import io.weir.node.state.decide.AddressSet;
 import io.weir.policy.api.StagingException;
@@ -42,6 +44,7 @@ final class AddressListParser {
 
     private final String name;
     private final boolean quotes;
+    private final boolean isBundled;
     private final AddressSet.Builder networks = new AddressSet.Builder();
     private int number;
     private boolean mayBeEmpty;
@@ -50,13 +53,14 @@ final class AddressListParser {
     AddressListParser(String name, boolean quotes) {
         this.name = name;
         this.quotes = quotes;
+        isBundled = name.startsWith(Bundle.SCHEME);
     }
 
     /** @throws StagingException if it is no valid list */
     AddressSet read(Path file) throws IOException {
         try (InputStream raw = new BufferedInputStream(Files.newInputStream(file));
                 InputStream plain = isGzip(peek(raw)) ? new BufferedInputStream(new GZIPInputStream(raw)) : raw) {
-            readLines(new InputStreamReader(plain, NamedFiles.charset(peek(plain))));
+            readLines(new InputStreamReader(plain, isBundled ? StoredText.charset(peek(plain)) : SavedText.charset(peek(plain))));
         } catch (EOFException | ZipException _) {
             throw new StagingException(name + ": its gzip data is truncated or damaged");
         } catch (HeapGuard.HeapFullException e) {
@@ -108,8 +112,9 @@ final class AddressListParser {
                     take(new String(line, 0, length).strip());
                     length = 0;
                 } else if (next != '\n' && length < MAX_LINE) {
-                    // The no-break space of Windows-1252 is decoded as the replacement character.
-                    line[length++] = next == '\u00a0' || next == '\ufeff' || next == '\ufffd' ? ' ' : next;
+                    // A stored list may have the no-break space of Windows-1252.
+                    boolean isBlank = next == '\u00a0' || next == '\ufeff' || next == '\ufffd' && isBundled;
+                    line[length++] = isBlank ? ' ' : next;
                 }
                 previous = next;
             }
@@ -137,6 +142,8 @@ final class AddressListParser {
             if (networks.size() > MAX_NETWORKS) {
                 throw new StagingException(name + ": has more than " + MAX_NETWORKS + " networks");
             }
+        } else if (entry.contains("\0") || entry.contains("\ufffd") && !NO_ENTRY.matcher(line).matches()) {
+            throw new StagingException(name + ": " + new SavedText.NotTextException(number).getMessage());
         } else if (SYSTEM.matcher(line).matches()) {
             throw new StagingException(name + ":" + number
                     + ": names an autonomous system (expected a network; write systems as asn:NUMBER in the policy)");

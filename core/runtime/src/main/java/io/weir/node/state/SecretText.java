@@ -1,9 +1,8 @@
 package io.weir.node.state;
 
+import io.weir.protocol.text.SavedText;
 import io.weir.config.model.SecretRef;
-import io.weir.config.parse.NamedFiles;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -42,11 +41,11 @@ public final class SecretText {
             return saved;
         }
         try {
-            String text = NamedFiles.decode(saved);
-            boolean isText = NamedFiles.charset(saved).equals(StandardCharsets.UTF_8)
+            String text = SavedText.decode(saved);
+            boolean isText = SavedText.charset(saved).equals(StandardCharsets.UTF_8)
                     || 2 * text.chars().filter(c -> c < 128).count() >= text.length();
             return isText && !BINARY.matcher(text).find() ? text.getBytes(StandardCharsets.UTF_8) : saved;
-        } catch (CharacterCodingException binary) {
+        } catch (SavedText.NotTextException binary) {
             return saved;
         }
     }

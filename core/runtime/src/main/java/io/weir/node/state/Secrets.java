@@ -1,5 +1,7 @@
 package io.weir.node.state;
 
+import io.weir.protocol.text.StoredText;
+import io.weir.protocol.text.SavedText;
 import io.weir.config.model.SecretRef;
 import java.io.IOException;
 
@@ -11,4 +13,21 @@ public interface Secrets {
 
     /** @throws IOException naming the reference and cause, never the content */
     byte[] read(SecretRef ref) throws IOException;
+
+    /** As {@link #read}, for a secret that is text. */
+    default String text(SecretRef ref) throws IOException {
+        return text(ref, read(ref));
+    }
+
+    /** For bytes that {@link #read} has returned. */
+    static String text(SecretRef ref, byte[] bytes) throws IOException {
+        try {
+            return switch (ref.kind()) {
+                case SECRET, NAMED, BUNDLE -> StoredText.decode(bytes);
+                case ENV, FILE, TEXT -> SavedText.decode(bytes);
+            };
+        } catch (SavedText.NotTextException e) {
+            throw new IOException(ref + ": " + e.getMessage(), e);
+        }
+    }
 }

@@ -1,16 +1,13 @@
 package io.weir.node.state;
 
+import io.weir.protocol.text.Pem;
 import io.weir.config.model.SecretRef;
-import io.weir.config.parse.NamedFiles;
 import io.weir.node.support.NodeClock;
 import io.weir.policy.api.StagingException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.KeyManager;
@@ -98,18 +95,18 @@ public final class TlsContexts {
      */
     public static List<X509Certificate> certificates(byte[] pem, String what) throws IOException {
         try {
-            List<X509Certificate> found =
-                    CertificateFactory.getInstance("X.509")
-                            .generateCertificates(new ByteArrayInputStream(NamedFiles.pem(pem)))
-                            .stream()
-                            .map(X509Certificate.class::cast)
-                            .toList();
-            if (found.isEmpty()) {
-                throw new IOException(what + " has no certificate");
-            }
-            return found;
-        } catch (CertificateException e) {
-            throw new IOException(what + " has certificates that cannot be read", e);
+            return certificates(pem);
+        } catch (IOException e) {
+            throw new IOException(what + " " + e.getMessage(), e);
         }
+    }
+
+    /** @throws IOException if it has no certificate. The message follows the name of the file */
+    public static List<X509Certificate> certificates(byte[] pem) throws IOException {
+        List<X509Certificate> found = Pem.certificates(pem);
+        if (found.isEmpty()) {
+            throw new IOException("has no certificate in PEM form");
+        }
+        return found;
     }
 }

@@ -1,20 +1,16 @@
 package io.weir.node.x509;
 
-import io.weir.config.parse.NamedFiles;
+import io.weir.protocol.text.Pem;
 import io.weir.node.x509.decide.Deadline;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.CRL;
 import java.security.cert.CRLException;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -47,16 +43,10 @@ public final class RevocationLists {
     public static Map<X500Principal, List<X509CRL>> parse(byte[] pem, List<X509Certificate> anchors)
             throws IOException {
         Map<X500Principal, List<X509CRL>> byIssuer = new HashMap<>();
-        try {
-            for (CRL one : CertificateFactory.getInstance("X.509")
-                    .generateCRLs(new ByteArrayInputStream(NamedFiles.pem(pem)))) {
-                X509CRL list = (X509CRL) one;
-                requireSignature(list, anchors);
-                byIssuer.computeIfAbsent(list.getIssuerX500Principal(), _ -> new ArrayList<>())
-                        .add(list);
-            }
-        } catch (CRLException | CertificateException e) {
-            throw new IOException("is not a certificate revocation list in PEM form", e);
+        for (X509CRL list : Pem.revocationLists(pem)) {
+            requireSignature(list, anchors);
+            byIssuer.computeIfAbsent(list.getIssuerX500Principal(), _ -> new ArrayList<>())
+                    .add(list);
         }
         if (byIssuer.isEmpty()) {
             throw new IOException("has no certificate revocation list in PEM form");
@@ -114,9 +104,7 @@ public final class RevocationLists {
     private static byte[] pem(List<X509CRL> lists) throws CRLException {
         StringBuilder text = new StringBuilder();
         for (X509CRL list : lists) {
-            text.append("-----BEGIN X509 CRL-----\n")
-                    .append(Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(list.getEncoded()))
-                    .append("\n-----END X509 CRL-----\n");
+            text.append(Pem.of("X509 CRL", list.getEncoded()));
         }
         return text.toString().getBytes(StandardCharsets.US_ASCII);
     }

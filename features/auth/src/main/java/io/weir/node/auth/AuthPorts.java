@@ -1,7 +1,6 @@
 package io.weir.node.auth;
 
 import io.weir.config.model.SecretRef;
-import io.weir.config.parse.NamedFiles;
 import io.weir.node.auth.token.IdentityProviders;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.state.DataSources;
@@ -20,7 +19,7 @@ public record AuthPorts(NodeServices services, Secrets secrets, ConfigFiles file
         try {
             return source.kind() == SecretRef.Kind.FILE
                     ? files.text(source.toString(), Secrets.MAX_BYTES)
-                    : NamedFiles.decodeAny(secrets.read(source));
+                    : secrets.text(source);
         } catch (IOException e) {
             throw new StagingException(String.valueOf(e.getMessage()));
         }

@@ -1,5 +1,6 @@
 package io.weir.node.credentials;
 
+import io.weir.node.x509.PemKeys;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.oauth2.sdk.AccessTokenResponse;
@@ -29,7 +30,6 @@ import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
 import io.weir.node.support.Failures;
 import java.io.IOException;
-import java.io.StringReader;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;
@@ -49,11 +49,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import net.minidev.json.JSONObject;
-import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
-import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
-import org.bouncycastle.openssl.PEMKeyPair;
-import org.bouncycastle.openssl.PEMParser;
-import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.jspecify.annotations.Nullable;
 
 /** Requests tokens with the client credentials grant (RFC 6749 §4.4), or by an exchange (RFC 8693). Failures quote nothing of a reply but its error code. Thread-safe. */
@@ -96,7 +91,7 @@ final class TokenClient {
         Optional<SecretRef> subject = settings.exchange().flatMap(BackendCredentials.TokenExchange::subjectToken);
         ownToken = subject.isEmpty() ? "" : CredentialsCompiler.line(subject.get(), secrets);
         try {
-            key = settings.auth().isPresent() || secret.isEmpty() ? null : privateKey(secret);
+            key = settings.auth().isPresent() || secret.isEmpty() ? null : PemKeys.privateKeys(secret).getFirst();
             builder(grant("unused"));
         } catch (IOException | JOSEException | RuntimeException mayQuoteTheKey) {
             throw new IOException(
@@ -105,19 +100,6 @@ final class TokenClient {
         }
     }
 
-    private static PrivateKey privateKey(String pem) throws IOException {
-        try (PEMParser parser = new PEMParser(new StringReader(pem))) {
-            for (Object block = parser.readObject(); block != null; block = parser.readObject()) {
-                Object content = block instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : block;
-                if (content instanceof PrivateKeyInfo info) {
-                    return new JcaPEMKeyConverter()
-                            .setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC")
-                            .getPrivateKey(info);
-                }
-            }
-        }
-        throw new IOException("no key");
-    }
 
     URI url() {
         return settings.tokenUrl();

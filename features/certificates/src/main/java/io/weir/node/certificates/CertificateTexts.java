@@ -1,6 +1,6 @@
 package io.weir.node.certificates;
 
-import io.weir.config.parse.NamedFiles;
+import io.weir.protocol.text.Pem;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.x509.decide.CertificateRules;
 import io.weir.node.x509.decide.CertificateRules.ChainOrder;
@@ -33,7 +33,7 @@ record CertificateTexts(Named chain, Named key, Named ocsp, String ocspProblem) 
     /** @param content must not be modified; may be a private key */
     record Named(String what, byte[] content) {
         String text() {
-            return NamedFiles.decodeAny(content);
+            return Pem.text(content);
         }
 
         @Override

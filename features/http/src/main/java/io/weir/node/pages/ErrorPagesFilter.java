@@ -2,7 +2,6 @@ package io.weir.node.pages;
 
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Errors.Page;
-import io.weir.config.parse.NamedFiles;
 import io.weir.node.rewrite.ResponseHeaders;
 import io.weir.node.state.Routing;
 import io.weir.node.state.Routing.ErrorPage;
@@ -70,7 +69,7 @@ public final class ErrorPagesFilter implements Routing.ErrorPages {
     }
 
     private static String read(String file, ConfigFiles files) {
-        return NamedFiles.decodeAny(files.read(file, Page.MAX_BYTES));
+        return files.text(file, Page.MAX_BYTES);
     }
 
     @Override

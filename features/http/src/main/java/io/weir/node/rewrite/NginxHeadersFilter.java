@@ -1,5 +1,7 @@
 package io.weir.node.rewrite;
 
+import java.util.List;
+import io.weir.protocol.text.Pem;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -9,9 +11,7 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.value.IpAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -94,7 +94,7 @@ public final class NginxHeadersFilter implements Filter {
         request.addLines(line("ssl-client-subject-dn", name(own.getSubjectX500Principal())));
         request.addLines(line("ssl-client-issuer-dn", name(own.getIssuerX500Principal())));
         if (certificate == NginxHeadersPolicy.ClientCertificate.PEM) {
-            request.addLines(line("ssl-client-cert", RequestUrl.escaped(pem(own))));
+            request.addLines(line("ssl-client-cert", RequestUrl.escaped(Pem.of(List.of(own)))));
         }
     }
 
@@ -111,15 +111,6 @@ public final class NginxHeadersFilter implements Filter {
         return text.toString();
     }
 
-    private static String pem(X509Certificate certificate) {
-        try {
-            return "-----BEGIN CERTIFICATE-----\n"
-                    + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(certificate.getEncoded())
-                    + "\n-----END CERTIFICATE-----\n";
-        } catch (CertificateEncodingException e) {
-            throw new IllegalStateException("a received certificate cannot be encoded", e);
-        }
-    }
 
     private static byte[] line(String name, String value) {
         return (name + ": " + value + "\r\n").getBytes(StandardCharsets.ISO_8859_1);

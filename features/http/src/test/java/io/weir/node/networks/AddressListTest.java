@@ -110,7 +110,6 @@ final class AddressListTest {
         }
         for (byte[] content : List.of(
                 text.getBytes(StandardCharsets.UTF_8),
-                text.getBytes(StandardCharsets.UTF_16LE),
                 text.getBytes(StandardCharsets.UTF_16),
                 packed.toByteArray())) {
             AddressList list = inFile(content);
@@ -119,6 +118,15 @@ final class AddressListTest {
         }
         assertThatThrownBy(() -> inFile(Arrays.copyOf(packed.toByteArray(), packed.size() - 3)))
                 .hasMessageContaining("truncated");
+    }
+
+    @Test
+    void otherEncodingsAreNamedUnlessTheyAreInAComment() throws IOException {
+        assertThat(has(inFile("# f\u00fcr alle\n192.0.2.7".getBytes(StandardCharsets.ISO_8859_1)), "192.0.2.7")).isTrue();
+        assertThatThrownBy(() -> inFile("\n192.0.2.7\u00b2".getBytes(StandardCharsets.ISO_8859_1)))
+                .hasMessageEndingWith("line 2 is not UTF-8 text. Save the file as UTF-8");
+        assertThatThrownBy(() -> inFile("192.0.2.7".getBytes(StandardCharsets.UTF_16LE)))
+                .hasMessageEndingWith("line 1 is not UTF-8 text. Save the file as UTF-8");
     }
 
     private AddressList restartAfter(Duration sinceWritten) throws IOException {

@@ -2,7 +2,6 @@ package io.weir.node.events;
 
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.Webhook;
-import io.weir.config.parse.NamedFiles;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
@@ -84,7 +83,7 @@ final class WebhookSender {
         byte[] key;
         try {
             key = Base64.getDecoder()
-                    .decode(NamedFiles.decodeAny(secrets.read(ref)).strip().replaceFirst("^whsec_", ""));
+                    .decode(secrets.text(ref).strip().replaceFirst("^whsec_", ""));
         } catch (IOException e) {
             throw new StagingException(place + e.getMessage());
         } catch (IllegalArgumentException _) {

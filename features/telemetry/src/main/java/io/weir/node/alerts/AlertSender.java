@@ -5,7 +5,6 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.Alert;
 import io.weir.config.model.Alert.SmtpTls;
 import io.weir.config.model.SecretRef;
-import io.weir.config.parse.NamedFiles;
 import io.weir.config.parse.ServerUrls;
 import io.weir.node.alerts.AlertState.Notice;
 import io.weir.node.state.HttpCalls;
@@ -325,7 +324,7 @@ public final class AlertSender {
 
     private String secret(SecretRef ref) {
         try {
-            return NamedFiles.decodeAny(secrets.read(ref)).replaceFirst("[\\r\\n]+\\z", "");
+            return secrets.text(ref).replaceFirst("[\\r\\n]+\\z", "");
         } catch (IOException e) {
             throw new StagingException(String.valueOf(e.getMessage()));
         }

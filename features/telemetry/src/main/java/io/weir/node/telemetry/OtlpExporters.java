@@ -1,5 +1,7 @@
 package io.weir.node.telemetry;
 
+import java.util.stream.Collectors;
+import io.weir.protocol.text.Pem;
 import io.opentelemetry.exporter.otlp.http.logs.OtlpHttpLogRecordExporter;
 import io.opentelemetry.exporter.otlp.http.metrics.OtlpHttpMetricExporter;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
@@ -109,8 +111,18 @@ final class OtlpExporters {
         }
     }
 
+    /** Without the comments and the indentation that the library rejects. */
     static byte[] pem(String name, Path file) throws IOException {
-        return NamedFiles.pem(NamedFiles.text("weir.otlp.tls." + name, file)).getBytes(StandardCharsets.UTF_8);
+        String setting = "weir.otlp.tls." + name;
+        String text = NamedFiles.text(setting, file);
+        try {
+            return Pem.blocks(text).stream()
+                    .map(Pem.Block::text)
+                    .collect(Collectors.joining())
+                    .getBytes(StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new IOException(setting + ": " + file + " " + e.getMessage(), e);
+        }
     }
 
     /** Writes the library's messages, which it limits to a few a minute, as single lines. They may quote the collector. */

@@ -1,8 +1,9 @@
 package io.weir.node.waf;
 
+import io.weir.protocol.text.StoredText;
+import io.weir.protocol.text.SavedText;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.weir.config.parse.NamedFiles;
 import io.weir.config.parse.SecLang;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.PolicyModule;
@@ -239,7 +240,7 @@ final class RuleFiles {
 
     /** The text between the file's includes, and the parts of those. */
     private List<RuleSet.Part> split(Path file, Nesting nesting) {
-        String text = content(file);
+        String text = content(file, nesting);
         String name = Bundle.shown(file.toString());
         boolean bundled = nesting.bundle.isPresent();
         String hash = Sha256.hex(text);
@@ -338,17 +339,17 @@ final class RuleFiles {
         if (reference.group(2) == null) {
             return Files.isRegularFile(named) ? reference.group(1) + asBytes(named.toString()) : reference.group();
         }
-        data.add(content(named));
+        data.add(content(named, nesting));
         return reference.group(1) + "lists/" + (data.size() - 1);
     }
 
-    private String content(Path file) {
+    private String content(Path file, Nesting nesting) {
         byte[] bytes = files.read("file:" + file, MAX_BYTES);
-        Charset charset = NamedFiles.charset(bytes);
+        Charset charset = nesting.bundle.isPresent() ? StoredText.charset(bytes) : SavedText.charset(bytes);
         String text = charset.equals(StandardCharsets.UTF_8)
                 ? new String(bytes, ISO_8859_1)
                 : asBytes(new String(bytes, charset));
-        String byteOrderMark = asBytes("\ufeff");
+        String byteOrderMark = asBytes(SavedText.MARK);
         return (text.startsWith(byteOrderMark) ? text.substring(byteOrderMark.length()) : text).replace("\r\n", "\n");
     }
 }

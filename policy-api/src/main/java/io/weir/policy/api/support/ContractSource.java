@@ -4,12 +4,10 @@ import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.model.JsonSource;
 import io.weir.config.parse.ContractText;
-import io.weir.config.parse.NamedFiles;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.hash.Sha256;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
@@ -77,11 +75,7 @@ public record ContractSource(String label, ObjectNode tree) {
             return new ContractSource(label, tree(inline.json()));
         }
         requireHeap(label, bytes.length, Runtime.getRuntime().maxMemory());
-        try {
-            return new ContractSource(label, tree(json(NamedFiles.decode(bytes), label)));
-        } catch (CharacterCodingException _) {
-            throw new StagingException(label + ": is not UTF-8 text");
-        }
+        return new ContractSource(label, tree(json(ConfigFiles.text(label, bytes), label)));
     }
 
     static void requireHeap(String reference, int fileBytes, long heapBytes) {

@@ -1,5 +1,6 @@
 package io.weir.node.dataplane.tls;
 
+import io.weir.node.state.TlsContexts;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.OpenSslSessionContext;
@@ -317,7 +318,7 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
 
         private List<X509Certificate> parseAnchors(byte[] trust) throws IOException {
             try {
-                return ClientTrust.parseAnchors(trust);
+                return TlsContexts.certificates(trust);
             } catch (IOException e) {
                 throw new IOException(
                         settings.trust().map(Object::toString).orElse("trust") + ": " + e.getMessage(), e);

@@ -1,22 +1,18 @@
 package io.weir.node.dataplane.tls;
 
 import io.weir.config.model.Listener.ListenerTls;
-import io.weir.config.parse.NamedFiles;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
 import io.weir.node.state.TrustAnchors;
 import io.weir.node.x509.RevocationLists;
 import io.weir.node.x509.decide.CertificateRules.ChainOrder;
 import io.weir.protocol.hash.Sha256;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.EdECKey;
@@ -80,7 +76,7 @@ final class ClientTrust extends RejectAllTrustManager {
     static ClientTrust read(ListenerTls.Client terms, Secrets secrets, InstantSource clock) throws IOException {
         byte[] anchorText = secrets.read(terms.trust());
         byte[] crlText = terms.crl().isPresent() ? secrets.read(terms.crl().get()) : new byte[0];
-        List<X509Certificate> anchors = named(terms.trust(), () -> parseAnchors(anchorText));
+        List<X509Certificate> anchors = named(terms.trust(), () -> TlsContexts.certificates(anchorText));
         RevokedCertificates revoked = terms.crl().isPresent()
                 ? named(terms.crl().get(), () -> new RevokedCertificates(RevocationLists.parse(crlText, anchors)))
                 : RevokedCertificates.UNKNOWN;
@@ -250,26 +246,6 @@ final class ClientTrust extends RejectAllTrustManager {
         return chains.getAcceptedIssuers();
     }
 
-    /**
-     * Parses trusted CA certificates from PEM.
-     *
-     * @throws IOException describing the error in the PEM text
-     */
-    static List<X509Certificate> parseAnchors(byte[] pem) throws IOException {
-        List<X509Certificate> anchors = new ArrayList<>();
-        try {
-            CertificateFactory factory = CertificateFactory.getInstance("X.509");
-            for (Certificate one : factory.generateCertificates(new ByteArrayInputStream(NamedFiles.pem(pem)))) {
-                anchors.add((X509Certificate) one);
-            }
-        } catch (CertificateException e) {
-            throw new IOException("is not a list of certificates in PEM form", e);
-        }
-        if (anchors.isEmpty()) {
-            throw new IOException("has no certificate in PEM form");
-        }
-        return anchors;
-    }
 
     /**
      * CRLs by issuer (RFC 5280 §5). Fails closed: if any are configured, a certificate whose issuer has no current CRL

@@ -1,15 +1,15 @@
 package io.weir.node.auth.signature;
 
+import io.weir.node.x509.PemKeys;
+import io.weir.protocol.text.Pem;
 import com.nimbusds.jose.jwk.Curve;
 import io.weir.config.model.Consumer.SignatureKey;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.config.parse.NamedFiles;
 import io.weir.node.auth.token.SignatureProvider;
 import io.weir.node.state.SecretText;
 import io.weir.node.state.Secrets;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -24,11 +24,6 @@ import java.security.spec.PSSParameterSpec;
 import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
-import org.bouncycastle.cert.X509CertificateHolder;
-import org.bouncycastle.openssl.PEMException;
-import org.bouncycastle.openssl.PEMParser;
-import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.jspecify.annotations.Nullable;
 
 /** A key bound to one algorithm, which the request cannot choose (RFC 9421 §7.3.6). Immutable, thread-safe. */
@@ -168,18 +163,11 @@ public final class VerificationKey {
     }
 
     private static PublicKey parsePublicKey(byte[] text) throws IOException {
-        try (PEMParser parser = new PEMParser(new StringReader(NamedFiles.pem(NamedFiles.decodeAny(text))))) {
-            Object item = parser.readObject();
-            if (item instanceof X509CertificateHolder certificate) {
-                return new JcaPEMKeyConverter().getPublicKey(certificate.getSubjectPublicKeyInfo());
-            }
-            if (item instanceof SubjectPublicKeyInfo info) {
-                return new JcaPEMKeyConverter().getPublicKey(info);
-            }
-        } catch (PEMException | RuntimeException unusable) {
-            throw new IOException("it is not a public key in PEM", unusable);
+        try {
+            return PemKeys.publicKeys(Pem.text(text)).stream().findFirst().orElseThrow(IOException::new);
+        } catch (IOException e) {
+            throw new IOException("it is not a public key in PEM", e);
         }
-        throw new IOException("it is not a public key in PEM");
     }
 
     private static String kind(PublicKey key) {

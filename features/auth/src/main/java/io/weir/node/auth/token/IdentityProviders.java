@@ -1,5 +1,7 @@
 package io.weir.node.auth.token;
 
+import io.weir.protocol.text.SavedText;
+import java.nio.charset.StandardCharsets;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.formation.NodeSettings;
@@ -312,7 +314,7 @@ public final class IdentityProviders {
         CompletionStage<Fetched> published(URI uri, Optional<SecretRef> trust) {
             return calls.get(uri, trust).thenApply(reply -> {
                 try {
-                    return new Fetched(PublicKeyParser.read(reply.body()), freshness(reply, FetchSchedule.USUAL_FRESH));
+                    return new Fetched(PublicKeyParser.read(new String(reply.body(), StandardCharsets.UTF_8).replace(SavedText.MARK, "")), freshness(reply, FetchSchedule.USUAL_FRESH));
                 } catch (IOException e) {
                     throw new CompletionException(new IOException(uri + ": " + e.getMessage(), e));
                 }
@@ -341,7 +343,7 @@ public final class IdentityProviders {
             try {
                 return new Fetched(
                         where instanceof TokenKeys.Kept
-                                ? PublicKeyParser.read(text)
+                                ? PublicKeyParser.read(Secrets.text(ref, text))
                                 : shared(SecretText.decode(ref, text)),
                         FetchSchedule.USUAL_FRESH);
             } catch (IOException e) {

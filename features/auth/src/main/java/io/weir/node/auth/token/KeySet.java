@@ -1,5 +1,8 @@
 package io.weir.node.auth.token;
 
+import java.util.stream.Stream;
+import io.weir.node.x509.PemKeys;
+import io.weir.protocol.text.Pem;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
@@ -8,9 +11,7 @@ import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.jwk.RSAKey;
 import io.weir.config.parse.ConfigText;
-import io.weir.config.parse.NamedFiles;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -25,9 +26,6 @@ import java.util.Set;
 import org.bouncycastle.asn1.edec.EdECObjectIdentifiers;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
-import org.bouncycastle.cert.X509CertificateHolder;
-import org.bouncycastle.openssl.PEMParser;
-import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of an issuer, as published at one time. Immutable. */
@@ -72,11 +70,10 @@ record KeySet(List<JwsKey> keys) {
         private PublicKeyParser() {}
 
         /** @throws IOException if the format is unknown or no key is usable; the message never contains the text */
-        static KeySet read(byte[] text) throws IOException {
-            String decoded = NamedFiles.decodeAny(text);
-            List<JwsKey> keys = !ConfigText.isJson(decoded) && decoded.contains("-----BEGIN ")
-                    ? pem(NamedFiles.pem(text))
-                    : jwkSet(decoded.getBytes(StandardCharsets.UTF_8));
+        static KeySet read(String text) throws IOException {
+            List<JwsKey> keys = !ConfigText.isJson(text) && Pem.isPem(text)
+                    ? pem(text)
+                    : jwkSet(text.getBytes(StandardCharsets.UTF_8));
             if (keys.isEmpty()) {
                 throw new IOException("it contains no usable key");
             }
@@ -145,20 +142,15 @@ record KeySet(List<JwsKey> keys) {
             return KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(encoded));
         }
 
-        private static List<JwsKey> pem(byte[] text) throws IOException {
-            List<JwsKey> keys = new ArrayList<>();
-            try (PEMParser parser = new PEMParser(new StringReader(new String(text, StandardCharsets.US_ASCII)))) {
-                for (Object item = parser.readObject(); item != null; item = parser.readObject()) {
-                    SubjectPublicKeyInfo info = item instanceof X509CertificateHolder certificate
-                            ? certificate.getSubjectPublicKeyInfo()
-                            : item instanceof SubjectPublicKeyInfo key ? key : null;
-                    JwsKey key = info == null ? null : JwsKey.of(new JcaPEMKeyConverter().getPublicKey(info), "", null);
-                    if (key != null && keys.size() < MAX_KEYS) {
-                        keys.add(key);
-                    }
-                }
+        private static List<JwsKey> pem(String text) throws IOException {
+            try {
+                return PemKeys.publicKeys(text).stream()
+                        .flatMap(key -> Stream.ofNullable(JwsKey.of(key, "", null)))
+                        .limit(MAX_KEYS)
+                        .toList();
+            } catch (IOException e) {
+                throw new IOException("it " + e.getMessage(), e);
             }
-            return keys;
         }
     }
 }

@@ -92,7 +92,7 @@ class JwtVerifierTest {
     private static KeySet jwks(Map<?, ?>... keys) {
         try {
             String text = JSONObjectUtils.toJSONString(Map.of("keys", List.of(keys)));
-            return PublicKeyParser.read(text.getBytes(StandardCharsets.UTF_8));
+            return PublicKeyParser.read(text);
         } catch (IOException e) {
             throw new AssertionError(e);
         }

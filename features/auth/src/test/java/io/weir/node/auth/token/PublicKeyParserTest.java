@@ -23,7 +23,7 @@ class PublicKeyParserTest {
 
     private static KeySet read(Object... keys) throws IOException {
         return PublicKeyParser.read(
-                JSONObjectUtils.toJSONString(Map.of("keys", List.of(keys))).getBytes(StandardCharsets.UTF_8));
+                JSONObjectUtils.toJSONString(Map.of("keys", List.of(keys))));
     }
 
     private static Map<String, Object> with(String name, Object value) {
@@ -59,7 +59,7 @@ class PublicKeyParserTest {
     void aSetWithoutAKeyThatCanBeUsedIsAFailureThatShowsNothingOfIt() {
         for (String text :
                 List.of("", "{}", "{\"keys\":[]}", "[]", "hunter2", "-----BEGIN PUBLIC KEY-----\nhunter2\n")) {
-            assertThatThrownBy(() -> PublicKeyParser.read(text.getBytes(StandardCharsets.UTF_8)))
+            assertThatThrownBy(() -> PublicKeyParser.read(text))
                     .isInstanceOf(IOException.class)
                     .hasMessageNotContaining("hunter2");
         }
@@ -71,7 +71,7 @@ class PublicKeyParserTest {
                 + Base64.getMimeEncoder().encodeToString(EC.publicKey().getEncoded())
                 + "\n-----END PUBLIC KEY-----\n";
         KeySet keys = PublicKeyParser.read(
-                ("a comment\n" + TestCa.root("keys").pem() + open).getBytes(StandardCharsets.US_ASCII));
+                "a comment\n" + TestCa.root("keys").pem() + open);
         assertThat(keys.keys()).hasSize(2);
         assertThat(keys.candidates("any name", "ES256", Set.of())).hasSize(2);
     }
@@ -103,7 +103,7 @@ class PublicKeyParserTest {
                 text[random.nextInt(text.length)] = (byte) random.nextInt(256);
             }
             try {
-                PublicKeyParser.read(text);
+                PublicKeyParser.read(new String(text, StandardCharsets.UTF_8));
             } catch (IOException expected) {
                 assertThat(expected).as("seed " + seed).hasMessageNotContaining("\n");
             }

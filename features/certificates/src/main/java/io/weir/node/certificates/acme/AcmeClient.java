@@ -1,5 +1,6 @@
 package io.weir.node.certificates.acme;
 
+import io.weir.protocol.text.Pem;
 import static io.weir.config.model.Certificate.Challenge.DNS_PERSIST_01;
 
 import io.weir.config.model.Certificate.AcmeKey;
@@ -313,7 +314,7 @@ final class AcmeClient {
         } catch (IOException e) {
             throw new IllegalStateException("writing to a string failed", e);
         }
-        return new Issued(chain.toString(), AcmeKeys.pem(keys.getPrivate()));
+        return new Issued(chain.toString(), Pem.of(keys.getPrivate()));
     }
 
     /**
@@ -395,8 +396,8 @@ final class AcmeClient {
                         clock,
                         challenges.openTls(
                                 name,
-                                AcmeKeys.pem("CERTIFICATE", certificate.getEncoded()),
-                                AcmeKeys.pem(keys.getPrivate())));
+                                Pem.of("CERTIFICATE", certificate.getEncoded()),
+                                Pem.of(keys.getPrivate())));
                 return new PublishedChallenge(tls, () -> challenges.closeTls(name));
             } catch (CertificateEncodingException e) {
                 throw new IllegalStateException("a generated certificate cannot be encoded", e);

@@ -1,13 +1,10 @@
 package io.weir.node.certificates.acme;
 
 import io.weir.config.model.Certificate.AcmeKey;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.Key;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
-import java.util.Base64;
 
 /** Generates keys and writes PEM (RFC 7468). */
 final class AcmeKeys {
@@ -40,13 +37,5 @@ final class AcmeKeys {
         }
     }
 
-    /** PKCS #8. */
-    static String pem(Key key) {
-        return pem("PRIVATE KEY", key.getEncoded());
-    }
 
-    static String pem(String label, byte[] der) {
-        Base64.Encoder lines = Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
-        return "-----BEGIN " + label + "-----\n" + lines.encodeToString(der) + "\n-----END " + label + "-----\n";
-    }
 }

@@ -1,7 +1,7 @@
 package io.weir.node.certificates.acme;
 
+import io.weir.protocol.text.Pem;
 import io.weir.config.model.SecretRef;
-import io.weir.config.parse.NamedFiles;
 import io.weir.node.certificates.PemText;
 import io.weir.node.certificates.UnusableCertificateException;
 import io.weir.node.hosts.IrregularHosts;
@@ -61,7 +61,7 @@ final class AcmeServerProvider extends AbstractAcmeProvider {
         try {
             List<X509Certificate> anchors = List.of();
             if (trust.isPresent()) {
-                String text = NamedFiles.decodeAny(secrets.read(trust.get()));
+                String text = Pem.text(secrets.read(trust.get()));
                 anchors = PemText.read(text, trust.get().toString()).certificates();
                 if (anchors.isEmpty()) {
                     throw new OrderFailure(trust.get() + " has no certificate in PEM");

@@ -1,20 +1,17 @@
 package io.weir.node.certificates.acme;
 
+import io.weir.node.state.TlsContexts;
 import io.weir.config.model.Certificate.DnsUpdates;
 import io.weir.config.model.SecretRef;
-import io.weir.config.parse.NamedFiles;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.support.DnsSockets;
 import io.weir.node.support.NodeClock;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -134,7 +131,7 @@ final class DnsRecords implements AutoCloseable {
     }
 
     private String text(SecretRef secret) throws IOException {
-        return NamedFiles.decodeAny(secrets.read(secret)).strip();
+        return secrets.text(secret).strip();
     }
 
     /**
@@ -215,18 +212,10 @@ final class DnsRecords implements AutoCloseable {
     }
 
     private List<X509Certificate> trust(DnsUpdates.Webhook webhook) throws IOException {
-        try {
-            return webhook.trust().isEmpty()
-                    ? List.of()
-                    : CertificateFactory.getInstance("X.509")
-                            .generateCertificates(new ByteArrayInputStream(
-                                    NamedFiles.pem(secrets.read(webhook.trust().get()))))
-                            .stream()
-                            .map(X509Certificate.class::cast)
-                            .toList();
-        } catch (CertificateException e) {
-            throw new IOException(webhook.trust().get() + " is not a list of certificates in PEM form", e);
-        }
+        Optional<SecretRef> trust = webhook.trust();
+        return trust.isEmpty()
+                ? List.of()
+                : TlsContexts.certificates(secrets.read(trust.get()), trust.get().toString());
     }
 
     @Override

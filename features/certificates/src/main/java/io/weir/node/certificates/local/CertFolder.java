@@ -1,9 +1,10 @@
 package io.weir.node.certificates.local;
 
+import io.weir.config.parse.NamedFiles;
+import io.weir.node.x509.PemKeys;
+import io.weir.protocol.text.Pem;
 import io.weir.node.certificates.local.LocalAuthority.CertifiedKey;
 import java.io.IOException;
-import java.io.StringReader;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -14,19 +15,12 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
-import org.bouncycastle.cert.X509CertificateHolder;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
-import org.bouncycastle.openssl.PEMParser;
-import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
-import org.bouncycastle.util.io.pem.PemObject;
-import org.bouncycastle.util.io.pem.PemWriter;
 
 /**
  * A directory of CAs and their leaf certificates. Valid files are reused, so repeated calls change nothing: a CA
@@ -151,43 +145,26 @@ public final class CertFolder {
         }
 
         /** Empty when a file is missing. */
-        Optional<CertifiedKey> read() throws IOException, GeneralSecurityException {
+        Optional<CertifiedKey> read() throws IOException {
             if (!Files.exists(chain) || !Files.exists(key)) {
                 return Optional.empty();
             }
-            List<X509Certificate> certificates = new ArrayList<>();
-            PrivateKey secret = null;
-            try (PEMParser parser =
-                    new PEMParser(new StringReader(Files.readString(chain) + "\n" + Files.readString(key)))) {
-                for (Object part = parser.readObject(); part != null; part = parser.readObject()) {
-                    if (part instanceof X509CertificateHolder holder) {
-                        certificates.add(new JcaX509CertificateConverter().getCertificate(holder));
-                    } else if (part instanceof PrivateKeyInfo info) {
-                        secret = new JcaPEMKeyConverter().getPrivateKey(info);
-                    }
+            String text = NamedFiles.read(chain) + "\n" + NamedFiles.read(key);
+            try {
+                List<X509Certificate> certificates = Pem.certificates(text);
+                List<PrivateKey> keys = PemKeys.privateKeys(text);
+                if (certificates.isEmpty() || keys.isEmpty()) {
+                    throw new IOException("one is missing");
                 }
+                return Optional.of(new CertifiedKey(certificates, keys.getLast()));
+            } catch (IOException e) {
+                throw new IOException(chain + " and " + key + " are not a certificate and its key (PEM)", e);
             }
-            if (certificates.isEmpty() || secret == null) {
-                throw new IOException(chain + " and " + key + " are not a certificate and its key (PEM, PKCS#8)");
-            }
-            return Optional.of(new CertifiedKey(certificates, secret));
         }
 
         void write(CertifiedKey credential) throws IOException {
-            StringWriter certificates = new StringWriter();
-            try (PemWriter pem = new PemWriter(certificates)) {
-                for (X509Certificate certificate : credential.chain()) {
-                    pem.writeObject(new PemObject("CERTIFICATE", certificate.getEncoded()));
-                }
-            } catch (GeneralSecurityException e) {
-                throw new IOException(e);
-            }
-            StringWriter secret = new StringWriter();
-            try (PemWriter pem = new PemWriter(secret)) {
-                pem.writeObject(new PemObject("PRIVATE KEY", withPublicKey(credential)));
-            }
-            Path newKey = beside(key, secret.toString(), OWNER_ONLY);
-            Path newChain = beside(chain, certificates.toString(), FOR_ALL);
+            Path newKey = beside(key, Pem.of("PRIVATE KEY", withPublicKey(credential)), OWNER_ONLY);
+            Path newChain = beside(chain, Pem.of(credential.chain()), FOR_ALL);
             Files.move(newKey, key, StandardCopyOption.ATOMIC_MOVE);
             Files.move(newChain, chain, StandardCopyOption.ATOMIC_MOVE);
         }
