@@ -41,7 +41,7 @@ public final class ClusterCalls implements NodeCalls {
     private static final Part FAILED = new Part(0, -1, new byte[0]);
 
     private final ActorSystem<?> system;
-    private final AbsentNodes absent;
+    private final MissingNodes missingNodes;
     private final boolean skipsUnreachable;
     private final Map<String, Function<byte[], CompletionStage<byte[]>>> handlers;
     private final Cache<Long, byte[]> unfinished = Caffeine.newBuilder()
@@ -57,7 +57,7 @@ public final class ClusterCalls implements NodeCalls {
         this.system = system;
         this.skipsUnreachable = skipsUnreachable;
         this.handlers = handlers;
-        absent = AbsentNodes.get(system);
+        missingNodes = MissingNodes.get(system);
     }
 
     /** Call before the node joins. It also replies while it joins again, because the others may see that first. */
@@ -68,7 +68,7 @@ public final class ClusterCalls implements NodeCalls {
                 .onMessage(CallMessage.Next.class, calls::onNext)
                 .build();
         MemberSystem.forEach(system, member -> member.systemActorOf(wire, WIRE, Props.empty()));
-        CutOffNodes.get(system).serve(calls);
+        MissingNodes.get(system).serve(calls);
         MajorityClock.of(system).serve(calls);
         return calls;
     }
@@ -171,13 +171,12 @@ public final class ClusterCalls implements NodeCalls {
 
     @Override
     public List<String> absent() {
-        return absent.names();
+        return missingNodes.absent();
     }
 
     @Override
     public CompletionStage<List<String>> withCutOff(List<String> missing) {
-        return CutOffNodes.get(system)
-                .names()
+        return missingNodes.cutOff()
                 .thenApply(names -> Stream.concat(missing.stream(), names.stream())
                         .distinct()
                         .sorted()

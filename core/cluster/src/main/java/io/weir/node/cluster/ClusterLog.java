@@ -370,7 +370,7 @@ public final class ClusterLog implements Extension {
     private CompletionStage<ReplicationResult> report(Position position, boolean onArrival) {
         Map<String, CompletableFuture<Boolean>> replies = new TreeMap<>();
         return askOthers(replies, position, onArrival)
-                .thenCompose(_ -> CutOffNodes.get(system()).names())
+                .thenCompose(_ -> MissingNodes.get(system()).cutOff())
                 .thenCompose(cutOff -> askOthers(replies, position, onArrival)
                         .thenApply(_ -> new ReplicationResult(names(replies, true), names(replies, false), true)
                                 .missingAlso(cutOff)));

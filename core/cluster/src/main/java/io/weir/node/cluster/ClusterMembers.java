@@ -3,8 +3,6 @@ package io.weir.node.cluster;
 import io.weir.node.log.Removal;
 import io.weir.protocol.admin.ClusterReport;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -19,21 +17,11 @@ import org.apache.pekko.cluster.MemberStatus;
 public final class ClusterMembers implements ClusterView {
 
     private final ActorSystem<?> system;
-    private final CutOffNodes cutOff;
-    private final AbsentNodes absent;
-
-    private final LostNodes lost;
+    private final MissingNodes missing;
 
     public ClusterMembers(ActorSystem<?> system) {
-        this(system, new LostNodes());
-    }
-
-    /** @param lost kept up to date by a {@link MembersLog} */
-    public ClusterMembers(ActorSystem<?> system, LostNodes lost) {
-        this.lost = lost;
         this.system = system;
-        this.cutOff = CutOffNodes.get(system);
-        this.absent = AbsentNodes.get(system);
+        missing = MissingNodes.get(system);
     }
 
     @Override
@@ -67,14 +55,12 @@ public final class ClusterMembers implements ClusterView {
 
     @Override
     public CompletionStage<List<String>> cutOff() {
-        return cutOff.names();
+        return missing.cutOff();
     }
 
     @Override
     public boolean forget(String name) {
-        boolean wasLost = lost.forget(name);
-        boolean wasAbsent = absent.forget(name);
-        return cutOff.forget(name) || wasLost || wasAbsent;
+        return missing.forget(name);
     }
 
     @Override
@@ -89,7 +75,7 @@ public final class ClusterMembers implements ClusterView {
 
     @Override
     public Map<String, Instant> lost() {
-        return lost.at(NodeScope.clock(system).instant());
+        return missing.lost();
     }
 
     @Override
@@ -107,10 +93,8 @@ public final class ClusterMembers implements ClusterView {
     public static final class MembersLog {
         private final String self;
         private final ClusterView cluster;
-        private final LostNodes lost;
         private final Consumer<String> info;
         private final Consumer<String> warn;
-        private final InstantSource clock;
         private Map<String, ClusterView.Node> known = Map.of();
         private boolean isolated;
 
@@ -118,13 +102,9 @@ public final class ClusterMembers implements ClusterView {
         public MembersLog(
                 String self,
                 ClusterView cluster,
-                LostNodes lost,
                 Consumer<String> info,
-                Consumer<String> warn,
-                InstantSource clock) {
-            this.clock = clock;
+                Consumer<String> warn) {
             this.self = self;
-            this.lost = lost;
             this.cluster = cluster;
             this.info = info;
             this.warn = warn;
@@ -147,7 +127,6 @@ public final class ClusterMembers implements ClusterView {
                     gone(member);
                 }
             });
-            now.values().forEach(member -> lost.forget(member.name()));
             known = now;
             checkMajority();
         }
@@ -156,9 +135,6 @@ public final class ClusterMembers implements ClusterView {
             if (before == null || member.core() && !before.core()) {
                 info.accept(
                         describe(member) + (before == null ? " has joined the cluster" : " has become a core node"));
-                if (member.core()) {
-                    lost.onNewCore(member.name());
-                }
             } else if (before.reachable() && !member.reachable()) {
                 warn.accept(describe(member) + " cannot be reached");
             } else if (!before.reachable() && member.reachable()) {
@@ -172,8 +148,6 @@ public final class ClusterMembers implements ClusterView {
                 info.accept(describe(member) + " has left the cluster");
             } else {
                 warn.accept(describe(member) + " has been removed from the cluster, because it could not be reached");
-
-                lost.add(member.name(), member.core(), clock.instant().truncatedTo(ChronoUnit.SECONDS));
             }
         }
 

@@ -315,14 +315,14 @@ public final class EdgeRoster implements Extension {
         public void probe(EdgeMessage.Node edge, Consumer<Boolean> ended) {
             // A refusal from another region may come from any firewall on the way.
             CompletionStage<Boolean> result = Members.of(system).isNear(member(edge))
-                    ? CutOffNodes.probe(member(edge))
+                    ? PortProbe.start(PortProbe.addressOf(member(edge)))
                     : CompletableFuture.completedFuture(false);
             result.thenAccept(closed -> actor.tell(() -> ended.accept(closed)));
         }
 
         @Override
         public void cutOff(EdgeMessage.Node edge) {
-            CutOffNodes.get(system).add(member(edge));
+            MissingNodes.get(system).add(member(edge));
         }
 
         @Override

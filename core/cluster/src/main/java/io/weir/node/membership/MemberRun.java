@@ -10,7 +10,6 @@ import io.weir.node.cluster.ClusterMembers.MembersLog;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.CoreRole;
 import io.weir.node.cluster.EdgeLink;
-import io.weir.node.cluster.LostNodes;
 import io.weir.node.cluster.MemberSystem;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
@@ -97,7 +96,7 @@ final class MemberRun {
      * @param roles besides those that follow from the plan
      * @throws RuntimeException if the cluster port cannot be bound; no threads are leaked
      */
-    MemberRun(ActorSystem<?> process, Plan plan, List<String> roles, LifeDriver life, LostNodes lost) {
+    MemberRun(ActorSystem<?> process, Plan plan, List<String> roles, LifeDriver life) {
         this.life = life;
         Downing downing = new Downing(plan.plain);
         Config stopping = stopTimeouts(plan.plain, NodeScope.clock(process));
@@ -113,7 +112,7 @@ final class MemberRun {
         EndedProcesses.watch(system);
         StalledConnections.watch(system);
         MembersLog changes = new MembersLog(
-                plan.settings.name(), new ClusterMembers(system), lost, LOG::info, LOG::warn, NodeScope.clock(system));
+                plan.settings.name(), new ClusterMembers(system), LOG::info, LOG::warn);
         // At once: a member whose process has ended is unreachable for less than a second before it is removed.
         Members.onChange(system, changes::update);
     }

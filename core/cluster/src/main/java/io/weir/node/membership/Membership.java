@@ -12,7 +12,6 @@ import io.weir.node.cluster.ClusterMembers;
 import io.weir.node.cluster.ClusterView;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.CoreRole;
-import io.weir.node.cluster.LostNodes;
 import io.weir.node.cluster.MemberSystem;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
@@ -68,7 +67,6 @@ public final class Membership {
     private final List<String> pluginRoles;
     private final ActorSystem<Void> system;
     private final LifeDriver life;
-    private final LostNodes lost;
     private final ClusterMembers members;
     private volatile NodeSettings settings;
     private volatile MemberRun current;
@@ -98,14 +96,13 @@ public final class Membership {
         tls.tls = ClusterTls.open(settings, plan.plain());
         system = createProcessSystem(settings, plan.plain(), scope, tls);
         life = new LifeDriver(scope, settings);
-        lost = new LostNodes();
         try {
-            current = new MemberRun(system, plan, pluginRoles, life, lost);
+            current = new MemberRun(system, plan, pluginRoles, life);
         } catch (RuntimeException e) {
             system.terminate();
             throw e;
         }
-        members = new ClusterMembers(system, lost);
+        members = new ClusterMembers(system);
         ClusterLog.get(system).onDistrust(life.pauses::reconnected);
         ClusterLog.get(system).onReturn(life::update);
         life.whenGivenUp().thenRun(this::drain);
@@ -182,7 +179,7 @@ public final class Membership {
     private MemberRun nextRun(NodeSettings next) {
         List<String> roles = new ArrayList<>(pluginRoles);
         roles.add(Members.RETURNING_ROLE);
-        return new MemberRun(system, MemberRun.Plan.read(next, dataRole.get(), true), roles, life, lost);
+        return new MemberRun(system, MemberRun.Plan.read(next, dataRole.get(), true), roles, life);
     }
 
     /** Falls back on the former settings. */

@@ -1,7 +1,7 @@
 package io.weir.node.membership;
 
 import io.weir.config.model.HostPort;
-import io.weir.node.cluster.CutOffNodes;
+import io.weir.node.cluster.PortProbe;
 import io.weir.node.cluster.SystemActors;
 import io.weir.protocol.cluster.SeedMessage;
 import java.time.Duration;
@@ -262,7 +262,7 @@ final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
     private void checkIfStopped(HostPort seed) {
         getContext()
                 .pipeToSelf(
-                        CompletableFuture.supplyAsync(() -> CutOffNodes.hasEnded(seed), blocking),
+                        CompletableFuture.supplyAsync(() -> PortProbe.hasEnded(seed), blocking),
                         (ended, failure) -> new Command.Looked(seed, failure == null && ended));
     }
 

@@ -3,8 +3,6 @@ package io.weir.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.cluster.ClusterMembers.MembersLog;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +13,6 @@ final class MembersLogTest {
     private final List<String> lines = new ArrayList<>();
     private List<ClusterView.Node> members = List.of(SELF);
     private boolean isolated;
-    private final LostNodes lost = new LostNodes();
     private final ClusterView cluster = new ClusterView() {
         @Override
         public List<Node> members() {
@@ -35,10 +32,8 @@ final class MembersLogTest {
     private final MembersLog log = new MembersLog(
             "gateway-1",
             cluster,
-            lost,
             line -> lines.add("INFO " + line),
-            line -> lines.add("WARN " + line),
-            InstantSource.system());
+            line -> lines.add("WARN " + line));
 
     private static ClusterView.Node node(String name, String address, String status, boolean reachable, boolean self) {
         return new ClusterView.Node(name, address, status, reachable, self, false, true, "", "");
@@ -53,25 +48,7 @@ final class MembersLogTest {
         return List.copyOf(lines);
     }
 
-    @Test
-    void crashedNodeIsLostUntilItReturnsOrIsReplaced() {
-        for (String successor : List.of("gateway-2", "gateway-9")) {
-            after(false, node("gateway-2", "10.0.0.2:7400", "up", false, false));
-            after(false);
-            assertThat(lost.at(Instant.now())).containsOnlyKeys("gateway-2");
-            after(false, node(successor, "10.0.0.9:7400", "up", true, false));
-            after(false);
-            assertThat(lost.at(Instant.now())).isEmpty();
-        }
-    }
 
-    @Test
-    void aKilledEdgeNodeIsListedForAnHour() {
-        after(false, new ClusterView.Node("edge-1", "10.0.0.5:7400", "up", false, false, false, false, "", ""));
-        after(false, node("gateway-9", "10.0.0.9:7400", "up", true, false));
-        assertThat(lost.at(Instant.now())).containsOnlyKeys("edge-1");
-        assertThat(lost.at(Instant.now().plusSeconds(3700))).isEmpty();
-    }
 
     @Test
     void eachEventHasOneLineWithTheNodesName() {

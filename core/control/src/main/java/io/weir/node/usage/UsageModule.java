@@ -1,6 +1,6 @@
 package io.weir.node.usage;
 
-import io.weir.node.cluster.AbsentNodes;
+import io.weir.node.cluster.MissingNodes;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.StoredConsumers;
@@ -22,7 +22,7 @@ public final class UsageModule implements NodeModule {
     public void start(NodeContext node) throws IOException {
 
         ClusterUsage usage = node.provide(ClusterUsage.class, startUsage(node));
-        AbsentNodes.get(node.system())
+        MissingNodes.get(node.system())
                 .onLost((name, id) -> usage.onLost(name, id, node.clock().instant()));
         usage.registerMetrics(node.metrics());
         node.beforePromotion(usage::catchUp);

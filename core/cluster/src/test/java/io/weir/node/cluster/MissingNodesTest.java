@@ -1,5 +1,6 @@
 package io.weir.node.cluster;
 
+import io.weir.node.cluster.decide.MissingNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.log.Position;
@@ -26,13 +27,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cluster")
-final class CutOffNodesTest {
+final class MissingNodesTest {
     @Test
     void aRemovedNodeIsMissingUntilItsProcessHasEnded(@TempDir Path directory) throws Exception {
-        try (InProcessCluster cluster = InProcessCluster.of(3, directory, system -> {
-            CutOffNodes.get(system);
-            AbsentNodes.get(system);
-        })) {
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory, MissingNodes::get)) {
             assertThat(names(cluster, 0)).isEmpty();
             Address silent = cluster.silence(2);
             int port = (Integer) silent.port().get();
@@ -50,7 +48,7 @@ final class CutOffNodesTest {
                                 .get(Await.SECONDS, TimeUnit.SECONDS)
                                 .missing())
                         .contains(name);
-                assertThat(CutOffNodes.get(cluster.system(0)).forget("another")).isFalse();
+                assertThat(MissingNodes.get(cluster.system(0)).forget("another")).isFalse();
             }
             assertThat(names(cluster, 0))
                     .as("it may be restarting its actor system")
@@ -61,25 +59,25 @@ final class CutOffNodesTest {
             });
 
             // Reports still lack its counts, also those of a node that has not seen it go.
-            AbsentNodes late = AbsentNodes.get(cluster.grow());
+            MissingNodes late = MissingNodes.get(cluster.grow());
             Await.until(
-                    () -> "the new node knows of " + name, () -> late.names().equals(List.of(name)));
-            assertThat(AbsentNodes.get(cluster.system(0)).names()).containsExactly(name);
+                    () -> "the new node knows of " + name, () -> late.absent().equals(List.of(name)));
+            assertThat(MissingNodes.get(cluster.system(0)).absent()).containsExactly(name);
             assertThat(late.forget(name)).isTrue();
             Await.until(
                     () -> "all forget it",
-                    () -> AbsentNodes.get(cluster.system(0)).names().isEmpty());
+                    () -> MissingNodes.get(cluster.system(0)).absent().isEmpty());
         }
     }
 
     /** A change waits for the expected members, and then asks for the missing ones. */
     @Test
     void aSilentNodeIsExpectedOrMissingAtEachMomentOfItsRemoval(@TempDir Path directory) throws Exception {
-        try (InProcessCluster cluster = InProcessCluster.of(3, directory, CutOffNodes::get)) {
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory, MissingNodes::get)) {
             ActorSystem<Void> edge = cluster.startEdge(0);
             Await.until(
                     () -> "the edge node has joined", () -> ClusterLog.get(edge).caughtUp());
-            CutOffNodes.get(edge);
+            MissingNodes.get(edge);
             Address silent = cluster.silence(2);
             Await.until(
                     () -> "the edge node misses it",
@@ -96,8 +94,8 @@ final class CutOffNodesTest {
                                             .anyMatch(member -> member.address().equals(silent))) {
                                         LockSupport.parkNanos(100_000);
                                     }
-                                    return CutOffNodes.get(system)
-                                            .names()
+                                    return MissingNodes.get(system)
+                                            .cutOff()
                                             .toCompletableFuture()
                                             .join();
                                 },
@@ -115,7 +113,7 @@ final class CutOffNodesTest {
     /** It is no member when the wait begins, and not cut off when it ends. */
     @Test
     void aNodeThatJoinsWhileAChangeWaitsIsAskedToo(@TempDir Path directory) throws Exception {
-        try (InProcessCluster cluster = InProcessCluster.of(1, directory, CutOffNodes::get)) {
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory, MissingNodes::get)) {
             ClusterLog log = ClusterLog.get(cluster.system(0));
             Position later =
                     new Position(log.position().history(), log.position().index() + 100);
@@ -139,22 +137,22 @@ final class CutOffNodesTest {
     /** Those that have removed it have crashed since, and joined it. */
     @Test
     void aRemovedNodeThatIsStillAMemberIsNotMissing(@TempDir Path directory) {
-        try (InProcessCluster cluster = InProcessCluster.of(2, directory, CutOffNodes::get)) {
-            CutOffNodes.get(cluster.system(0)).add(Members.of(cluster.system(1)).self());
+        try (InProcessCluster cluster = InProcessCluster.of(2, directory, MissingNodes::get)) {
+            MissingNodes.get(cluster.system(0)).add(Members.of(cluster.system(1)).self());
             Await.until(() -> "it is not listed", () -> names(cluster, 0).isEmpty());
         }
     }
 
     @Test
     void anEdgeNodeStaysMissingIfTheClockOfItsHomeIsBehind(@TempDir Path directory) throws Exception {
-        try (InProcessCluster cluster = InProcessCluster.of(1, directory, CutOffNodes::get);
+        try (InProcessCluster cluster = InProcessCluster.of(1, directory, MissingNodes::get);
                 ServerSocket edge = new ServerSocket(0, 1000, InetAddress.getLoopbackAddress())) {
             long expiry = cluster.clock.millis() - Duration.ofMinutes(50).toMillis();
             SharedEntries.start(cluster.system(0), "cut-off", _ -> {})
                     .store(Map.of("edge " + expiry + " 7", "e1 " + edge.getLocalPort() + " 127.0.0.1"));
             Await.until(() -> "it is listed", () -> names(cluster, 0).equals(List.of("e1")));
 
-            cluster.clock.advance(CutOffNodes.EDGE_LISTED.plusSeconds(1));
+            cluster.clock.advance(MissingNode.EDGE_LISTED.plusSeconds(1));
             assertThat(names(cluster, 0)).isEmpty();
         }
     }
@@ -162,7 +160,7 @@ final class CutOffNodesTest {
     /** A listener whose queue is full does not reply, so each call waits for its probe while the core node is removed. */
     @Test
     void aRemovalDuringTheProbeOfAnotherNodeIsNotTakenForAReturn(@TempDir Path directory) throws Exception {
-        try (InProcessCluster cluster = InProcessCluster.of(3, directory, CutOffNodes::get);
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory, MissingNodes::get);
                 ServerSocket edge = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             SharedEntries.start(cluster.system(0), "cut-off", _ -> {})
                     .store(Map.of("edge " + Long.MAX_VALUE + " 7", "e1 " + edge.getLocalPort() + " 127.0.0.1"));
@@ -172,7 +170,7 @@ final class CutOffNodesTest {
             try (ServerSocket process = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 names(cluster, 0);
                 CompletableFuture<List<String>> during =
-                        CutOffNodes.get(cluster.system(0)).names().toCompletableFuture();
+                        MissingNodes.get(cluster.system(0)).cutOff().toCompletableFuture();
                 cluster.remove(silent);
                 during.join();
 
@@ -186,7 +184,7 @@ final class CutOffNodesTest {
     @ValueSource(booleans = {false, true})
     void oneLookAtAClosedPortDoesNotEndTheListingOfACoreNode(boolean replaced, @TempDir Path directory)
             throws Exception {
-        try (InProcessCluster cluster = InProcessCluster.of(3, directory, CutOffNodes::get)) {
+        try (InProcessCluster cluster = InProcessCluster.of(3, directory, MissingNodes::get)) {
             Address silent = cluster.silence(2);
             int port = (Integer) silent.port().get();
             List<String> name = List.of(silent.host().get() + ":" + port);
@@ -196,7 +194,7 @@ final class CutOffNodesTest {
             try (ServerSocket restarted = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
                 restarted.setSoTimeout(Math.toIntExact(TimeUnit.SECONDS.toMillis(Await.SECONDS)));
                 if (replaced) {
-                    CutOffNodes.get(cluster.system(0)).replaced(name.getFirst());
+                    MissingNodes.get(cluster.system(0)).replaced(name.getFirst());
                     ClusterLog.get(cluster.system(0))
                             .catchUp(ClusterLog.PATIENCE)
                             .toCompletableFuture()
@@ -210,8 +208,8 @@ final class CutOffNodesTest {
     }
 
     private static List<String> names(InProcessCluster cluster, int node) {
-        return CutOffNodes.get(cluster.system(node))
-                .names()
+        return MissingNodes.get(cluster.system(node))
+                .cutOff()
                 .toCompletableFuture()
                 .orTimeout(Await.SECONDS, TimeUnit.SECONDS)
                 .join();
