@@ -22,8 +22,8 @@ final class NodeLogs {
     /** A node often logs a cause a moment after a client has seen its effect. */
     private static final long LATER_MILLIS = 2_000;
 
-    private static final Pattern RELEVANT =
-            Pattern.compile("(\\S+Z) ((?:WARN|ERROR|INFO +(?:LogServer|PauseDetector|Promotion|Download)).*)");
+    private static final Pattern RELEVANT = Pattern.compile(
+            "(\\S+Z) ((?:WARN|ERROR|INFO +(?:LogServer|Leadership|PauseDetector|Promotion|Download)).*)");
 
     private record Line(long at, Host host, String text) {}
 

@@ -176,7 +176,8 @@ public final class ClusterCalls implements NodeCalls {
 
     @Override
     public CompletionStage<List<String>> withCutOff(List<String> missing) {
-        return missingNodes.cutOff()
+        return missingNodes
+                .cutOff()
                 .thenApply(names -> Stream.concat(missing.stream(), names.stream())
                         .distinct()
                         .sorted()

@@ -99,11 +99,7 @@ public final class ClusterMembers implements ClusterView {
         private boolean isolated;
 
         /** @param self this node's name */
-        public MembersLog(
-                String self,
-                ClusterView cluster,
-                Consumer<String> info,
-                Consumer<String> warn) {
+        public MembersLog(String self, ClusterView cluster, Consumer<String> info, Consumer<String> warn) {
             this.self = self;
             this.cluster = cluster;
             this.info = info;

@@ -6,6 +6,7 @@ import io.weir.node.log.Change;
 import io.weir.node.log.FileDisk;
 import io.weir.node.log.FixedState;
 import io.weir.node.log.Frame;
+import io.weir.node.log.LogHost;
 import io.weir.node.log.LogServer;
 import io.weir.node.log.LogStatus;
 import io.weir.node.log.Loop;
@@ -109,7 +110,7 @@ public final class CoreLog implements Extension {
     /**
      * Starts the voter, or gives the running one this member system. Call before the node joins. May block.
      *
-     * @param cluster see {@link LogServer.Host#rememberedCluster}
+     * @param cluster see {@link LogHost#rememberedCluster}
      * @param seeds where other core nodes may be; must not block
      * @return completes when there is a {@link #status}; with an {@link IOException} that names the remedy if the disk cannot be read
      */
@@ -418,7 +419,7 @@ public final class CoreLog implements Extension {
         tell(LogServer::stopping);
     }
 
-    private final class Host implements LogServer.Host {
+    private final class Host implements LogHost {
         private final String name;
         private final String cluster;
         private volatile List<String> contacts = List.of();

@@ -1,30 +1,30 @@
 package io.weir.node.cluster;
 
-import java.util.Objects;
 import static io.weir.node.cluster.decide.MissingNode.EDGE_LISTED;
 
 import io.weir.node.cluster.decide.MissingList;
 import io.weir.node.cluster.decide.MissingList.State;
 import io.weir.node.cluster.decide.MissingNode;
 import io.weir.node.cluster.decide.MissingNode.Gap;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.EnumMap;
-import java.util.HashMap;
-import java.util.stream.Collectors;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.NodeClock;
 import io.weir.node.support.OnDemandTask;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -95,8 +95,9 @@ public final class MissingNodes implements Extension {
     void serve(NodeCalls next) {
         next.serve(
                 HAS_CAUGHT_UP,
-                id -> CompletableFuture.completedFuture(id.equals(Members.id(members().self()))
-                        && !ClusterLog.get(system).isOutdated()));
+                id -> CompletableFuture.completedFuture(
+                        id.equals(Members.id(members().self()))
+                                && !ClusterLog.get(system).isOutdated()));
         calls = Optional.of(next);
     }
 
@@ -192,7 +193,8 @@ public final class MissingNodes implements Extension {
                 return;
             }
             list.onDeleted(gap, key)
-                    .filter(gone -> gap == Gap.CHANGES && !gone.core() && members().hasRegions())
+                    .filter(gone ->
+                            gap == Gap.CHANGES && !gone.core() && members().hasRegions())
                     .ifPresent(edge -> list.note(edge.until(clock.millis() + EDGE_RETURN.toMillis())));
         });
         update();
@@ -272,7 +274,9 @@ public final class MissingNodes implements Extension {
         List<MissingNode> closed = list.all(Gap.CHANGES).stream()
                 .filter(node -> closedSinceNanos.containsKey(node.key()))
                 .toList();
-        closedSinceNanos.keySet().retainAll(closed.stream().map(MissingNode::key).toList());
+        closedSinceNanos
+                .keySet()
+                .retainAll(closed.stream().map(MissingNode::key).toList());
         closed.forEach(this::probe);
         return false;
     }
@@ -313,12 +317,15 @@ public final class MissingNodes implements Extension {
     private synchronized List<String> stillCutOff() {
         // One view for all decisions, because a later one takes a removed member for reachable.
         Members members = follow();
-        forget(list.all(Gap.CHANGES).stream().filter(node -> isOver(node, members)).toList());
+        forget(list.all(Gap.CHANGES).stream()
+                .filter(node -> isOver(node, members))
+                .toList());
         // No change waits for a member that is down, and its entry comes only with its removal.
         Stream<Member> down = members.others().stream()
                 .filter(member -> member.status().equals(MemberStatus.down()) && !members.isReachable(member));
         return Stream.concat(
-                        Stream.concat(present(members).filter(this::isCatchingUp), down).map(Members::name),
+                        Stream.concat(present(members).filter(this::isCatchingUp), down)
+                                .map(Members::name),
                         list.all(Gap.CHANGES).stream().map(MissingNode::name))
                 .distinct()
                 .sorted()

@@ -1,9 +1,9 @@
 package io.weir.node.membership;
 
-import io.weir.node.x509.PemKeys;
 import io.weir.config.parse.NamedFiles;
 import io.weir.node.state.TlsContexts;
 import io.weir.node.state.TrustAnchors;
+import io.weir.node.x509.PemKeys;
 import io.weir.node.x509.decide.CertificateFault;
 import io.weir.node.x509.decide.CertificatePurpose;
 import io.weir.node.x509.decide.CertificateRules;

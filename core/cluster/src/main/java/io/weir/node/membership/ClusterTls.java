@@ -1,6 +1,5 @@
 package io.weir.node.membership;
 
-import io.weir.protocol.text.Pem;
 import com.typesafe.config.Config;
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.membership.ClusterCredential.Texts;
@@ -11,6 +10,7 @@ import io.weir.node.x509.UsedCertificate;
 import io.weir.node.x509.decide.CertificateFault;
 import io.weir.node.x509.decide.CertificateRules;
 import io.weir.node.x509.decide.ExpiryLevel;
+import io.weir.protocol.text.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

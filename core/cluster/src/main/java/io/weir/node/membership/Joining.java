@@ -4,14 +4,13 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Role;
 import io.weir.config.model.HostPort;
-import io.weir.node.cluster.MissingNodes;
 import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.CoreLog;
 import io.weir.node.cluster.CoreRole;
-import io.weir.node.cluster.MissingNodes;
 import io.weir.node.cluster.EdgeLink;
 import io.weir.node.cluster.EdgeRoster;
 import io.weir.node.cluster.Members;
+import io.weir.node.cluster.MissingNodes;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.SystemActors;
@@ -287,7 +286,7 @@ final class Joining {
         AtomicBoolean voted = new AtomicBoolean();
         log.onChange(status -> {
             if (status.votes() && !voted.getAndSet(true)) {
-                    MissingNodes.get(system).replaced(log.candidacy().succeeds());
+                MissingNodes.get(system).replaced(log.candidacy().succeeds());
             }
             // If the predecessor votes again some day, it has another seat.
             Peer.Candidacy own = log.candidacy();

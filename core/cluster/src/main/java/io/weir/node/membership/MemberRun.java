@@ -111,8 +111,7 @@ final class MemberRun {
         CoreRole.onTake(system, () -> downing.start(system, life.pauses.overload));
         EndedProcesses.watch(system);
         StalledConnections.watch(system);
-        MembersLog changes = new MembersLog(
-                plan.settings.name(), new ClusterMembers(system), LOG::info, LOG::warn);
+        MembersLog changes = new MembersLog(plan.settings.name(), new ClusterMembers(system), LOG::info, LOG::warn);
         // At once: a member whose process has ended is unreachable for less than a second before it is removed.
         Members.onChange(system, changes::update);
     }

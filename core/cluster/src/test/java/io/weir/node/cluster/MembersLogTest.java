@@ -29,11 +29,8 @@ final class MembersLogTest {
             return true;
         }
     };
-    private final MembersLog log = new MembersLog(
-            "gateway-1",
-            cluster,
-            line -> lines.add("INFO " + line),
-            line -> lines.add("WARN " + line));
+    private final MembersLog log =
+            new MembersLog("gateway-1", cluster, line -> lines.add("INFO " + line), line -> lines.add("WARN " + line));
 
     private static ClusterView.Node node(String name, String address, String status, boolean reachable, boolean self) {
         return new ClusterView.Node(name, address, status, reachable, self, false, true, "", "");
@@ -47,8 +44,6 @@ final class MembersLogTest {
         log.update();
         return List.copyOf(lines);
     }
-
-
 
     @Test
     void eachEventHasOneLineWithTheNodesName() {

@@ -1,8 +1,8 @@
 package io.weir.node.cluster;
 
-import io.weir.node.cluster.decide.MissingNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.cluster.decide.MissingNode;
 import io.weir.node.log.Position;
 import io.weir.node.support.Daemons;
 import io.weir.node.support.ReplicationResult;
@@ -48,7 +48,8 @@ final class MissingNodesTest {
                                 .get(Await.SECONDS, TimeUnit.SECONDS)
                                 .missing())
                         .contains(name);
-                assertThat(MissingNodes.get(cluster.system(0)).forget("another")).isFalse();
+                assertThat(MissingNodes.get(cluster.system(0)).forget("another"))
+                        .isFalse();
             }
             assertThat(names(cluster, 0))
                     .as("it may be restarting its actor system")
@@ -138,7 +139,8 @@ final class MissingNodesTest {
     @Test
     void aRemovedNodeThatIsStillAMemberIsNotMissing(@TempDir Path directory) {
         try (InProcessCluster cluster = InProcessCluster.of(2, directory, MissingNodes::get)) {
-            MissingNodes.get(cluster.system(0)).add(Members.of(cluster.system(1)).self());
+            MissingNodes.get(cluster.system(0))
+                    .add(Members.of(cluster.system(1)).self());
             Await.until(() -> "it is not listed", () -> names(cluster, 0).isEmpty());
         }
     }

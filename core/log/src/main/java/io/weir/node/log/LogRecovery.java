@@ -52,7 +52,7 @@ public final class LogRecovery {
     /**
      * Whether other voters had all entries of this log, so that the node repairs itself when it starts. {@link LogStore} decides alike.
      *
-     * @param remembersCluster see {@link LogServer.Host#rememberedCluster}
+     * @param remembersCluster see {@link LogHost#rememberedCluster}
      */
     public static boolean hasOtherVoters(Path dataDir, boolean remembersCluster) throws IOException {
         return LogFile.salvage(new FileDisk(dataDir), _ -> {}).hadOtherVoters(remembersCluster);

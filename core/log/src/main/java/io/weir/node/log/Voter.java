@@ -99,7 +99,7 @@ final class Voter {
         /** The entry that was applied last asks the voters to compare their state. */
         void compare(LogState state, String request);
 
-        /** See {@link LogServer.Host#roundTripMillis}. */
+        /** See {@link LogHost#roundTripMillis}. */
         long roundTripMillis();
 
         /** The leader or the group may have changed. */

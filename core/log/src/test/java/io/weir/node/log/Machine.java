@@ -135,7 +135,7 @@ final class Machine {
     }
 
     /** One process. */
-    final class Run implements LogServer.Host, LogClient.Host, Network {
+    final class Run implements LogHost, LogClient.Host, Network {
         /** Of the present actor system. */
         long uid = world.nextNumber();
 

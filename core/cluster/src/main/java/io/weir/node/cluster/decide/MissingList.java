@@ -75,8 +75,11 @@ public final class MissingList {
         watched = new HashMap<>();
         for (Member member : others) {
             Watched last = before.getOrDefault(member.id, new Watched(member, false, false));
-            boolean served = last.served || member.isPresent() || !before.containsKey(member.id) && member.state != State.JOINING;
-            watched.put(member.id, new Watched(member, served, member.state == State.DOWN ? last.crashed : member.ended));
+            boolean served = last.served
+                    || member.isPresent()
+                    || !before.containsKey(member.id) && member.state != State.JOINING;
+            watched.put(
+                    member.id, new Watched(member, served, member.state == State.DOWN ? last.crashed : member.ended));
         }
         List<Lost> lost = new ArrayList<>();
         before.forEach((id, last) -> {
@@ -105,7 +108,9 @@ public final class MissingList {
     private static boolean isLost(Watched last) {
         State state = last.member.state;
         return last.served
-                && (state == State.DOWN || state != State.EXITING && last.crashed || state == State.UP && !last.member.reachable);
+                && (state == State.DOWN
+                        || state != State.EXITING && last.crashed
+                        || state == State.UP && !last.member.reachable);
     }
 
     /** A member can be gone from the list before its entry or the event of its removal arrives. */

@@ -12,7 +12,13 @@ import java.util.Optional;
  * @param sinceMillis when this node has learned of it
  */
 public record MissingNode(
-        Gap gap, String key, String name, Optional<HostPort> address, boolean core, long sinceMillis, long untilMillis) {
+        Gap gap,
+        String key,
+        String name,
+        Optional<HostPort> address,
+        boolean core,
+        long sinceMillis,
+        long untilMillis) {
     public static final long FOR_GOOD = Long.MAX_VALUE;
 
     /** Edge nodes often vanish with their machines, and no operator confirms that. */
@@ -68,7 +74,8 @@ public record MissingNode(
 
     /** That of its entry in the log. */
     public String text() {
-        return address.map(there -> name + ' ' + there.port() + ' ' + there.host()).orElse(untilMillis + " " + name);
+        return address.map(there -> name + ' ' + there.port() + ' ' + there.host())
+                .orElse(untilMillis + " " + name);
     }
 
     /** For {@link Gap#CHANGES}, the result has another key. */

@@ -21,7 +21,8 @@ class MissingListTest {
     /** @param state with a {@code ?} if it is unreachable, and a {@code !} if its port refuses connections */
     private static Member member(String id, String name, String state) {
         State plain = State.valueOf(state.replaceAll("\\W", ""));
-        return new Member(id, name, ADDRESS, !name.startsWith("edge"), plain, !state.contains("?"), state.contains("!"));
+        return new Member(
+                id, name, ADDRESS, !name.startsWith("edge"), plain, !state.contains("?"), state.contains("!"));
     }
 
     private List<Lost> see(Member... members) {
@@ -121,7 +122,8 @@ class MissingListTest {
     void entriesHaveTheFormOfEarlierReleases() {
         MissingNode core = MissingNode.cutOff("7", "b", ADDRESS, true, 0, MissingNode.FOR_GOOD);
         MissingNode absent = MissingList.absence(member("7", "edge-1", "UP"), 0);
-        List<MissingNode> all = List.of(core, core.until(5), MissingNode.cutOff("7", "e", ADDRESS, false, 0, 5), absent);
+        List<MissingNode> all =
+                List.of(core, core.until(5), MissingNode.cutOff("7", "e", ADDRESS, false, 0, 5), absent);
 
         assertThat(all)
                 .map(node -> node.gap().set + ": " + node.key() + " = " + node.text())
