@@ -43,6 +43,7 @@ import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
 import io.weir.node.status.NodeFigures.Readiness;
 import io.weir.node.storage.ClusterStorage;
+import io.weir.node.support.FilePoller;
 import io.weir.node.support.OnDemandTask;
 import io.weir.node.support.Parallelism;
 import io.weir.node.support.WatchedFiles;
@@ -398,7 +399,7 @@ final class NodeStart {
                 new CompiledCache(node.clock()));
         GatewayStager started = stager.set(new GatewayStager(
                 keys.certificates(), node, compiler, dataPlane, snapshots, node.blocking(), node.clock()));
-        OnDemandTask reloading = watchFiles("configuration-files", WatchedFiles.INTERVAL, started::reloadFiles);
+        OnDemandTask reloading = watchFiles("configuration-files", FilePoller.INTERVAL, started::reloadFiles);
         keys.named().onChange(name -> {
             started.onSecretChanged(name);
             reloading.wake();

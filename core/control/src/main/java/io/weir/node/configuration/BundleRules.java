@@ -1,6 +1,5 @@
 package io.weir.node.configuration;
 
-import io.weir.protocol.text.SavedText;
 import io.weir.config.change.TextDiff;
 import io.weir.config.parse.Manifest;
 import io.weir.config.parse.Parts;
@@ -8,6 +7,7 @@ import io.weir.node.admin.AdminException;
 import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.node.admin.AdminRole;
 import io.weir.protocol.bundle.Bundle;
+import io.weir.protocol.text.SavedText;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

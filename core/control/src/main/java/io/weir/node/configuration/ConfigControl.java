@@ -17,8 +17,8 @@ import io.weir.node.secrets.NamedSecrets;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.state.Occasion;
 import io.weir.node.support.FileCheck;
+import io.weir.node.support.FilePoller;
 import io.weir.node.support.OnDemandTask;
-import io.weir.node.support.WatchedFiles;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.protocol.bundle.BundleFolder;
 import io.weir.protocol.cluster.ConfigMark;
@@ -228,7 +228,7 @@ public final class ConfigControl implements ConfigService {
         FileFollower following = new FileFollower(file, settings.documentMode(), initialHashes, this, all::consents);
         all.setOwn(following);
         system.getWhenTerminated().thenRun(file::close);
-        return () -> Periodic.startBlocking(system, "start-file", WatchedFiles.INTERVAL, following::poll);
+        return () -> Periodic.startBlocking(system, "start-file", FilePoller.INTERVAL, following::poll);
     }
 
     /**

@@ -9,9 +9,9 @@ import io.weir.node.networks.ListCheck;
 import io.weir.node.state.DataSource;
 import io.weir.node.state.DataSources;
 import io.weir.node.state.NodeCalls;
+import io.weir.node.support.FilePoller;
 import io.weir.node.support.Metrics;
 import io.weir.node.support.OnDemandTask;
-import io.weir.node.support.WatchedFiles;
 import io.weir.policy.api.ConfigFiles;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ public final class DataSourcesModule implements NodeModule {
         OnDemandTask polling = Periodic.onDemandBlocking(
                 node.system(),
                 "data-sources",
-                WatchedFiles.INTERVAL,
+                FilePoller.INTERVAL,
                 () -> sources.poll(node.clock().instant()));
         node.readyWhen(sources::isComplete);
         AtomicBoolean reported = new AtomicBoolean();

@@ -8,7 +8,7 @@ import io.weir.config.parse.StoredMistakes;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Outcome;
 import io.weir.node.configuration.StartFile.Reading;
-import io.weir.node.support.WatchedFiles;
+import io.weir.node.support.FilePoller;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -210,7 +210,7 @@ final class FileFollower {
                     Level.INFO,
                     unfinished.get() + (Files.exists(unfinished.get()) ? " was written in place" : " is missing")
                             + ", and the change " + risk.get()
-                            + ". It is applied when the file has been unchanged for " + WatchedFiles.QUIET_POLLS
+                            + ". It is applied when the file has been unchanged for " + FilePoller.QUIET_POLLS
                             + " s; a renamed file is applied at once");
         }
         return risk.isPresent();

@@ -4,8 +4,8 @@ import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
 
 import io.weir.config.parse.PartFiles;
+import io.weir.node.support.FilePoller;
 import io.weir.node.support.FileStamp;
-import io.weir.node.support.WatchedFiles;
 import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.Files;
@@ -40,21 +40,12 @@ final class PartWatch {
     /** The names of the files that have been written to since they were created or renamed. */
     private final Set<Path> written = new HashSet<>();
 
-    private Map<Path, FileStamp> seen;
-    private Map<Path, FileStamp> reported;
-
-    /** The files that have changed within the last {@link WatchedFiles#QUIET_POLLS}. */
-    private final Map<Path, Change> recent = new HashMap<>();
-
-    private long polls;
+    private final FilePoller poller;
     private final InstantSource clock;
     private Instant lastPoll;
 
     /** The time of the last poll that saw each file in an earlier state. */
     private final Map<Path, Instant> lastSeenBefore = new HashMap<>();
-
-    /** @param inPlace whether that is certain without the {@link #events}. A missing file counts too: it may be about to return */
-    private record Change(long poll, boolean inPlace) {}
 
     /** @param tellsRenames whether a new file that is written under its name counts as written in place */
     PartWatch(Path path, boolean tellsRenames, InstantSource clock) {
@@ -63,10 +54,7 @@ final class PartWatch {
         lastPoll = clock.instant();
         events = tellsRenames ? newWatchService() : Optional.empty();
         register();
-        seen = stamps();
-        reported = seen;
-        seen.forEach((file, stamp) ->
-                stamp.recentWriteInPolls(lastPoll).ifPresent(ago -> recent.put(file, new Change(-ago, true))));
+        poller = FilePoller.prompt(stamps(), lastPoll);
     }
 
     private Optional<WatchService> newWatchService() {
@@ -106,37 +94,25 @@ final class PartWatch {
         } catch (IOException _) {
             files = List.of(path); // reading the files reports the cause
         }
-        Map<Path, FileStamp> stamps = new HashMap<>();
-        files.forEach(file -> stamps.put(file, FileStamp.of(file)));
+        Map<Path, FileStamp> stamps = new HashMap<>(FileStamp.of(files));
+        stamps.values().removeIf(FileStamp.MISSING::equals);
         return stamps;
     }
 
-    /** Whether the files have changed. A change is reported once, when two calls in a row see the same. */
+    /** Whether the files have changed. */
     synchronized boolean poll() {
-        polls++;
         Instant previousPoll = lastPoll;
         lastPoll = clock.instant();
-        Map<Path, FileStamp> now = stamps();
+        boolean changed = !poller.poll(stamps()).isEmpty();
         readEvents();
-        recent.values().removeIf(change -> polls - change.poll >= WatchedFiles.QUIET_POLLS);
-        if (!now.equals(seen)) {
-            now.forEach((file, stamp) -> {
-                FileStamp before = seen.get(file);
-                if (!stamp.equals(before)) {
-                    lastSeenBefore.put(file, previousPoll);
-                    recent.put(file, new Change(polls, before != null && stamp.isSameFile(before)));
-                }
-            });
-            seen.keySet().stream()
-                    .filter(file -> !now.containsKey(file))
-                    .forEach(file -> recent.put(file, new Change(polls, true)));
-            lastSeenBefore.keySet().retainAll(now.keySet());
-            seen = now;
+        List<Path> justChanged = poller.recentChanges().keySet().stream()
+                .filter(file -> poller.quietPolls(file) == 0)
+                .toList();
+        if (!justChanged.isEmpty()) {
+            justChanged.forEach(file -> lastSeenBefore.put(file, previousPoll));
+            lastSeenBefore.keySet().retainAll(poller.seen().keySet());
             register();
-            return false;
         }
-        boolean changed = !now.equals(reported);
-        reported = now;
         return changed;
     }
 
@@ -144,7 +120,7 @@ final class PartWatch {
     private void readEvents() {
         for (WatchEvent<?> event : folderKey == null ? List.<WatchEvent<?>>of() : folderKey.pollEvents()) {
             if (!(event.context() instanceof Path name)) {
-                seen.keySet().forEach(file -> written.add(file.getFileName())); // events were lost
+                poller.seen().keySet().forEach(file -> written.add(file.getFileName())); // events were lost
             } else if (event.kind() == ENTRY_CREATE) {
                 written.remove(name);
             } else if (PartFiles.isPart(name) || name.equals(path.getFileName())) {
@@ -155,17 +131,18 @@ final class PartWatch {
 
     /** Whether the files are as {@link #poll} has last reported them. Call it after reading them. */
     synchronized boolean isSettled() {
-        return stamps().equals(reported);
+        return poller.isSettled() && isCurrent();
     }
 
     /** Whether {@link #poll} has seen the files as they are now. */
     synchronized boolean isCurrent() {
-        return stamps().equals(seen);
+        return stamps().equals(poller.seen());
     }
 
     /** The path has got its contents no earlier than this. Its file may be much older, in a folder that was put in place later. */
     synchronized Instant changedAfter(Path file) {
-        Instant watched = seen.containsKey(file) && !FileStamp.of(file).equals(seen.get(file))
+        FileStamp seen = poller.seen().get(file);
+        Instant watched = seen != null && !FileStamp.of(file).equals(seen)
                 ? lastPoll
                 : lastSeenBefore.getOrDefault(file, Instant.EPOCH);
         return Collections.max(List.of(watched, FileStamp.lastChange(file)));
@@ -174,18 +151,17 @@ final class PartWatch {
     /** A file of these parts that was written in place, or deleted, so recently that more may follow. */
     synchronized Optional<Path> unfinished(Set<String> parts) {
         readEvents();
-        return recent.entrySet().stream()
+        return poller.recentChanges().entrySet().stream()
                 .filter(file -> file.getKey().equals(path) || parts.contains(PartFiles.partName(file.getKey())))
-                .filter(file -> file.getValue().inPlace
-                        || written.contains(file.getKey().getFileName()))
+                .filter(file ->
+                        file.getValue() || written.contains(file.getKey().getFileName()))
                 .map(Map.Entry::getKey)
                 .findFirst();
     }
 
     /** For a file that is {@link #unfinished}. */
     synchronized long pollsUntilFinished(Path file) {
-        Change change = recent.get(file);
-        return change == null ? 0 : change.poll + WatchedFiles.QUIET_POLLS - polls;
+        return Math.max(0, FilePoller.QUIET_POLLS - poller.quietPolls(file));
     }
 
     void close() {

@@ -13,7 +13,7 @@ import io.weir.node.admin.ConfigProblems;
 import io.weir.node.admin.ConfigService;
 import io.weir.node.admin.ConfigService.Live;
 import io.weir.node.support.Failures;
-import io.weir.node.support.WatchedFiles;
+import io.weir.node.support.FilePoller;
 import io.weir.protocol.admin.ConfigReport;
 import java.io.IOException;
 import java.util.HashMap;
@@ -88,7 +88,7 @@ final class ReloadResource {
                     409,
                     NO_FILE,
                     "The configuration file is still being written",
-                    file.name() + " has not been left alone for " + WatchedFiles.QUIET_POLLS
+                    file.name() + " has not been left alone for " + FilePoller.QUIET_POLLS
                             + " s. Nothing was changed.");
         }
         // The first waits may only be for the watch to see that the file was renamed.
@@ -96,7 +96,7 @@ final class ReloadResource {
             LOG.info(
                     "{} was written in place, and the change deletes objects or opens access. The reload waits until the file has been unchanged for {} s",
                     file.name(),
-                    WatchedFiles.QUIET_POLLS);
+                    FilePoller.QUIET_POLLS);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.weir.node.configuration;
 
-import io.weir.protocol.text.SavedText;
 import static io.weir.node.support.Waits.await;
 import static io.weir.node.support.Waits.runOn;
 
@@ -27,6 +26,7 @@ import io.weir.node.secrets.Sealer;
 import io.weir.node.secrets.Vault;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.admin.SecretsReport;
+import io.weir.protocol.text.SavedText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -165,7 +165,9 @@ final class SecretResource implements AdminExtension {
 
     /** Running nodes would keep the previous value, but a node that starts could not. Blocks. */
     private void requireUsable(String name, byte[] value, List<String> uses) {
-        if (new String(value, SavedText.charset(value)).replace(SavedText.MARK, "").isBlank()) {
+        if (new String(value, SavedText.charset(value))
+                .replace(SavedText.MARK, "")
+                .isBlank()) {
             throw AdminException.badRequest("body", "The value is empty. Nothing was changed.", "the secret");
         }
         if (uses.isEmpty()) {

@@ -10,8 +10,8 @@ import io.weir.config.parse.Parts;
 import io.weir.node.admin.AdminException;
 import io.weir.node.admin.BundleService;
 import io.weir.node.admin.ConfigService;
+import io.weir.node.support.FilePoller;
 import io.weir.node.support.FileStamp;
-import io.weir.node.support.WatchedFiles;
 import io.weir.protocol.bundle.BundleFolder;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
@@ -52,7 +52,7 @@ public final class StartFile {
     private final LaterRevisions later;
     private final PartWatch watch;
     /** Guarded by itself. */
-    private final WatchedFiles bundled = new WatchedFiles();
+    private final FilePoller bundled = FilePoller.waitingForWriters();
 
     /** Set after a reload, whose revision may be replaced before the next poll sees it. */
     private final AtomicBoolean reloaded = new AtomicBoolean();

@@ -1,8 +1,8 @@
 package io.weir.node.state;
 
 import io.weir.config.parse.NamedFiles;
+import io.weir.node.support.FilePoller;
 import io.weir.node.support.FileStamp;
-import io.weir.node.support.WatchedFiles;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ public final class FileSource {
     private final Path path;
     private final DataSource.Status status;
     private final Loader loader;
-    private final WatchedFiles watch = new WatchedFiles();
+    private final FilePoller watch = FilePoller.waitingForWriters();
     private @Nullable FileStamp loaded;
     private int pollsToRetry;
 

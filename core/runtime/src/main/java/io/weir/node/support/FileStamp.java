@@ -8,11 +8,13 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /**
  * File metadata that reveals changes without reading the file. Symlinks are followed, to detect swapped links (as in
@@ -22,7 +24,7 @@ import java.util.OptionalLong;
  * @param statusChanged no program can set it. So it also shows {@code chown}, {@code chmod}, and a copy that keeps size and time
  */
 public record FileStamp(String identity, long bytes, FileTime modified, FileTime statusChanged) {
-    private static final FileStamp MISSING = new FileStamp("", 0, FileTime.fromMillis(0), FileTime.fromMillis(0));
+    public static final FileStamp MISSING = new FileStamp("", 0, FileTime.fromMillis(0), FileTime.fromMillis(0));
     private static final int MAX_LINKS = 8;
     private static final String ATTRIBUTES = "fileKey,size,lastModifiedTime";
 
@@ -39,6 +41,10 @@ public record FileStamp(String identity, long bytes, FileTime modified, FileTime
         } catch (IOException _) {
             return MISSING;
         }
+    }
+
+    public static Map<Path, FileStamp> of(Collection<Path> files) {
+        return files.stream().collect(Collectors.toMap(file -> file, FileStamp::of));
     }
 
     /** When the path has last got other contents: by a change of its file, or of a link or the name of a folder on the way to it. */
@@ -74,9 +80,9 @@ public record FileStamp(String identity, long bytes, FileTime modified, FileTime
         return !identity.isEmpty() && identity.equals(other.identity);
     }
 
-    /** How many intervals ago the file was written. Empty if that was longer ago than {@link WatchedFiles#QUIET_POLLS}, or seems to lie in the future. */
+    /** How many intervals ago the file was written. Empty if that was longer ago than {@link FilePoller#QUIET_POLLS}, or seems to lie in the future. */
     public OptionalLong recentWriteInPolls(Instant now) {
-        long polls = Duration.between(modified.toInstant(), now).dividedBy(WatchedFiles.INTERVAL);
-        return polls >= 0 && polls < WatchedFiles.QUIET_POLLS ? OptionalLong.of(polls) : OptionalLong.empty();
+        long polls = Duration.between(modified.toInstant(), now).dividedBy(FilePoller.INTERVAL);
+        return polls >= 0 && polls < FilePoller.QUIET_POLLS ? OptionalLong.of(polls) : OptionalLong.empty();
     }
 }

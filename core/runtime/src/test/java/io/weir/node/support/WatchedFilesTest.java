@@ -59,7 +59,7 @@ class WatchedFilesTest {
         assertThat(read()).containsExactly("ann", "first");
 
         Files.writeString(token, "cond", StandardOpenOption.APPEND);
-        for (int i = 0; i < WatchedFiles.QUIET_POLLS; i++) {
+        for (int i = 0; i < FilePoller.QUIET_POLLS; i++) {
             assertThat(files.poll()).isEmpty();
         }
         assertThat(files.poll()).containsExactly(token);
@@ -77,15 +77,15 @@ class WatchedFilesTest {
                 reported.add(poll);
             }
         }
-        assertThat(reported).first().isEqualTo(WatchedFiles.MAX_WAITING_POLLS + 1);
+        assertThat(reported).first().isEqualTo(FilePoller.MAX_WAITING_POLLS + 1);
     }
 
     @Test
     void aFileThatGrowsAllTheTimeIsReadAndHoldsBackNoOther() throws IOException {
         Files.move(Files.writeString(folder.resolve("next"), "other"), token, StandardCopyOption.ATOMIC_MOVE);
-        for (int poll = 0; poll <= WatchedFiles.QUIET_POLLS; poll++) {
+        for (int poll = 0; poll <= FilePoller.QUIET_POLLS; poll++) {
             Files.writeString(users, " more", StandardOpenOption.APPEND);
-            assertThat(files.poll()).hasSize(poll == WatchedFiles.QUIET_POLLS ? 2 : 0);
+            assertThat(files.poll()).hasSize(poll == FilePoller.QUIET_POLLS ? 2 : 0);
         }
     }
 

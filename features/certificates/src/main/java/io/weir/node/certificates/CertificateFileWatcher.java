@@ -4,23 +4,23 @@ import io.weir.config.model.Certificate;
 import io.weir.node.certificates.ActiveCertificates.CertificateSet;
 import io.weir.node.certificates.decide.ValidityPeriod;
 import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.support.FilePoller;
 import io.weir.node.support.FileStamp;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Reloads changed files. Polling costs microseconds per file and, unlike kernel notifications, works with symlinks,
- * swapped directories and network file systems. Used by one thread.
- */
+/** Reloads the certificates whose files have changed. Used by one thread. */
 final class CertificateFileWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateFileWatcher.class);
 
@@ -30,6 +30,7 @@ final class CertificateFileWatcher {
     private final CertificateFiles files;
     private final ActiveCertificates active;
     private final InstantSource clock;
+    private final FilePoller poller = FilePoller.prompt(Map.of(), Instant.EPOCH);
     private final AtomicLong failures = new AtomicLong();
 
     CertificateFileWatcher(CertificateFiles files, ActiveCertificates activeCertificates, InstantSource clock) {
@@ -43,24 +44,27 @@ final class CertificateFileWatcher {
         return failures.get();
     }
 
+    /** Files are read only once two polls agree, because chain and key are not written atomically. */
     void poll() {
+        Map<Certificate.Source.Pem, Map<Path, FileStamp>> marks = new HashMap<>();
+        Map<Path, FileStamp> all = new HashMap<>();
+        forEachFromFiles((_, pem) -> all.putAll(marks.computeIfAbsent(pem, files::marks)));
+        poller.poll(all);
+        forEachFromFiles((held, pem) -> {
+            Map<Path, FileStamp> now = marks.get(pem);
+            if (now != null
+                    && held.isStale(now, clock.instant())
+                    && now.keySet().stream().allMatch(file -> poller.quietPolls(file) > 0)) {
+                read(held, pem, now);
+            }
+        });
+    }
+
+    private void forEachFromFiles(BiConsumer<LoadedCertificate, Certificate.Source.Pem> action) {
         for (CertificateSet set : active.sets()) {
             for (LoadedCertificate held : set.all()) {
                 if (held.declared().source() instanceof Certificate.Source.Pem pem) {
-                    poll(held, pem);
-                }
-            }
-        }
-    }
-
-    private void poll(LoadedCertificate held, Certificate.Source.Pem pem) {
-        Map<Path, FileStamp> now = files.marks(pem);
-        switch (held.step(now, clock.instant())) {
-            case WAIT -> active.replace(held, held.seen(now));
-            case READ -> read(held, pem, now);
-            case REST -> {
-                if (!held.changing().equals(now)) {
-                    active.replace(held, held.seen(now));
+                    action.accept(held, pem);
                 }
             }
         }
@@ -83,7 +87,7 @@ final class CertificateFileWatcher {
             Optional<CertificateMaterial> material = same ? held.material() : Optional.of(read);
             Instant since = same ? held.since() : time;
             active.replace(
-                    held, new LoadedCertificate(held.declared(), material, since, now, now, texts.warning(read, time)));
+                    held, new LoadedCertificate(held.declared(), material, since, now, texts.warning(read, time)));
             if (!same) {
                 LOG.info("certificate {}: its files have changed and are in use", name);
             }

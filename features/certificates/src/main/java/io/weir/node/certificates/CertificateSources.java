@@ -61,8 +61,7 @@ final class CertificateSources {
         Instant now = clock.instant();
         CertificateMaterial material =
                 anyDate ? texts.assemble(certificate.name(), now) : texts.validate(certificate.name(), now);
-        return new LoadedCertificate(
-                        certificate, Optional.of(material), now, marks, marks, texts.warning(material, now))
+        return new LoadedCertificate(certificate, Optional.of(material), now, marks, texts.warning(material, now))
                 .readAgainAt(ValidityPeriod.nextStart(material.chain(), now));
     }
 

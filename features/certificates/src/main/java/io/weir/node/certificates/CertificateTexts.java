@@ -1,9 +1,9 @@
 package io.weir.node.certificates;
 
-import io.weir.protocol.text.Pem;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.x509.decide.CertificateRules;
 import io.weir.node.x509.decide.CertificateRules.ChainOrder;
+import io.weir.protocol.text.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.PrivateKey;

@@ -20,7 +20,6 @@ import java.util.Optional;
  * @param material empty if ordered but not yet issued
  * @param since when it was read, uploaded or issued
  * @param marks file stamps taken before the last read
- * @param changing the latest stamps; equal to {@code marks} if unchanged
  * @param problem why the newest texts are not used, or a warning; empty if none
  * @param rejected whether the problem is that of a replacement
  * @param readAgain when its unchanged texts are read again, after a failure; otherwise {@link Instant#MAX}
@@ -30,7 +29,6 @@ record LoadedCertificate(
         Optional<CertificateMaterial> material,
         Instant since,
         Map<Path, FileStamp> marks,
-        Map<Path, FileStamp> changing,
         String problem,
         boolean rejected,
         Instant readAgain) {
@@ -39,35 +37,23 @@ record LoadedCertificate(
             Optional<CertificateMaterial> material,
             Instant since,
             Map<Path, FileStamp> marks,
-            Map<Path, FileStamp> changing,
             String problem) {
-        this(declared, material, since, marks, changing, problem, false, Instant.MAX);
+        this(declared, material, since, marks, problem, false, Instant.MAX);
     }
 
     LoadedCertificate {
         marks = Map.copyOf(marks);
-        changing = Map.copyOf(changing);
     }
 
     /** For a certificate that is not file-based. */
     static LoadedCertificate kept(
             Certificate declared, Optional<CertificateMaterial> material, Instant since, String problem) {
-        return new LoadedCertificate(declared, material, since, Map.of(), Map.of(), problem);
+        return new LoadedCertificate(declared, material, since, Map.of(), problem);
     }
 
-    /** The action to take after polling the files. */
-    enum Step {
-        REST,
-        WAIT,
-        READ
-    }
-
-    /** Files are read only once two polls agree, because chain and key are not written atomically. */
-    Step step(Map<Path, FileStamp> now, Instant time) {
-        if (now.equals(marks)) {
-            return time.isBefore(readAgain) ? Step.REST : Step.READ;
-        }
-        return now.equals(changing) ? Step.READ : Step.WAIT;
+    /** Whether its files, which have these stamps now, must be read again. */
+    boolean isStale(Map<Path, FileStamp> now, Instant time) {
+        return !now.equals(marks) || !time.isBefore(readAgain);
     }
 
     /** Whether this one is within its validity period and {@code next} is not, so that it must not be replaced yet. */
@@ -89,16 +75,12 @@ record LoadedCertificate(
                 && CertificateRules.validityProblem(material.get().chain(), now).isEmpty();
     }
 
-    LoadedCertificate seen(Map<Path, FileStamp> now) {
-        return new LoadedCertificate(declared, material, since, marks, now, problem, rejected, readAgain);
-    }
-
     LoadedCertificate withProblem(String other) {
-        return new LoadedCertificate(declared, material, since, marks, changing, other, rejected, readAgain);
+        return new LoadedCertificate(declared, material, since, marks, other, rejected, readAgain);
     }
 
     LoadedCertificate readAgainAt(Instant time) {
-        return new LoadedCertificate(declared, material, since, marks, changing, problem, rejected, time);
+        return new LoadedCertificate(declared, material, since, marks, problem, rejected, time);
     }
 
     /**
@@ -108,13 +90,13 @@ record LoadedCertificate(
      */
     LoadedCertificate reloadFailed(Map<Path, FileStamp> now, String reason, boolean replacement) {
         return new LoadedCertificate(
-                declared, material, since, now, now, reason, replacement && material.isPresent(), Instant.MAX);
+                declared, material, since, now, reason, replacement && material.isPresent(), Instant.MAX);
     }
 
     /** A rejected replacement stays the problem. */
     LoadedCertificate withoutStaple(CertificateMaterial bare, String reason) {
         return new LoadedCertificate(
-                declared, Optional.of(bare), since, marks, changing, rejected ? problem : reason, rejected, readAgain);
+                declared, Optional.of(bare), since, marks, rejected ? problem : reason, rejected, readAgain);
     }
 
     CertificateFault fault(CertificateUses uses) {

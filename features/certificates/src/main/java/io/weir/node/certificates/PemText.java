@@ -1,12 +1,12 @@
 package io.weir.node.certificates;
 
-import java.util.Set;
 import io.weir.node.x509.PemKeys;
 import io.weir.protocol.text.Pem;
 import java.io.IOException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,7 @@ package io.weir.node.geo;
 
 import io.weir.config.model.Geo;
 import io.weir.node.state.DataSources;
-import io.weir.node.support.WatchedFiles;
+import io.weir.node.support.FilePoller;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.ClientLocation;
@@ -24,7 +24,7 @@ final class GeoLocator implements ClientLocation.Locator {
                 .map(name -> sources.open(
                         GeoFile.class,
                         folder.path(name).toString(),
-                        WatchedFiles.INTERVAL,
+                        FilePoller.INTERVAL,
                         copy -> new GeoFile(name, folder.path(name), copy)))
                 .toArray(GeoFile[]::new);
         require(geo, Stream.of(files).map(GeoFile::attributes).toList());

@@ -1,7 +1,5 @@
 package io.weir.node.rewrite;
 
-import java.util.List;
-import io.weir.protocol.text.Pem;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -10,9 +8,11 @@ import io.weir.policy.api.support.RequestUrl;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.value.IpAddress;
+import io.weir.protocol.text.Pem;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
@@ -110,7 +110,6 @@ public final class NginxHeadersFilter implements Filter {
         }
         return text.toString();
     }
-
 
     private static byte[] line(String name, String value) {
         return (name + ": " + value + "\r\n").getBytes(StandardCharsets.ISO_8859_1);

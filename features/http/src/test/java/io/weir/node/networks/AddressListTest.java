@@ -9,7 +9,7 @@ import io.weir.node.state.DataSource;
 import io.weir.node.state.DataSources;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.SourceCopies;
-import io.weir.node.support.WatchedFiles;
+import io.weir.node.support.FilePoller;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestClock;
@@ -109,9 +109,7 @@ final class AddressListTest {
             out.write(text.getBytes(StandardCharsets.UTF_8));
         }
         for (byte[] content : List.of(
-                text.getBytes(StandardCharsets.UTF_8),
-                text.getBytes(StandardCharsets.UTF_16),
-                packed.toByteArray())) {
+                text.getBytes(StandardCharsets.UTF_8), text.getBytes(StandardCharsets.UTF_16), packed.toByteArray())) {
             AddressList list = inFile(content);
             assertThat(has(list, "192.0.2.7")).isTrue();
             assertThat(has(list, "192.0.3.7")).isFalse();
@@ -122,7 +120,8 @@ final class AddressListTest {
 
     @Test
     void otherEncodingsAreNamedUnlessTheyAreInAComment() throws IOException {
-        assertThat(has(inFile("# f\u00fcr alle\n192.0.2.7".getBytes(StandardCharsets.ISO_8859_1)), "192.0.2.7")).isTrue();
+        assertThat(has(inFile("# f\u00fcr alle\n192.0.2.7".getBytes(StandardCharsets.ISO_8859_1)), "192.0.2.7"))
+                .isTrue();
         assertThatThrownBy(() -> inFile("\n192.0.2.7\u00b2".getBytes(StandardCharsets.ISO_8859_1)))
                 .hasMessageEndingWith("line 2 is not UTF-8 text. Save the file as UTF-8");
         assertThatThrownBy(() -> inFile("192.0.2.7".getBytes(StandardCharsets.UTF_16LE)))
@@ -143,7 +142,7 @@ final class AddressListTest {
         Files.writeString(folder.resolve("list"), "10.0.0.1\n");
 
         AddressList list = restartAfter(Duration.ofSeconds(5));
-        poll(list, WatchedFiles.QUIET_POLLS);
+        poll(list, FilePoller.QUIET_POLLS);
         list.reopen();
         assertThat(has(list, "10.0.0.2")).isTrue();
         poll(list, 1);
@@ -161,7 +160,7 @@ final class AddressListTest {
     void aFileThatIsRewrittenInPlaceWaitsAndOthersDoNot(String text) throws IOException {
         AddressList list = inFile("10.0.0.1\n10.0.0.2\n".getBytes(StandardCharsets.UTF_8));
         Path file = Files.writeString(folder.resolve("list"), text);
-        poll(list, WatchedFiles.QUIET_POLLS);
+        poll(list, FilePoller.QUIET_POLLS);
         list.reopen();
         assertThat(has(list, "10.0.0.2")).isTrue();
         poll(list, 1);
@@ -182,7 +181,7 @@ final class AddressListTest {
         List<String> states = new ArrayList<>();
         for (String text : List.of("10.0.0.1\n", "", "192.0.2.0/2", "11.0.0.1\noops\n", "# empty\n")) {
             Files.writeString(folder.resolve("list"), text);
-            poll(list, 1 + WatchedFiles.QUIET_POLLS);
+            poll(list, 1 + FilePoller.QUIET_POLLS);
             AddressList restarted = restartAfter(Duration.ofMinutes(1));
             assertThat(has(restarted, "10.0.0.1")).isEqualTo(has(list, "10.0.0.1"));
             assertThat(restarted.status().problem()).isEqualTo(list.status().problem());
