@@ -1,5 +1,7 @@
 package io.weir.node.backup;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.parse.Parts;
 import io.weir.node.configuration.LoggedRevision;
 import io.weir.node.log.Row;
@@ -35,12 +37,10 @@ final class BackupLines implements AutoCloseable {
      *
      * @param encrypted whether the lines go into an encrypted file, so that they may have a generated cluster secret
      */
-    static CompletionStage<BackupLines> open(
-            BackupService backups, ClusterUsage usage, InstantSource clock, boolean encrypted) {
+    static BackupLines open(BackupService backups, ClusterUsage usage, InstantSource clock, boolean encrypted) {
         Optional<String> secret = encrypted ? backups.generatedSecret() : Optional.empty();
-        return usage.export()
-                .thenCompose(counts ->
-                        backups.fix().thenApply(state -> new BackupLines(state, counts, clock.instant(), secret)));
+        ClusterUsage.Export counts = await(usage.export());
+        return new BackupLines(await(backups.fix()), counts, clock.instant(), secret);
     }
 
     private BackupLines(BackupService.State state, ClusterUsage.Export counts, Instant now, Optional<String> secret) {
@@ -77,11 +77,7 @@ final class BackupLines implements AutoCloseable {
                 readPage();
             } else if (!periods.isEmpty()) {
                 close();
-                periods.remove()
-                        .get()
-                        .toCompletableFuture()
-                        .join()
-                        .ifPresent(counts -> ready.add(BackupLine.of(counts)));
+                await(periods.remove().get()).ifPresent(counts -> ready.add(BackupLine.of(counts)));
             } else {
                 ready.add(BackupLine.END);
                 ended = true;

@@ -101,7 +101,7 @@ public final class BackupResource implements AdminExtension {
         requireAvailable();
         boolean encrypted =
                 call.header(BackupFile.INCLUDE_SECRET).filter("true"::equals).isPresent();
-        BackupLines lines = await(BackupLines.open(backups, usage, NodeScope.clock(system), encrypted));
+        BackupLines lines = BackupLines.open(backups, usage, NodeScope.clock(system), encrypted);
         // Started here, so that the lines are also closed if the response is never sent.
         Source<ByteString, ?> body = Source.unfoldResource(() -> lines, BackupLines::next, BackupLines::close)
                 .map(BackupLine::encode)

@@ -107,11 +107,7 @@ public final class ScheduledBackups {
 
     /** @param isCurrent whether this node runs the configuration that its copy of the log has */
     public void start(BackupService backups, ClusterUsage usage, BooleanSupplier isCurrent) {
-        Loop loop = new Loop(
-                () -> BackupLines.open(backups, usage, clock, true)
-                        .toCompletableFuture()
-                        .join(),
-                isCurrent);
+        Loop loop = new Loop(() -> BackupLines.open(backups, usage, clock, true), isCurrent);
         snapshots.onActivate(_ -> loop.wake());
         Members.onChange(system, loop::wake);
     }

@@ -1,8 +1,8 @@
 package io.weir.node.admin;
 
-import io.weir.protocol.text.SavedText;
 import static io.weir.node.support.Waits.await;
 
+import io.weir.protocol.text.SavedText;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,5 +1,7 @@
 package io.weir.node.consumers;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigText;
@@ -30,7 +32,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -38,7 +39,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.stream.OverflowStrategy;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -106,35 +109,40 @@ final class ConsumerImport {
         moves = new ImportMoves(store, this::evaluate, this::count);
     }
 
-    /** The next batch is parsed while one is written. */
-    CompletionStage<ConsumerReports.Imported> run(
-            Source<ByteString, ?> body, GatewayConfig config, ActorSystem<?> system) {
-        return body.concat(Source.single(LINE_END))
+    /** Blocks. The next batch is parsed while one is written. */
+    ConsumerReports.Imported run(Source<ByteString, ?> body, GatewayConfig config, ActorSystem<?> system) {
+        Source<List<Result>, ?> parsed = body.concat(Source.single(LINE_END))
                 .mapConcat(this::split)
                 .groupedWeightedWithin(
                         BATCH_BYTES, BATCH_LINES, line -> (long) line.bytes.length, Duration.ofMillis(500))
                 .mapAsync(
                         1,
                         batch -> CompletableFuture.supplyAsync(
-                                () -> batch.stream().map(this::parse).toList(), blocking))
-                .buffer(1, OverflowStrategy.backpressure())
-                .mapAsync(1, batch -> store(batch).thenApply(_ -> batch.size()))
-                .run(system)
-                .thenComposeAsync(
-                        _ -> scope == Scope.MORE ? CompletableFuture.completedFuture(null) : moves.settle(), blocking)
-                .thenApply(_ -> report(config));
+                                () -> batch.stream().map(this::parse).toList(), blocking));
+        SinkQueueWithCancel<List<Result>> batches =
+                parsed.runWith(Sink.<List<Result>>queue().addAttributes(Attributes.inputBuffer(1, 1)), system);
+        try {
+            Stream.generate(() -> await(batches.pull()))
+                    .takeWhile(Optional::isPresent)
+                    .forEach(batch -> store(batch.orElseThrow()));
+        } finally {
+            batches.cancel();
+        }
+        if (scope != Scope.MORE) {
+            moves.settle();
+        }
+        return report(config);
     }
 
-    private CompletionStage<Void> store(List<Result> batch) {
-        CompletionStage<ConsumerStore.Changed<List<Result>>> stored =
+    private void store(List<Result> batch) {
+        count(
                 batch.stream().anyMatch(Result.Parsed.class::isInstance)
-                        ? store.change(batch.size(), edits -> put(edits, batch))
-                        : CompletableFuture.supplyAsync(() -> new ConsumerStore.Changed<>(batch, List.of()), blocking);
-        return stored.thenCompose(changed -> {
-            count(changed);
-            divided |= moves.isFull();
-            return moves.isFull() ? moves.settle() : CompletableFuture.completedFuture(null);
-        });
+                        ? await(store.change(batch.size(), edits -> put(edits, batch)))
+                        : new ConsumerStore.Changed<>(batch, List.of()));
+        if (moves.isFull()) {
+            divided = true;
+            moves.settle();
+        }
     }
 
     private ConsumerReports.Imported report(GatewayConfig config) {

@@ -401,12 +401,12 @@ public final class ConsumerResource implements AdminExtension {
         ConsumerImport.Scope scope = options.contains("more")
                 ? ConsumerImport.Scope.MORE
                 : options.contains("last") ? ConsumerImport.Scope.LAST : ConsumerImport.Scope.WHOLE;
-        ConsumerReports.Imported report =
-                await(new ConsumerImport(store, call.flag("merge") ? merge : ImportLine.Mode.REPLACE, scope, blocking)
-                        .run(
-                                call.request().entity().withoutSizeLimit().getDataBytes(),
-                                config.live().document(),
-                                system));
+        ConsumerReports.Imported report = new ConsumerImport(
+                        store, call.flag("merge") ? merge : ImportLine.Mode.REPLACE, scope, blocking)
+                .run(
+                        call.request().entity().withoutSizeLimit().getDataBytes(),
+                        config.live().document(),
+                        system);
         call.attempt()
                 .changed(List.of("consumers: " + report.created() + " added, " + report.updated() + " changed, "
                         + report.rejected() + " rejected"));

@@ -1,5 +1,7 @@
 package io.weir.node.consumers;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.Consumer;
 import io.weir.config.parse.ParseResult.InvalidTextException;
 import io.weir.node.admin.AdminException;
@@ -20,8 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A group is stored with one command if it fits into one. A larger one is checked first, and then stored in parts. In between, each
  * key is with its old or its new consumer, so an interrupted import can be repeated.
  *
- * <p>One thread at a time.
+ * <p>One thread at a time; blocks.
  */
 final class ImportMoves {
     /** About 80 MB of heap together, and less than the idle timeout of the admin API to store them. */
@@ -151,33 +151,29 @@ final class ImportMoves {
     }
 
     /** Stores or rejects all lines, and is empty then. */
-    CompletionStage<Void> settle() {
-        CompletionStage<?> done = CompletableFuture.completedFuture(null);
+    void settle() {
         List<List<Entry>> small = new ArrayList<>();
         for (List<Entry> group : groups()) {
             List<List<Entry>> parts = group.size() == 1 ? List.of(group) : batches(group, List::of);
             if (parts.size() == 1) {
                 small.add(group);
             } else {
-                done = done.thenCompose(_ -> storeInParts(parts));
+                storeInParts(parts);
             }
         }
         for (List<List<Entry>> batch : batches(small, group -> group)) {
-            done = done.thenCompose(_ -> change(edits -> batch.stream()
-                            .flatMap(group -> store(edits, group).stream())
-                            .toList()))
-                    .thenAccept(counter);
+            counter.accept(change(edits -> batch.stream()
+                    .flatMap(group -> store(edits, group).stream())
+                    .toList()));
         }
-        return done.thenRun(() -> {
-            entries.clear();
-            ofRejected.clear();
-            lines = 0;
-            bytes = 0;
-        });
+        entries.clear();
+        ofRejected.clear();
+        lines = 0;
+        bytes = 0;
     }
 
-    private <T> CompletionStage<Changed<T>> change(Function<ConsumerEdits, T> edit) {
-        return store.change(ConsumerImport.BATCH_LINES, edit);
+    private <T> Changed<T> change(Function<ConsumerEdits, T> edit) {
+        return await(store.change(ConsumerImport.BATCH_LINES, edit));
     }
 
     /** Lines that share a value are near each other. New consumers come first, so that they exist when a key is handed to them. */
@@ -242,23 +238,19 @@ final class ImportMoves {
         return faults.isEmpty() ? write(edits, all) : reject(group, faults);
     }
 
-    private CompletionStage<?> storeInParts(List<List<Entry>> parts) {
+    private void storeInParts(List<List<Entry>> parts) {
         Balance balance = new Balance();
-        CompletionStage<?> checked = CompletableFuture.completedFuture(null);
         for (List<Entry> part : parts) {
-            checked = checked.thenCompose(_ -> change(edits -> evaluate(edits, part)))
-                    .thenAccept(changed -> changed.result().forEach(balance::add));
+            change(edits -> evaluate(edits, part)).result().forEach(balance::add);
         }
-        CompletionStage<Map<String, String>> faults = checked.thenApply(_ -> balance.faults());
+        Map<String, String> faults = balance.faults();
         for (List<Entry> part : parts) {
-            faults = faults.thenCompose(known -> change(edits ->
-                            known.isEmpty() ? storePart(edits, part, balance) : new Part(reject(part, known), known))
-                    .thenApply(changed -> {
-                        counter.accept(new Changed<>(changed.result().results, changed.missing()));
-                        return changed.result().faults;
-                    }));
+            Map<String, String> known = faults;
+            Changed<Part> changed = change(
+                    edits -> known.isEmpty() ? storePart(edits, part, balance) : new Part(reject(part, known), known));
+            counter.accept(new Changed<>(changed.result().results, changed.missing()));
+            faults = changed.result().faults;
         }
-        return faults;
     }
 
     private record Part(List<Result> results, Map<String, String> faults) {}

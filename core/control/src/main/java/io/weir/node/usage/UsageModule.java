@@ -1,7 +1,7 @@
 package io.weir.node.usage;
 
-import io.weir.node.cluster.MissingNodes;
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.MissingNodes;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.consumers.StoredConsumers;
 import io.weir.node.feature.AdminParts;

@@ -63,9 +63,7 @@ class ConsumerImportTest {
                 .run(
                         Source.single(ByteString.fromString(json(String.join("\n", lines)))),
                         ConfigReader.read("weir: 1", "test.yaml").orThrow(),
-                        SYSTEM)
-                .toCompletableFuture()
-                .join();
+                        SYSTEM);
     }
 
     private Imported merge(String... lines) {

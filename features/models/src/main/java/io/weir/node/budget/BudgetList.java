@@ -1,7 +1,10 @@
 package io.weir.node.budget;
 
+import static io.weir.node.support.Waits.await;
+
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.RouteDescription;
+import io.weir.node.support.Waits;
 import io.weir.node.usage.SpendReports;
 import io.weir.policy.api.ClusterState;
 import io.weir.policy.api.ConsumerPlan;
@@ -16,21 +19,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
  * Lists budgets with their use. The log has only hashes of keys, so it looks up the keys that the configuration names, and those of the
- * consumers that have spent most. Thread-safe.
+ * consumers that have spent most. Thread-safe; blocks.
  */
 record BudgetList(BudgetDirectory directory, Budgets budgets, BudgetStatus status, SpendReports spending) {
     /** Stands for each key that is not listed. */
@@ -44,30 +45,23 @@ record BudgetList(BudgetDirectory directory, Budgets budgets, BudgetStatus statu
     private record Entry(BudgetPolicy policy, BudgetKey key, boolean always) {}
 
     /** @param blocking runs the search for stored consumers */
-    CompletionStage<SpendReport.Budgets> list(Predicate<String> wanted, Executor blocking) {
+    SpendReport.Budgets list(Predicate<String> wanted, Executor blocking) {
         LocalDate tomorrow =
                 LocalDate.ofInstant(budgets.clock().instant(), ZoneOffset.UTC).plusDays(1);
         SpendReports.Query spenders = new SpendReports.Query(
                 tomorrow.minusDays(DAYS), tomorrow, true, false, Optional.empty(), Optional.empty(), "", MAX_CONSUMERS);
-        return spending.completeReport(spenders)
-                .thenComposeAsync(
-                        report -> read(entries(consumers(report), wanted))
-                                .thenCombine(status.ofAllNodes(), (views, notices) -> {
-                                    Map<List<String>, SpendReport.Budget> all =
-                                            new TreeMap<>(Comparator.comparing(List::toString));
-                                    Stream.of(
-                                                    views.stream(),
-                                                    notices.usedUp().stream().map(BudgetStatus.UsedUp::budget),
-                                                    unused())
-                                            .flatMap(Function.identity())
-                                            .filter(view -> wanted.test(view.policy()))
-                                            .forEach(view -> all.put(List.of(view.policy(), view.key()), view));
-                                    return new SpendReport.Budgets(
-                                            List.copyOf(all.values()),
-                                            all.size() + report.moreRows(),
-                                            directory.live().defaults().currency());
-                                }),
-                        blocking);
+        CompletionStage<BudgetStatus.Notices> notices = status.ofAllNodes();
+        SpendReport report = await(spending.completeReport(spenders));
+        List<SpendReport.Budget> views = read(Waits.runOn(blocking, () -> entries(consumers(report), wanted)));
+        Map<List<String>, SpendReport.Budget> all = new TreeMap<>(Comparator.comparing(List::toString));
+        Stream.of(views.stream(), await(notices).usedUp().stream().map(BudgetStatus.UsedUp::budget), unused())
+                .flatMap(Function.identity())
+                .filter(view -> wanted.test(view.policy()))
+                .forEach(view -> all.put(List.of(view.policy(), view.key()), view));
+        return new SpendReport.Budgets(
+                List.copyOf(all.values()),
+                all.size() + report.moreRows(),
+                directory.live().defaults().currency());
     }
 
     private Collection<ConsumerPlan> consumers(SpendReport spenders) {
@@ -142,22 +136,14 @@ record BudgetList(BudgetDirectory directory, Budgets budgets, BudgetStatus statu
                 .map(policy -> budgets.view(policy, new BudgetKey("", OTHERS, ""), 0, new ClusterState.Sum(0, 0, 0)));
     }
 
-    private CompletionStage<List<SpendReport.Budget>> read(List<Entry> entries) {
-        Queue<SpendReport.Budget> views = new ConcurrentLinkedQueue<>();
-        CompletionStage<?> all = CompletableFuture.completedFuture(true);
-        for (int from = 0; from < entries.size(); from += READS_AT_ONCE) {
-            List<Entry> some = entries.subList(from, Math.min(entries.size(), from + READS_AT_ONCE));
-            all = all.thenCompose(_ -> CompletableFuture.allOf(some.stream()
-                    .map(entry -> budgets.view(entry.policy, entry.key, 1)
-                            .thenAccept(view -> {
-                                if (entry.always || isUsed(view)) {
-                                    views.add(view);
-                                }
-                            })
-                            .toCompletableFuture())
-                    .toArray(CompletableFuture<?>[]::new)));
-        }
-        return all.thenApply(_ -> List.copyOf(views));
+    private List<SpendReport.Budget> read(List<Entry> entries) {
+        return entries.stream()
+                .gather(Gatherers.mapConcurrent(
+                        READS_AT_ONCE,
+                        entry -> Optional.of(await(budgets.view(entry.policy, entry.key, 1)))
+                                .filter(view -> entry.always || isUsed(view))))
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     private static boolean isUsed(SpendReport.Budget view) {

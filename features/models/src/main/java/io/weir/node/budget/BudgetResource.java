@@ -65,8 +65,8 @@ final class BudgetResource implements AdminExtension {
         ConfigProblems.requireLive(directory.config());
         if (key.isEmpty()) {
             name.filter(one -> !one.equals(Plan.POLICY)).ifPresent(one -> named(one, ""));
-            return AdminResponses.ok(await(new BudgetList(directory, budgets, status, spending)
-                    .list(one -> name.orElse(one).equals(one), blocking)));
+            return AdminResponses.ok(new BudgetList(directory, budgets, status, spending)
+                    .list(one -> name.orElse(one).equals(one), blocking));
         }
         List<CompletableFuture<SpendReport.Budget>> views = name.map(
                         one -> Stream.of(view(named(one, key.get()), key.get())))
