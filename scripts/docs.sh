@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# `./weir docs`. The launcher sources this file, which uses its functions and variables.
+# `./weir docs`. checkout.sh sources this file, which uses the functions and variables of that and of the launcher.
 
 # Adds to $missing what the site needs.
 need_site_tools() {

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# `./weir test --fuzz`. The launcher sources this file, which uses its functions and variables. See docs/dev/fuzzing.md.
+# `./weir test --fuzz`. test.sh sources this file, which uses its functions and variables. See docs/dev/fuzzing.md.
 
 # Name, module and class of each target.
 fuzz_targets='http1 core/proxy io.weir.node.dataplane.http1.Http1FuzzTest

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # `./weir test --image`: builds docker/Dockerfile with buildah, and runs the image without a container engine.
-# The launcher sources this file, which uses its functions and variables.
+# test.sh sources this file, which uses its functions and variables.
 
 max_image_mb=640
 

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2034,SC2154
-# `./weir test --mutate`. The launcher sources this file, which uses its functions and variables. See docs/dev/tests.md.
+# `./weir test --mutate`. test.sh sources this file, which uses its functions and variables. See docs/dev/tests.md.
 
 mutate_list=$scripts/mutate/classes.txt
 

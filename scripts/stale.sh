@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Removes the output that Maven would keep although it is out of date. The launcher sources this file.
+# Removes the output that Maven would keep although it is out of date. checkout.sh sources this file.
 
 # discard_stale_output: call in the root of the checkout, before Maven runs.
 discard_stale_output() {

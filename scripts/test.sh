@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# `./weir test`. The launcher sources this file, which uses its functions and variables.
+# `./weir test`. checkout.sh sources this file, which uses the functions and variables of that and of the launcher.
 
 # quick_tests FIND-ARGUMENT...: the test classes there that start no cluster or process.
 quick_tests() {

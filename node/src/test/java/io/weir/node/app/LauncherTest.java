@@ -39,10 +39,14 @@ class LauncherTest {
     private Path folder;
 
     @Test
-    void helpNamesEveryCommand() throws Exception {
+    void onlyACheckoutListsTheTasksForDevelopers() throws Exception {
         Outcome help = run(distribution(), Map.of(), "--help");
         assertThat(help.status()).isZero();
-        assertThat(help.output()).contains("demo", "node", "check FILE", "cert local", "test", "bench", "--version");
+        assertThat(help.output())
+                .contains("demo", "node", "check FILE", "cert local", "--version")
+                .doesNotContainPattern("(?m)^  (build|test|docs|bench|package) ");
+        assertThat(run(ROOT.resolve("weir"), Map.of(), "--help").output())
+                .contains("check FILE", "  test --all", "  bench cluster");
     }
 
     @ParameterizedTest
@@ -60,9 +64,9 @@ class LauncherTest {
     void helpInstallsNothing(String command) throws Exception {
         Path checkout = distribution().resolveSibling("");
         Files.writeString(checkout.resolve("pom.xml"), "  <version>1.2.3</version>\n");
-        Files.copy(
-                ROOT.resolve("bench/usage.txt"),
-                Files.createDirectory(checkout.resolve("bench")).resolve("usage.txt"));
+        for (String part : List.of("bench", "scripts")) {
+            Files.createSymbolicLink(checkout.resolve(part), ROOT.resolve(part).toAbsolutePath());
+        }
         for (String program : List.of("apt-get", "micromamba")) {
             script("bin/" + program, "touch '" + folder + "/installed'");
         }
@@ -274,7 +278,6 @@ class LauncherTest {
     @Test
     void eachJavaVersionKeepsItsArchivesUntilItOrTheJarsChange() throws Exception {
         Path launcher = installation();
-        script("weir-test/jvm/classes-1.jar", "of release 0.3.0");
         for (String version : List.of("25.0.1", "26.0.1", "25.0.1", "26.0.1")) {
             assertThat(run(launcher, java(version), "prepare").status()).isZero();
         }
@@ -441,7 +444,7 @@ class LauncherTest {
     /** A distribution with files in place of the jars and the flags; its launcher. */
     private Path installation() throws IOException {
         for (String jar :
-                "weir-node weir-cli weir-protocols jackson-core jackson-databind jackson-annotations jackson-dataformat-csv snakeyaml config"
+                "weir-node weir-cli weir-protocols jackson-core jackson-databind jackson-annotations jackson-dataformat-csv snakeyaml config commons-cli"
                         .split(" ")) {
             script("weir-test/lib/" + jar + "-1.jar", "");
         }
