@@ -35,7 +35,7 @@
     <kamon.version>2.8.1</kamon.version>
     <logback.version>1.6.10</logback.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <picocli.version>4.7.7</picocli.version>
+    <commons-cli.version>1.11.0</commons-cli.version>
     <tcnative.version>2.0.86.Final</tcnative.version>
     <brotli4j.version>1.24.0</brotli4j.version>
     <protobuf.version>4.37.1</protobuf.version>
@@ -82,7 +82,7 @@
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId><version>8.0.0</version></dependency>
       <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>1.23.0</version></dependency>
       <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId><version>3.7.1</version></dependency>
-      <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
+      <dependency><groupId>commons-cli</groupId><artifactId>commons-cli</artifactId><version>${commons-cli.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.scalatest</groupId><artifactId>scalatest_${scala.binary}</artifactId><version>${scalatest.version}</version></dependency>
       <dependency><groupId>co.helmethair</groupId><artifactId>scalatest-junit-runner</artifactId><version>0.2.0</version></dependency>

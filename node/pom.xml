@@ -28,7 +28,6 @@
     <dependency><groupId>io.weir</groupId><artifactId>weir-feature-transform</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>io.weir</groupId><artifactId>weir-feature-validate</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>io.weir</groupId><artifactId>weir-kubernetes</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
 
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><scope>test</scope></dependency>

@@ -9,7 +9,6 @@
     <dependency><groupId>io.weir</groupId><artifactId>weir-core-control</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.shredzone.acme4j</groupId><artifactId>acme4j-client</artifactId></dependency>
     <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId></dependency>
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>io.envoyproxy.controlplane</groupId><artifactId>api</artifactId><scope>test</scope></dependency>
   </dependencies>
   <profiles>

@@ -1,6 +1,5 @@
 package io.weir.cli;
 
-import io.weir.cli.Command.Option;
 import java.util.List;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;

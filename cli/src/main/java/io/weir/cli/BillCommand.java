@@ -19,10 +19,10 @@ final class BillCommand {
             The exit status is 1 if the counts of a node may be missing.
             """,
             BillCommand::run,
-            new Command.Option(
+            new Option(
                     "--search TEXT", "only customers with this in their consumer, name, e-mail address or external id"),
-            new Command.Option("--plan NAME", "only the lines of this plan"),
-            new Command.Option("-o --output csv|json|wide", "the format; default: text"));
+            new Option("--plan NAME", "only the lines of this plan"),
+            new Option("-o --output csv|json|wide", "the format; default: text"));
 
     private static final int MAX_IN_TABLE = 1_000;
 

@@ -1,6 +1,5 @@
 package io.weir.cli;
 
-import io.weir.cli.Command.Option;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

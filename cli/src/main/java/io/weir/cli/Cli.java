@@ -65,7 +65,7 @@ public final class Cli {
             int status = dispatch(terminal, commandFirst(List.of(arguments)));
             return terminal.flush() ? status : ERROR;
         } catch (CliException e) {
-            e.print(terminal);
+            e.lines().forEach(terminal::note);
         } catch (RuntimeException e) {
             // Uncaught, it would end with status 1, which means "different".
             terminal.note("weir: unexpected failure: " + e);
@@ -83,7 +83,8 @@ public final class Cli {
             return words;
         }
         List<String> ordered = new ArrayList<>(words.subList(start, words.size()));
-        ordered.addAll(find(ordered).map(command -> command.words().size()).orElse(1), words.subList(0, start));
+        ordered.addAll(
+                find(ordered).map(command -> command.syntax().words().size()).orElse(1), words.subList(0, start));
         return ordered;
     }
 
@@ -91,8 +92,8 @@ public final class Cli {
     static Optional<Command> find(List<String> words) {
         Command found = null;
         for (Command command : commands()) {
-            if (Collections.indexOfSubList(words, command.words()) == 0
-                    && (found == null || command.words().size() > 1)) {
+            if (Collections.indexOfSubList(words, command.syntax().words()) == 0
+                    && (found == null || command.syntax().words().size() > 1)) {
                 found = command;
             }
         }
@@ -103,17 +104,17 @@ public final class Cli {
         if (String.join("", words).indexOf(UNDECODABLE) >= 0) {
             throw new CliException("an argument is not valid in this locale; set LC_ALL=C.UTF-8");
         }
-        List<String> options = words.contains("--") ? words.subList(0, words.indexOf("--")) : words;
-        boolean help = options.contains("--help") || options.contains("-h");
+        boolean help = Syntax.asksForHelp(words);
         Optional<Command> found = find(words);
         if (found.isPresent() && !help) {
             Command command = found.get();
-            return command.action()
-                    .applyAsInt(new Invocation(
-                            command, words.subList(command.words().size(), words.size()), terminal));
+            Syntax syntax = command.syntax();
+            Arguments given = syntax.parse(words.subList(syntax.words().size(), words.size()));
+            return command.action().applyAsInt(new Invocation(given, terminal));
         }
-        String name = found.map(Command::name).orElse(words.isEmpty() ? "" : words.getFirst());
+        String name = found.map(command -> command.syntax().name()).orElse(words.isEmpty() ? "" : words.getFirst());
         List<String> below = commands().stream()
+                .map(Command::syntax)
                 .filter(command -> command.name().startsWith(name + " "))
                 .map(command -> String.format(
                         "%-36s %s", command.synopsis(), command.help().split("\n")[0]))
@@ -124,7 +125,7 @@ public final class Cli {
         if (!help) {
             throw new CliException(0, "expected one of these commands:", below);
         }
-        found.ifPresent(command -> command.printHelp(terminal));
+        found.ifPresent(command -> command.syntax().helpLines().forEach(terminal::print));
         if (found.isPresent() && !below.isEmpty()) {
             terminal.print("");
         }

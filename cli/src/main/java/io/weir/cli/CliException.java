@@ -6,9 +6,10 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Ends a command with exit status 2 and a message for the user. */
-final class CliException extends RuntimeException {
+public final class CliException extends RuntimeException {
     private final int httpStatus;
     private final List<String> details;
 
@@ -43,8 +44,11 @@ final class CliException extends RuntimeException {
         return httpStatus;
     }
 
-    void print(Terminal terminal) {
-        terminal.note("weir: " + getMessage());
-        details.forEach(line -> terminal.note("  " + line));
+    /** For the user, with control characters escaped. */
+    public List<String> lines() {
+        return Stream.concat(
+                        Stream.of("weir: " + getMessage()), details.stream().map(line -> "  " + line))
+                .map(Terminal::safe)
+                .toList();
     }
 }

@@ -80,8 +80,7 @@ final class ClientTls {
                 .findFirst()
                 .orElseThrow(() -> new CliException("--cert-file has no PEM block BEGIN PRIVATE KEY"));
         PrivateKey key = KeyFactory.getInstance(chain.getFirst().getPublicKey().getAlgorithm())
-                .generatePrivate(new PKCS8EncodedKeySpec(
-                        block.der()));
+                .generatePrivate(new PKCS8EncodedKeySpec(block.der()));
         KeyStore store = emptyStore();
         store.setKeyEntry("client", key, new char[0], chain.toArray(Certificate[]::new));
         KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());

@@ -74,22 +74,24 @@ final class Completion {
 
     private static List<String> candidates(List<String> before, String begun) {
         List<String> found = new ArrayList<>();
-        Stream.concat(OTHERS.stream(), Cli.commands().stream().map(Command::name))
+        Stream.concat(
+                        OTHERS.stream(),
+                        Cli.commands().stream().map(command -> command.syntax().name()))
                 .map(name -> List.of(name.split(" ")))
                 .filter(name -> name.size() > before.size()
                         && name.subList(0, before.size()).equals(before))
                 .forEach(name -> found.add(name.get(before.size())));
-        Cli.find(before).ifPresent(command -> {
-            for (Command.Option option : command.options()) {
+        Cli.find(before).map(Command::syntax).ifPresent(command -> {
+            for (Option option : command.options()) {
                 if (begun.startsWith("-")) {
                     found.add("--" + option.name());
-                } else if (option.matches(before.getLast())) {
-                    found.addAll(Command.choices(option.value()));
+                } else if (option.spellings().contains(before.getLast())) {
+                    found.addAll(Syntax.choices(option.value()));
                 }
             }
             if (before.equals(command.words()) && !command.labels().isEmpty()) {
                 String label = command.labels().getFirst();
-                found.addAll(label.equals("KIND") ? Kind.names() : Command.choices(label));
+                found.addAll(label.equals("KIND") ? Kind.names() : Syntax.choices(label));
             }
         });
         return found;

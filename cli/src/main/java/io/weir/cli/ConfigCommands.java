@@ -2,7 +2,6 @@ package io.weir.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.weir.cli.Command.Option;
 import io.weir.protocol.bundle.Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -261,7 +260,7 @@ final class ConfigCommands {
                     }
                     return status;
                 } catch (CliException e) {
-                    e.print(call.terminal());
+                    e.lines().forEach(call.terminal()::note);
                     if (e.httpStatus() != 422 || !call.terminal().ask("Edit again?")) {
                         throw new CliException("your text is in " + file);
                     }

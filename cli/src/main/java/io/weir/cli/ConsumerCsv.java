@@ -47,7 +47,6 @@ final class ConsumerCsv {
             Set.of("true", "t", "yes", "y", "1", "x", "wahr", "vrai", "verdadero", "vero", "waar");
     private static final Set<String> NO = Set.of("false", "f", "no", "n", "0", "falsch", "faux", "falso", "onwaar");
 
-
     /** Some spreadsheets split cells at semicolons, whatever the quotes say. Text that has apostrophes there gets one more. */
     private static final String BEFORE_FORMULA = "(?:^(?='*[\t\r])|(?<![^;\t\r\n])(?='*[ \"]*[-=+@]))";
 
@@ -60,7 +59,6 @@ final class ConsumerCsv {
     /** Exporters write this formula so that a spreadsheet keeps the leading zeros. */
     private static final Pattern TEXT_FORMULA = Pattern.compile("=\"([^\"]*)\"");
 
-
     private static final int MIN_KEY_LENGTH = 16;
     private static final Pattern SEVERAL_KEYS =
             Pattern.compile(".{" + MIN_KEY_LENGTH + ",}[,;](.{" + MIN_KEY_LENGTH + ",})?");
@@ -69,8 +67,6 @@ final class ConsumerCsv {
     private static final Pattern HASH = Pattern.compile("\\p{XDigit}{64}");
     private static final List<String> UNIQUE =
             List.of("name", "external-id", "basic", "jwt", "certificates", "signature-keys");
-
-
 
     /** A comment, a rule, or an error of a spreadsheet such as {@code #N/A}, but no customer number. */
     private static final Pattern NO_NAME = Pattern.compile("(?s)#(?!\\d+$).*|\\p{Punct}{3,}");
@@ -145,8 +141,6 @@ final class ConsumerCsv {
                 : lower.replaceAll("[ _]+", "-");
     }
 
-
-
     /** Throws if the header or a quote is wrong. */
     static void check(BufferedReader text, Options options) throws IOException {
         read(text, options, (_, _, _) -> {}, false);
@@ -158,8 +152,9 @@ final class ConsumerCsv {
 
     private static void read(BufferedReader text, Options options, Sink sink, boolean converts) throws IOException {
         CsvTable table = CsvTable.find(text, heading -> column(heading).equals("name"))
-                .orElseThrow(() -> new CliException(
-                        "expected one JSON object on each line, or CSV whose header is one line with the column 'name'"));
+                .orElseThrow(
+                        () -> new CliException(
+                                "expected one JSON object on each line, or CSV whose header is one line with the column 'name'"));
         if (table.header().stream().anyMatch(heading -> heading.indexOf(UNDECODABLE) >= 0)) {
             throw new CliException("line " + table.headerLine() + ": " + NOT_TEXT);
         }
@@ -172,7 +167,6 @@ final class ConsumerCsv {
             }
         });
     }
-
 
     /** Whether it is the header again, of another page or file. Under a different one, the cells would be misread. */
     private boolean repeatsHeader(List<String> cells, long line) {
@@ -187,9 +181,6 @@ final class ConsumerCsv {
         }
         return others.equals(headings);
     }
-
-
-
 
     private void convert(List<String> cells, long line) {
         ObjectNode consumer = Json.object();

@@ -1,7 +1,6 @@
 package io.weir.cli;
 
 import io.weir.protocol.text.SavedText;
-import java.util.Optional;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
@@ -20,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -105,7 +105,9 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
 
     private void read() throws IOException {
         Path path = call.terminal().folder().resolve(file);
-        byte[] piped = Files.isRegularFile(path) && !file.equals("-") ? null : call.terminal().readBytes(file);
+        byte[] piped = Files.isRegularFile(path) && !file.equals("-")
+                ? null
+                : call.terminal().readBytes(file);
         Opener opener = () -> open(piped == null ? Files.newInputStream(path) : new ByteArrayInputStream(piped));
         ConsumerCsv.Options options = new ConsumerCsv.Options(call.has("allow-short-keys"), call.all("skip-column"));
         try (BufferedReader text = opener.open()) {

@@ -27,7 +27,8 @@ record CsvTable(List<String> header, long headerLine, char separator, Reader tex
     private static final int MAX_TITLE_LINES = 20;
 
     /** Without trimming, the quotes of a cell that follows a space would be a part of its value. */
-    private static final CsvFactory CSV = CsvFactory.builder().enable(CsvReadFeature.TRIM_SPACES).build();
+    private static final CsvFactory CSV =
+            CsvFactory.builder().enable(CsvReadFeature.TRIM_SPACES).build();
 
     /** Copied text and joined files have these at the ends of cells, and {@link String#strip} leaves them. */
     private static final String INVISIBLE = "\u00a0\u2007\u200b\u202f\u2060\ufeff";

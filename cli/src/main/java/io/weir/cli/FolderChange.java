@@ -1,6 +1,5 @@
 package io.weir.cli;
 
-import io.weir.cli.Command.Option;
 import io.weir.protocol.bundle.Bundle;
 import io.weir.protocol.bundle.BundleFolder;
 import io.weir.protocol.hash.Sha256;

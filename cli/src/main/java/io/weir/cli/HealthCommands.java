@@ -71,10 +71,10 @@ final class HealthCommands {
                         "",
                         "Checks ports, clocks, DNS, TLS between nodes, file limits, disk and memory of all nodes, and lists their periodic work.\nExit status: 0 all pass, 1 some do not, 2 error.",
                         HealthCommands::doctor,
-                        new Command.Option(
+                        new Option(
                                 "--verify",
                                 "instead, have each node read all that it stores, and the voters compare their state"),
-                        new Command.Option(
+                        new Option(
                                 "--data-dir DIR",
                                 "with --verify: read the directory of a stopped node; needs no cluster"),
                         Command.OUTPUT),

@@ -1,6 +1,5 @@
 package io.weir.cli;
 
-import io.weir.cli.Command.Option;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -30,8 +30,8 @@ import java.util.Set;
 record LocalNode(Path place, Path folder, String url, String certificate, String fingerprint) {
     private static final Path PACKAGED = Path.of("/var/lib/weir");
     private static final String DATA_DIR = "weir.node.data-dir";
-    static final Command.Option SETTINGS =
-            new Command.Option("--config FILE", "finds the node by the data directory in these node settings");
+    static final Option SETTINGS =
+            new Option("--config FILE", "finds the node by the data directory in these node settings");
 
     static LocalNode choose(Invocation call) {
         Terminal terminal = call.terminal();

@@ -1,9 +1,9 @@
 package io.weir.cli;
 
-import io.weir.protocol.text.StoredText;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.weir.protocol.text.StoredText;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,7 +1,6 @@
 package io.weir.cli;
 
 import io.weir.protocol.text.SavedText;
-
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
@@ -139,7 +138,6 @@ public record Terminal(
             throw new CliException("cannot read " + file, e);
         }
     }
-
 
     /** A secret, without the line breaks that editors add. */
     String readValue(String file) {

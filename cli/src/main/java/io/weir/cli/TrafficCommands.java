@@ -1,6 +1,5 @@
 package io.weir.cli;
 
-import io.weir.cli.Command.Option;
 import java.math.BigDecimal;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

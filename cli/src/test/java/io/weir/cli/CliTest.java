@@ -143,13 +143,20 @@ class CliTest {
                 "status --token=hunter2; --token-file",
                 "status --server http://a:hunter2@127.0.0.1; without user",
                 "logs --route; needs a value",
-                "apply x -m --dry-run; -m needs a value",
+                "apply x -m --dry-run; --message needs a value",
                 "apply x --part --confirm=5m; --part needs a value",
                 "apply x --message -y; --message needs a value",
                 "apply x -m=--dry-run; no such file",
-                "apply x -m -old; no such file",
+                "apply x -m -new; no such file",
                 "logs --route a --route b; twice",
                 "apply x --yes=no; takes no value",
+                "apply x --dry-run=false; takes no value",
+                "apply x -y --yes; twice",
+                "apply x --message=; needs a value",
+                "apply @admin-token; cannot read @admin-token",
+                "status --password hunter2; there is no option --password",
+                "status -phunter2; there is no option -p",
+                "explain --consumer curl GET; one URL",
                 "apply x; no such file",
                 "limit; weir limit reset",
                 "drain orders; UPSTREAM/ADDRESS",
@@ -406,9 +413,10 @@ class CliTest {
         String manual = Files.readString(Path.of("../docs/reference/cli.md"));
         for (Command command : Cli.commands()) {
             assertThat(launcher.substring(launcher.indexOf("case $command")))
-                    .containsPattern(" " + command.words().getFirst() + "( \\||\\))");
-            assertThat(manual).contains("`" + command.name());
-            assertThat(run(command.name() + " --help").out).startsWith("usage: weir " + command.name());
+                    .containsPattern(" " + command.syntax().words().getFirst() + "( \\||\\))");
+            assertThat(manual).contains("`" + command.syntax().name());
+            assertThat(run(command.syntax().name() + " --help").out)
+                    .startsWith("usage: weir " + command.syntax().name());
         }
         assertThat(run("get --help").out).contains(Kind.names());
     }

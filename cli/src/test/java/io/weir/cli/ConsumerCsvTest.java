@@ -99,8 +99,7 @@ class ConsumerCsvTest {
     void rejectsAHeaderThatItWouldMisread() {
         assertThatThrownBy(() -> read("Name,Our customers\nname,plan\na,gold"))
                 .hasMessageContaining("line 2 looks like a second header");
-        assertThatThrownBy(() -> read("name,\"Sales\nnet\",plan\na,1,gold"))
-                .hasMessageContaining("header is one line");
+        assertThatThrownBy(() -> read("name,\"Sales\nnet\",plan\na,1,gold")).hasMessageContaining("header is one line");
     }
 
     @ParameterizedTest
@@ -236,10 +235,10 @@ class ConsumerCsvTest {
     @ParameterizedTest
     @ValueSource(strings = {"\ufeffname,plan,groups", "\ufeff\"name\",\"plan\",\"groups\""})
     void findsTheHeaderOfAJoinedFile(String header) throws IOException {
-        assertThat(read("name,plan,groups\n" + header + "\n")).containsExactly("2 The row repeats the header. Delete it.");
+        assertThat(read("name,plan,groups\n" + header + "\n"))
+                .containsExactly("2 The row repeats the header. Delete it.");
         assertThatThrownBy(() -> read("name,groups,plan\n" + header)).hasMessageContaining("a second header");
     }
-
 
     @ParameterizedTest
     @ValueSource(strings = {"{'a':1} {'b':2}", "{'a':1},b", "{'a':1,'a':2}"})

@@ -1,9 +1,9 @@
 package io.weir.kubernetes.translate;
 
-import java.io.IOException;
-import io.weir.protocol.text.Pem;
 import static io.weir.kubernetes.translate.Json.mapping;
 
+import io.weir.protocol.text.Pem;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
@@ -187,7 +187,8 @@ final class Secrets {
     static String revocations(Inputs inputs, ObjectKey secret, Fragment target) {
         List<X509Certificate> authorities = certificates(value(inputs, secret, "ca.crt"));
         try {
-            List<X509CRL> lists = Pem.revocationLists(value(inputs, secret, "ca.crl").getBytes(StandardCharsets.ISO_8859_1));
+            List<X509CRL> lists =
+                    Pem.revocationLists(value(inputs, secret, "ca.crl").getBytes(StandardCharsets.ISO_8859_1));
             if (!lists.isEmpty() && lists.stream().allMatch(list -> isSigned(list, authorities))) {
                 return reference(inputs, secret, "ca.crl", target);
             }
@@ -209,7 +210,6 @@ final class Secrets {
         return authorities.stream()
                 .noneMatch(one -> one.getSubjectX500Principal().equals(list.getIssuerX500Principal()));
     }
-
 
     private static List<X509Certificate> certificates(String pem) {
         try {

@@ -1,6 +1,5 @@
 package io.weir.node.app;
 
-import io.weir.protocol.text.StoredText;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.SecretRef;
 import io.weir.node.certificates.NodeCertificates;
@@ -16,6 +15,7 @@ import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.support.WatchedFiles;
 import io.weir.policy.api.StagingException;
+import io.weir.protocol.text.StoredText;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;

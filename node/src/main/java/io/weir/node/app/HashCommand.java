@@ -1,5 +1,7 @@
 package io.weir.node.app;
 
+import io.weir.cli.Arguments;
+import io.weir.cli.Syntax;
 import io.weir.node.auth.decide.Passwords;
 import io.weir.protocol.hash.Sha256;
 import java.io.ByteArrayOutputStream;
@@ -8,15 +10,13 @@ import java.io.InputStream;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
 
 /** {@code weir hash}: reads a one-line secret and prints its hash for the configuration. */
-@Command(
-        name = "hash",
-        description = "Reads a secret from standard input (one line) and prints its hash for the configuration.",
-        mixinStandardHelpOptions = true)
 final class HashCommand implements Callable<Integer> {
+    static final Syntax SYNTAX = new Syntax("hash", "key|password", """
+            Reads a secret from standard input (one line) and prints its hash for the configuration.
+            A key is for api-keys[].sha256, and a password for basic.password.""");
+
     private static final int MAX_LENGTH = 1024;
 
     /** Named as on the command line. */
@@ -25,8 +25,11 @@ final class HashCommand implements Callable<Integer> {
         password
     }
 
-    @Parameters(description = "key (for api-keys[].sha256) or password (for basic.password)", arity = "1")
-    Secret secret = Secret.key;
+    private final Secret secret;
+
+    HashCommand(Arguments given) {
+        secret = Secret.valueOf(given.operand(0));
+    }
 
     @Override
     public Integer call() throws IOException {

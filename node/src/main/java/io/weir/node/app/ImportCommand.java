@@ -1,5 +1,8 @@
 package io.weir.node.app;
 
+import io.weir.cli.Arguments;
+import io.weir.cli.Option;
+import io.weir.cli.Syntax;
 import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.ConfigReader;
 import io.weir.importers.Conversion;
@@ -7,91 +10,72 @@ import io.weir.importers.ImportOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code weir import FORMAT FILE}. */
-@Command(
-        name = "import",
-        description = {
-            "Converts another configuration. Prints the result to stdout, and a report to stderr.",
-            "Exit status: 0 all was taken, 1 something was not possible, 2 error."
-        },
-        mixinStandardHelpOptions = true,
-        exitCodeOnExecutionException = 2)
 final class ImportCommand implements Callable<Integer> {
+    static final Syntax SYNTAX = new Syntax(
+            "import",
+            "FORMAT FILE",
+            """
+            Converts another configuration. Prints the result to stdout, and a report to stderr.
+            Exit status: 0 all was taken, 1 something was not possible, 2 error.
+            FORMAT: openapi, nginx, kong, haproxy, litellm or prices.
+            FILE: the file to convert.""",
+            new Option("--only-bad", "Leave the lines that were taken unchanged or are not needed out of the report."),
+            new Option("--full", "openapi: report each line, as for the other formats, and not a summary."),
+            new Option(
+                    "--require-keys",
+                    "openapi: every operation requires an API key, in place of its security. For plans."),
+            new Option(
+                    "--env",
+                    "Replace ${NAME} and ${NAME:-default} from the environment; litellm: also os.environ/NAME, except in keys of providers."),
+            new Option("--backend URL", "openapi: the backend, in place of the first server."),
+            new Option("--issuer URL", "openapi: the issuer of bearer and OAuth 2 tokens."),
+            new Option("--audience TEXT", "openapi: the audience of these tokens."),
+            new Option("--backend-checks-credentials", "openapi: forward requests without checking their credentials."),
+            new Option(
+                    "--prices FILE", "litellm: the catalogue of LiteLLM or models.dev, for the prices of the models."),
+            new Option("--provider NAME...", "prices: whose models are taken; default: openai, anthropic, gemini."),
+            new Option("--model NAME...", "prices: only these models. A name may end in *."));
+
     /** Of each kind, in the short report. */
     private static final int MAX_LINES = 5;
 
-    @Parameters(index = "0", paramLabel = "FORMAT", description = "openapi, nginx, kong, haproxy, litellm or prices.")
-    private String format = "";
+    private final String format;
+    private final Path file;
+    private final boolean onlyBad;
+    private final boolean full;
+    private final boolean requiresKeys;
+    private final boolean env;
+    private final String backend;
+    private final String issuer;
+    private final String audience;
+    private final boolean backendChecksCredentials;
+    private final @Nullable Path catalogue;
+    private final List<String> providers;
+    private final List<String> models;
 
-    @Parameters(index = "1", paramLabel = "FILE", description = "The file to convert.")
-    private Path file = Path.of("");
-
-    @Option(
-            names = "--only-bad",
-            description = "Leave the lines that were taken unchanged or are not needed out of the report.")
-    private boolean onlyBad;
-
-    @Option(names = "--full", description = "openapi: report each line, as for the other formats, and not a summary.")
-    private boolean full;
-
-    @Option(
-            names = "--require-keys",
-            description = "openapi: every operation requires an API key, in place of its security. For plans.")
-    private boolean requiresKeys;
-
-    @Option(
-            names = "--env",
-            description =
-                    "Replace $${NAME} and $${NAME:-default} from the environment; litellm: also os.environ/NAME, except in keys of providers.")
-    private boolean env;
-
-    @Option(
-            names = "--backend",
-            paramLabel = "URL",
-            description = "openapi: the backend, in place of the first server.")
-    private String backend = "";
-
-    @Option(names = "--issuer", paramLabel = "URL", description = "openapi: the issuer of bearer and OAuth 2 tokens.")
-    private String issuer = "";
-
-    @Option(names = "--audience", paramLabel = "TEXT", description = "openapi: the audience of these tokens.")
-    private String audience = "";
-
-    @Option(
-            names = "--backend-checks-credentials",
-            description = "openapi: forward requests without checking their credentials.")
-    private boolean backendChecksCredentials;
-
-    @Option(
-            names = "--prices",
-            paramLabel = "FILE",
-            description = "litellm: the catalogue of LiteLLM or models.dev, for the prices of the models.")
-    private @Nullable Path catalogue;
-
-    @Option(
-            names = "--provider",
-            paramLabel = "NAME",
-            split = ",",
-            description = "prices: whose models are taken; default: openai, anthropic, gemini.")
-    private List<String> providers = new ArrayList<>();
-
-    @Option(
-            names = "--model",
-            paramLabel = "NAME",
-            split = ",",
-            description = "prices: only these models. A name may end in *.")
-    private List<String> models = new ArrayList<>();
+    ImportCommand(Arguments given) {
+        format = given.operand(0);
+        file = Path.of(given.operand(1));
+        onlyBad = given.has("only-bad");
+        full = given.has("full");
+        requiresKeys = given.has("require-keys");
+        env = given.has("env");
+        backend = given.option("backend").orElse("");
+        issuer = given.option("issuer").orElse("");
+        audience = given.option("audience").orElse("");
+        backendChecksCredentials = given.has("backend-checks-credentials");
+        catalogue = given.path("prices").orElse(null);
+        providers = given.list("provider");
+        models = given.list("model");
+    }
 
     private ImportOptions options(Conversion.Format known) throws IOException {
         if (known != Conversion.Format.LITELLM && catalogue != null) {
@@ -153,7 +137,7 @@ final class ImportCommand implements Callable<Integer> {
                                     .filter(line -> !onlyBad || line.isBad())
                                     .toList(),
                     brief);
-            ConfigChecker.Findings found = Main.CheckCommand.checkFiles(
+            ConfigChecker.Findings found = CheckCommand.checkFiles(
                     Path.of(""),
                     ConfigReader.readTolerantly(result.yaml(), "weir.yaml").orThrow());
             print("the result: warning: ", found.warnings(), brief);

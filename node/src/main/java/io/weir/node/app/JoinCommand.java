@@ -1,7 +1,9 @@
 package io.weir.node.app;
 
-import io.weir.protocol.text.SavedText;
+import io.weir.cli.Arguments;
+import io.weir.cli.Option;
 import io.weir.cli.PackageLayout;
+import io.weir.cli.Syntax;
 import io.weir.config.formation.InvitedSettings;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettingsReader;
@@ -13,6 +15,7 @@ import io.weir.node.invitations.Enrolment;
 import io.weir.node.invitations.JoinException;
 import io.weir.node.invitations.JoinToken;
 import io.weir.node.support.NodeEnvironment;
+import io.weir.protocol.text.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -24,20 +27,29 @@ import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code weir join}: uses a token of {@code weir invite}, and goes on as {@code weir node} or starts the package's service. */
-@Command(
-        name = "join",
-        description = {
-            "Makes this machine a node of the cluster that has issued the token, and runs that node.",
-            "With the package, it starts the service instead. Afterwards, the node starts without a token."
-        },
-        mixinStandardHelpOptions = true)
 final class JoinCommand implements Callable<Integer> {
+    static final Syntax SYNTAX = new Syntax(
+            "join",
+            "[TOKEN]",
+            """
+            Makes this machine a node of the cluster that has issued the token, and runs that node.
+            With the package, it starts the service instead. Afterwards, the node starts without a token.
+            TOKEN: from weir invite. With -, it is read from standard input, where other users cannot see it.""",
+            new Option("--token-file FILE", "Reads the token from this file."),
+            new Option("--name NAME", "The node's name. Default: the host name."),
+            new Option(
+                    "--address HOST",
+                    "Where the other nodes reach this one. Default: the address from which it reaches them."),
+            new Option("--port PORT", "The first of its two ports for other nodes. Default: 7400."),
+            new Option("--discard", "Moves the data of another cluster aside, once the token is accepted."),
+            new Option("--dry-run", "Only asks the cluster whether this machine may join."),
+            new Option("--no-start", "Joins, but does not run the node."),
+            new Option("--config FILE", "Node settings, as for weir node."),
+            new Option("--set KEY=VALUE...", "One node setting. The node keeps it for later starts."),
+            new Option("--as-user", ""));
+
     static final int FAILED = 1;
     static final int CALLED_WRONGLY = 2;
 
@@ -46,59 +58,33 @@ final class JoinCommand implements Callable<Integer> {
 
     private static final int MAX_TOKEN_BYTES = 16 * 1024;
 
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "TOKEN",
-            description = "From weir invite. With -, it is read from standard input, where other users cannot see it.")
-    private @Nullable String argument;
-
-    @Option(names = "--token-file", paramLabel = "FILE", description = "Reads the token from this file.")
-    private @Nullable Path tokenFile;
-
-    @Option(names = "--name", paramLabel = "NAME", description = "The node's name. Default: the host name.")
-    private @Nullable String name;
-
-    @Option(
-            names = "--address",
-            paramLabel = "HOST",
-            description = "Where the other nodes reach this one. Default: the address from which it reaches them.")
-    private @Nullable String address;
-
-    @Option(
-            names = "--port",
-            paramLabel = "PORT",
-            description = "The first of its two ports for other nodes. Default: 7400.")
-    private @Nullable Integer port;
-
-    @Option(names = "--discard", description = "Moves the data of another cluster aside, once the token is accepted.")
-    private boolean discard;
-
-    @Option(names = "--dry-run", description = "Only asks the cluster whether this machine may join.")
-    private boolean dryRun;
-
-    @Option(names = "--no-start", description = "Joins, but does not run the node.")
-    private boolean noStart;
-
-    @Option(names = "--config", paramLabel = "FILE", description = "Node settings, as for weir node.")
-    private @Nullable Path config;
-
-    @Option(
-            names = "--set",
-            paramLabel = "KEY=VALUE",
-            description = "One node setting. The node keeps it for later starts.")
-    private List<String> sets = new ArrayList<>();
-
+    private final @Nullable String argument;
+    private final @Nullable Path tokenFile;
+    private final @Nullable String name;
+    private final @Nullable String address;
+    private final @Nullable Integer port;
+    private final boolean discard;
+    private final boolean dryRun;
+    private final boolean noStart;
+    private final @Nullable Path config;
+    private final List<String> sets;
     /** Set by {@link ServiceJoin}. */
-    @Option(names = "--as-user", hidden = true)
-    private boolean asUser;
+    private final boolean asUser;
 
     private final NodeEnvironment environment;
 
-    JoinCommand() {
-        this(NodeEnvironment.ofProcess());
-    }
-
-    JoinCommand(NodeEnvironment environment) {
+    JoinCommand(Arguments given, NodeEnvironment environment) {
+        argument = given.operands().isEmpty() ? null : given.operand(0);
+        tokenFile = given.path("token-file").orElse(null);
+        name = given.option("name").orElse(null);
+        address = given.option("address").orElse(null);
+        port = given.number("port").orElse(null);
+        discard = given.has("discard");
+        dryRun = given.has("dry-run");
+        noStart = given.has("no-start");
+        config = given.path("config").orElse(null);
+        sets = given.all("set");
+        asUser = given.has("as-user");
         this.environment = environment;
     }
 
@@ -107,9 +93,7 @@ final class JoinCommand implements Callable<Integer> {
         int status = join(System.in, System.err::println);
         return status != 0 || dryRun || noStart || service().isPresent()
                 ? status
-                : CommandLine.populateCommand(
-                                new NodeCommand(environment), settingOptions().toArray(String[]::new))
-                        .call();
+                : new NodeCommand(NodeCommand.SYNTAX.parse(settingOptions()), environment).call();
     }
 
     /** All but the run of the node. Returns the exit status. */

@@ -1,5 +1,8 @@
 package io.weir.node.app;
 
+import io.weir.cli.Arguments;
+import io.weir.cli.Option;
+import io.weir.cli.Syntax;
 import io.weir.config.formation.InvitedSettings;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettingsReader;
@@ -28,13 +31,23 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code weir node}. */
-@Command(name = "node", description = "Runs one node of the gateway.", mixinStandardHelpOptions = true)
 final class NodeCommand implements Callable<Integer> {
+    static final Syntax SYNTAX = new Syntax(
+            "node",
+            "[FILE]",
+            """
+            Runs one node of the gateway.
+            FILE: the configuration, such as weir.yaml, or a folder of parts. A change is applied by weir reload, and at the next start.""",
+            new Option("--watch", "Applies the configuration whenever it has changed."),
+            new Option("--config FILE", "Node settings (HOCON). Environment variables and --set take precedence."),
+            new Option("--set KEY=VALUE...", "One setting, e.g. weir.node.name=gateway-1."),
+            new Option("--log-format text|json", "Default: text."),
+            new Option(
+                    "--form-cluster",
+                    "Forms a cluster without the other seeds: for the last node that is left. No other node may run."));
+
     private static final int FAILED = 1;
     private static final int CALLED_WRONGLY = 2;
     private static final int ENDED_BY_FORCE = 130;
@@ -42,44 +55,21 @@ final class NodeCommand implements Callable<Integer> {
     /** The first line of a configuration that counts. No file of settings has it. */
     private static final Pattern CONFIGURATION = Pattern.compile("(?m)^(?:weir|\\{?\\s*\"weir\")\\s*:\\s*1\\b");
 
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "FILE",
-            description =
-                    "The configuration, such as weir.yaml, or a folder of parts. A change is applied by weir reload, and at the next start.")
-    private @Nullable Path file;
-
-    @Option(names = "--watch", description = "Applies the configuration whenever it has changed.")
-    private boolean watch;
-
-    @Option(
-            names = "--config",
-            paramLabel = "FILE",
-            description = "Node settings (HOCON). Environment variables and --set take precedence.")
-    private @Nullable Path config;
-
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "One setting, e.g. weir.node.name=gateway-1.")
-    private List<String> sets = new ArrayList<>();
-
-    @Option(
-            names = {"--log-format", "--log"},
-            paramLabel = "FORMAT",
-            description = "text (default) or json.")
-    private Logging.Format log = Logging.Format.TEXT;
-
-    @Option(
-            names = "--form-cluster",
-            description =
-                    "Forms a cluster without the other seeds: for the last node that is left. No other node may run.")
-    private boolean formCluster;
-
+    private final @Nullable Path file;
+    private final boolean watch;
+    private final @Nullable Path config;
+    private final List<String> sets;
+    private final Logging.Format log;
+    private final boolean formCluster;
     private final NodeEnvironment environment;
 
-    NodeCommand() {
-        this(NodeEnvironment.ofProcess());
-    }
-
-    NodeCommand(NodeEnvironment environment) {
+    NodeCommand(Arguments given, NodeEnvironment environment) {
+        file = given.operands().isEmpty() ? null : Path.of(given.operand(0));
+        watch = given.has("watch");
+        config = given.path("config").orElse(null);
+        sets = given.all("set");
+        log = given.option("log-format").equals(Optional.of("json")) ? Logging.Format.JSON : Logging.Format.TEXT;
+        formCluster = given.has("form-cluster");
         this.environment = new NodeEnvironment(
                 environment.clock(),
                 environment.variables(),

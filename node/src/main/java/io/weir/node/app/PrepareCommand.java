@@ -1,5 +1,6 @@
 package io.weir.node.app;
 
+import io.weir.cli.Syntax;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
@@ -20,13 +21,13 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadLocalRandom;
-import picocli.CommandLine.Command;
 
 /**
  * The trial run from which the launcher makes a node's class archive: it briefly exercises a cluster of two nodes.
  */
-@Command(name = "prepare", hidden = true, description = "Runs a node for a moment.")
 final class PrepareCommand implements Callable<Integer> {
+    static final Syntax SYNTAX = new Syntax("prepare", "", "Runs a node for a moment.");
+
     /** At the lowest priority on a busy machine, the trial takes minutes. */
     private static final int LOOKS = 6000;
 

@@ -1,5 +1,8 @@
 package io.weir.node.app;
 
+import io.weir.cli.Arguments;
+import io.weir.cli.Option;
+import io.weir.cli.Syntax;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
@@ -20,74 +23,54 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code weir proxy}: writes a configuration, and runs {@code weir node} with it. */
-@Command(
-        name = "proxy",
-        description = "Runs one node in front of these backends, with health checks, and prints its configuration.",
-        mixinStandardHelpOptions = true)
 final class ProxyCommand implements Callable<Integer> {
+    static final Syntax SYNTAX = new Syntax(
+            "proxy",
+            "BACKEND...",
+            """
+            Runs one node in front of these backends, with health checks, and prints its configuration.
+            BACKEND: PORT, HOST:PORT, or a URL without a path.""",
+            new Option(
+                    "--host NAME...", "Serves this name over HTTPS, with a certificate by ACME. It can be repeated."),
+            new Option("--listen HOST:PORT", "For HTTP. Default: 127.0.0.1:8080; with --host, 0.0.0.0:80."),
+            new Option("--listen-tls HOST:PORT", "For HTTPS. Default: 0.0.0.0:443."),
+            new Option("--health-path PATH", "Probes request this path. Default: they only connect."),
+            new Option("--acme-directory URL", "The certificate authority. Default: Let's Encrypt."),
+            new Option("--acme-trust FILE", "Verifies a private ACME server, in PEM."),
+            new Option(
+                    "--email ADDRESS",
+                    "A contact for the authority. Let's Encrypt sends no warnings of expiry; weir status has them."),
+            new Option("--print", "Only prints the configuration."),
+            new Option("--set KEY=VALUE...", "One node setting, as for weir node."));
+
     private static final String LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory";
     private static final int CALLED_WRONGLY = 2;
 
-    @Parameters(arity = "1..*", paramLabel = "BACKEND", description = "PORT, HOST:PORT, or a URL without a path.")
-    private List<String> backends = new ArrayList<>();
-
-    @Option(
-            names = "--host",
-            paramLabel = "NAME",
-            split = ",",
-            description = "Serves this name over HTTPS, with a certificate by ACME. It can be repeated.")
-    private List<String> hosts = new ArrayList<>();
-
-    @Option(
-            names = "--listen",
-            paramLabel = "HOST:PORT",
-            description = "For HTTP. Default: 127.0.0.1:8080; with --host, 0.0.0.0:80.")
-    private @Nullable String listen;
-
-    @Option(names = "--listen-tls", paramLabel = "HOST:PORT", description = "For HTTPS. Default: 0.0.0.0:443.")
-    private @Nullable String listenTls;
-
-    @Option(
-            names = "--health-path",
-            paramLabel = "PATH",
-            description = "Probes request this path. Default: they only connect.")
-    private @Nullable String healthPath;
-
-    @Option(
-            names = "--acme-directory",
-            paramLabel = "URL",
-            description = "The certificate authority. Default: Let's Encrypt.")
-    private @Nullable String directory;
-
-    @Option(names = "--acme-trust", paramLabel = "FILE", description = "Verifies a private ACME server, in PEM.")
-    private @Nullable Path trust;
-
-    @Option(
-            names = "--email",
-            paramLabel = "ADDRESS",
-            description =
-                    "A contact for the authority. Let's Encrypt sends no warnings of expiry; weir status has them.")
-    private @Nullable String email;
-
-    @Option(names = "--print", description = "Only prints the configuration.")
-    private boolean printsOnly;
-
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "One node setting, as for weir node.")
-    private List<String> sets = new ArrayList<>();
-
+    private final List<String> backends;
+    private final List<String> hosts;
+    private final @Nullable String listen;
+    private final @Nullable String listenTls;
+    private final @Nullable String healthPath;
+    private final @Nullable String directory;
+    private final @Nullable Path trust;
+    private final @Nullable String email;
+    private final boolean printsOnly;
+    private final List<String> sets;
     private final NodeEnvironment environment;
 
-    ProxyCommand() {
-        this(NodeEnvironment.ofProcess());
-    }
-
-    ProxyCommand(NodeEnvironment environment) {
+    ProxyCommand(Arguments given, NodeEnvironment environment) {
+        backends = given.operands();
+        hosts = given.list("host");
+        listen = given.option("listen").orElse(null);
+        listenTls = given.option("listen-tls").orElse(null);
+        healthPath = given.option("health-path").orElse(null);
+        directory = given.option("acme-directory").orElse(null);
+        trust = given.path("acme-trust").orElse(null);
+        email = given.option("email").orElse(null);
+        printsOnly = given.has("print");
+        sets = given.all("set");
         this.environment = environment;
     }
 
@@ -95,10 +78,7 @@ final class ProxyCommand implements Callable<Integer> {
     public Integer call() {
         try {
             List<String> arguments = prepare(System.out, System.err);
-            return arguments.isEmpty()
-                    ? 0
-                    : CommandLine.populateCommand(new NodeCommand(environment), arguments.toArray(String[]::new))
-                            .call();
+            return arguments.isEmpty() ? 0 : new NodeCommand(NodeCommand.SYNTAX.parse(arguments), environment).call();
         } catch (SettingsException e) {
             e.problems().forEach(System.err::println);
             return CALLED_WRONGLY;

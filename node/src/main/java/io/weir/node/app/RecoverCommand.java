@@ -1,5 +1,8 @@
 package io.weir.node.app;
 
+import io.weir.cli.Arguments;
+import io.weir.cli.Option;
+import io.weir.cli.Syntax;
 import io.weir.node.log.FileDisk;
 import io.weir.node.log.LogFiles;
 import io.weir.node.log.LogRecovery;
@@ -12,30 +15,29 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code weir recover DIR}. */
-@Command(
-        name = "recover",
-        description = {
-            "Makes a new log of what can still be read of a damaged one. The node must be stopped.",
-            "Exit status: 0 recovered or intact, 2 nothing was done."
-        },
-        mixinStandardHelpOptions = true)
 final class RecoverCommand implements Callable<Integer> {
+    static final Syntax SYNTAX = new Syntax(
+            "recover",
+            "DIR",
+            """
+            Makes a new log of what can still be read of a damaged one. The node must be stopped.
+            Exit status: 0 recovered or intact, 2 nothing was done.
+            DIR: the node's data directory.""",
+            new Option(
+                    "--from FOLDER",
+                    "A folder of DIR/damaged with the log that the node has set aside. Only for a cluster without a node whose log is intact."));
+
     private static final int ERROR = 2;
 
-    @Parameters(paramLabel = "DIR", description = "The node's data directory.")
-    private Path dataDir = Path.of("");
+    private final Path dataDir;
+    private final @Nullable Path from;
 
-    @Option(
-            names = "--from",
-            paramLabel = "FOLDER",
-            description =
-                    "A folder of DIR/damaged with the log that the node has set aside. Only for a cluster without a node whose log is intact.")
-    private @Nullable Path from;
+    RecoverCommand(Arguments given) {
+        dataDir = Path.of(given.operand(0));
+        from = given.path("from").orElse(null);
+    }
 
     @Override
     public Integer call() {

@@ -1,5 +1,8 @@
 package io.weir.node.app;
 
+import io.weir.cli.Arguments;
+import io.weir.cli.Option;
+import io.weir.cli.Syntax;
 import io.weir.node.storage.DataFiles;
 import io.weir.node.support.Quarantine;
 import io.weir.protocol.admin.VerificationReport;
@@ -10,28 +13,30 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /** {@code weir doctor --verify --data-dir DIR}. The launcher gives all other forms of {@code doctor} to the client of the admin API. */
-@Command(
-        name = "doctor",
-        description = {
-            "Reads all that a stopped node has stored, and changes nothing.",
-            "Exit status: 0 intact, 1 damaged or not all was read, 2 error."
-        },
-        mixinStandardHelpOptions = true)
 final class VerifyCommand implements Callable<Integer> {
+    static final Syntax SYNTAX = new Syntax(
+            "doctor",
+            "",
+            """
+            Reads all that a stopped node has stored, and changes nothing.
+            Exit status: 0 intact, 1 damaged or not all was read, 2 error.""",
+            new Option("--verify", "Verify the checksums of all files."),
+            new Option("--data-dir DIR", "The node's data directory."));
+
     private static final int DAMAGED = 1;
     private static final int ERROR = 2;
     private static final String ROW = "%-13s  %-10s  %6s  %12s  %s";
 
-    @Option(names = "--verify", required = true, description = "Verify the checksums of all files.")
-    @SuppressWarnings("UnusedVariable") // picocli requires it
-    private boolean verify;
+    private final Path dataDir;
 
-    @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "The node's data directory.")
-    private Path dataDir = Path.of("");
+    VerifyCommand(Arguments given) {
+        if (!given.has("verify")) {
+            throw given.usage("--data-dir needs --verify");
+        }
+        dataDir = given.path("data-dir").orElseThrow(() -> given.usage("--data-dir is missing"));
+    }
 
     @Override
     public Integer call() {

@@ -1,6 +1,5 @@
 package io.weir.node.invitations;
 
-import io.weir.protocol.text.Pem;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
 import io.weir.node.certificates.local.CertFolder;
@@ -15,6 +14,7 @@ import io.weir.node.state.NodeCalls;
 import io.weir.node.support.Waits;
 import io.weir.protocol.admin.ClusterReport;
 import io.weir.protocol.admin.InvitationsReport.Authority;
+import io.weir.protocol.text.Pem;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

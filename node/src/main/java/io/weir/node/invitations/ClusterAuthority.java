@@ -1,12 +1,12 @@
 package io.weir.node.invitations;
 
-import io.weir.protocol.text.Pem;
 import io.weir.node.certificates.PemText;
 import io.weir.node.certificates.local.LocalAuthority;
 import io.weir.node.invitations.decide.Invitation;
 import io.weir.node.invitations.decide.RotationStep;
 import io.weir.node.membership.NodeIdentity;
 import io.weir.node.secrets.Vault;
+import io.weir.protocol.text.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

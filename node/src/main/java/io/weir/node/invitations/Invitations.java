@@ -1,6 +1,5 @@
 package io.weir.node.invitations;
 
-import io.weir.protocol.text.Pem;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
 import io.weir.node.admin.ConfigService;
@@ -19,6 +18,7 @@ import io.weir.node.support.Failures;
 import io.weir.node.support.Waits;
 import io.weir.protocol.admin.InvitationsReport;
 import io.weir.protocol.admin.StatusReport.Finding;
+import io.weir.protocol.text.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

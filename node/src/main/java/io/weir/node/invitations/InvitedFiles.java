@@ -1,11 +1,11 @@
 package io.weir.node.invitations;
 
-import io.weir.protocol.text.Pem;
 import io.weir.config.formation.InvitedSettings;
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.ValueParsers;
 import io.weir.node.certificates.PemText;
 import io.weir.node.support.PrivateFiles;
+import io.weir.protocol.text.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.weir.node.invitations;
 
-import io.weir.protocol.text.Pem;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.Units;
@@ -32,6 +31,7 @@ import io.weir.node.support.Daemons;
 import io.weir.node.support.Waits;
 import io.weir.protocol.admin.ClusterReport;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.text.Pem;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

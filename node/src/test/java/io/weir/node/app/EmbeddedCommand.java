@@ -3,11 +3,12 @@ package io.weir.node.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.support.NodeEnvironment;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.util.List;
 import java.util.stream.Stream;
-import picocli.CommandLine;
 
 /** The commands that need no cluster, such as {@code weir recover}, in the JVM of the test. */
 public final class EmbeddedCommand {
@@ -23,7 +24,7 @@ public final class EmbeddedCommand {
         try {
             System.setOut(divert(out, output));
             System.setErr(divert(err, output));
-            exit = new CommandLine(Main.class).execute(words);
+            exit = Main.execute(List.of(words), NodeEnvironment.ofProcess());
         } finally {
             System.setOut(out);
             System.setErr(err);

@@ -23,7 +23,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.SystemMaterializer;
-import picocli.CommandLine;
 
 /** What {@code weir node} runs, on a thread of the test's JVM. */
 public final class EmbeddedNode implements TestNode {
@@ -73,8 +72,7 @@ public final class EmbeddedNode implements TestNode {
         EmbeddedNode node = new EmbeddedNode(log, disconnect);
         NodeEnvironment environment =
                 new NodeEnvironment(clock, variables, exit -> new Thread(() -> node.halt(exit, true)).start(), routes);
-        NodeCommand command =
-                CommandLine.populateCommand(new NodeCommand(environment), arguments.toArray(String[]::new));
+        NodeCommand command = new NodeCommand(NodeCommand.SYNTAX.parse(arguments), environment);
         new Thread(() -> node.run(command), "embedded-node").start();
         return node;
     }

@@ -2,14 +2,15 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.support.NodeEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
 /** The options of {@code weir check} and {@code weir import}. */
 class FileCommandsTest {
@@ -35,7 +36,8 @@ class FileCommandsTest {
         Path file = Files.writeString(folder.resolve("file.yaml"), "--- " + text);
         String[] words = Stream.concat(Stream.of(command.split(" ")), Stream.of(file.toString()))
                 .toArray(String[]::new);
-        assertThat(new CommandLine(Main.class).execute(words) == 0).isEqualTo(succeeds);
+        assertThat(Main.execute(List.of(words), NodeEnvironment.ofProcess()) == 0)
+                .isEqualTo(succeeds);
     }
 
     @ParameterizedTest
@@ -53,7 +55,7 @@ class FileCommandsTest {
     void checkReadsListsAndCertificates(String section, String content, boolean valid) throws IOException {
         Files.writeString(folder.resolve("weir.yaml"), "weir: 1\n" + section + "\n");
         Files.writeString(Files.createDirectory(folder.resolve("files")).resolve("x"), content);
-        assertThat(new CommandLine(Main.class).execute("check", folder.toString()))
+        assertThat(Main.execute(List.of("check", folder.toString()), NodeEnvironment.ofProcess()))
                 .isEqualTo(valid ? 0 : 1);
     }
 }

@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /** The ways in which a newcomer starts and reloads one node. */
 @Tag("cluster")
@@ -322,9 +321,9 @@ class FirstStartTest {
                                     secure,
                                     authority.directory(),
                                     folder.resolve("acme-ca.pem"));
-            List<String> arguments = CommandLine.populateCommand(
-                            new ProxyCommand(new NodeEnvironment(new TestClock(), variables(), _ -> {})),
-                            line.split(" "))
+            List<String> arguments = new ProxyCommand(
+                            ProxyCommand.SYNTAX.parse(List.of(line.split(" "))),
+                            new NodeEnvironment(new TestClock(), variables(), _ -> {}))
                     .prepare(out, out);
             assertThat(printed.toString(UTF_8))
                     .startsWith("weir: 1\n")

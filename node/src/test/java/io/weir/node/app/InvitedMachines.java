@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 
 /** Whole nodes in the JVM of the test that have no settings for a cluster. The port 1 of a listener is each machine's {@link Machine#port}. */
@@ -126,8 +125,9 @@ final class InvitedMachines implements AutoCloseable {
                             Stream.of("-", "--name=" + wanted, "--port=" + clusterPort), Stream.of(options))
                     .toArray(String[]::new);
             StringBuilder output = new StringBuilder();
-            int status = CommandLine.populateCommand(
-                            new JoinCommand(new NodeEnvironment(ownClock, variables, _ -> {})), arguments)
+            int status = new JoinCommand(
+                            JoinCommand.SYNTAX.parse(List.of(arguments)),
+                            new NodeEnvironment(ownClock, variables, _ -> {}))
                     .join(
                             new ByteArrayInputStream(token.getBytes(UTF_8)),
                             line -> output.append(line).append('\n'));

@@ -13,12 +13,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
 class ProxyCommandTest {
     @TempDir
@@ -29,8 +29,7 @@ class ProxyCommandTest {
         PrintStream out = new PrintStream(printed, true, UTF_8);
         NodeEnvironment environment =
                 new NodeEnvironment(NodeClock.SYSTEM, Map.of("WEIR_NODE_DATA_DIR", dataDir.toString()), _ -> {});
-        CommandLine.populateCommand(new ProxyCommand(environment), line.split(" "))
-                .prepare(out, out);
+        new ProxyCommand(ProxyCommand.SYNTAX.parse(List.of(line.split(" "))), environment).prepare(out, out);
         return printed.toString(UTF_8);
     }
 

@@ -1,10 +1,10 @@
 package io.weir.policy.api;
 
-import io.weir.protocol.text.StoredText;
-import io.weir.protocol.text.SavedText;
 import io.weir.config.model.SecretRef;
 import io.weir.config.parse.NamedFiles;
 import io.weir.protocol.bundle.Bundle;
+import io.weir.protocol.text.SavedText;
+import io.weir.protocol.text.StoredText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

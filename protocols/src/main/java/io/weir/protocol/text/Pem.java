@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
 public final class Pem {
     private static final String BEGIN = "-----BEGIN ";
     private static final Pattern BLOCK = Pattern.compile(
-            "^[ \t\ufeff]*(" + BEGIN + "([^\r\n]*?)-----.*?-----END [^\r\n-]*-----)", Pattern.DOTALL | Pattern.MULTILINE);
+            "^[ \t\ufeff]*(" + BEGIN + "([^\r\n]*?)-----.*?-----END [^\r\n-]*-----)",
+            Pattern.DOTALL | Pattern.MULTILINE);
 
     /** @param text without anything that a strict parser would reject */
     public record Block(String label, String text) {
@@ -133,7 +134,7 @@ public final class Pem {
     }
 
     public static String of(String label, byte[] der) {
-        return BEGIN + label + "-----\n" + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der)
-                + "\n-----END " + label + "-----\n";
+        return BEGIN + label + "-----\n"
+                + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der) + "\n-----END " + label + "-----\n";
     }
 }

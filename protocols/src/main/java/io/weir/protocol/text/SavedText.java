@@ -23,7 +23,11 @@ public final class SavedText {
         // The strict decoder needs twice the memory, so it only runs where something was replaced.
         if (bad < 0 && text.indexOf('\ufffd') >= 0) {
             CharBuffer valid = CharBuffer.allocate(text.length());
-            bad = charset.newDecoder().decode(ByteBuffer.wrap(bytes), valid, true).isError() ? valid.position() : -1;
+            bad = charset.newDecoder()
+                            .decode(ByteBuffer.wrap(bytes), valid, true)
+                            .isError()
+                    ? valid.position()
+                    : -1;
         }
         if (bad >= 0) {
             throw new NotTextException(text.substring(0, bad + 1).lines().count());

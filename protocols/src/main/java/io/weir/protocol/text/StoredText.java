@@ -45,7 +45,8 @@ public final class StoredText {
     /** The keys of backups are derived from its results, so those must not change. */
     public static String anyText(byte[] stored) {
         try {
-            String text = charset(stored).newDecoder().decode(ByteBuffer.wrap(stored)).toString();
+            String text =
+                    charset(stored).newDecoder().decode(ByteBuffer.wrap(stored)).toString();
             return text.startsWith(SavedText.MARK) ? text.substring(1) : text;
         } catch (CharacterCodingException _) {
             return new String(stored, Charset.forName("windows-1252"));

@@ -13,7 +13,14 @@ class PemTest {
     private static final String BLOCK = "-----BEGIN CERTIFICATE-----\nAAAA\nBBBB\n-----END CERTIFICATE-----\n";
 
     @ParameterizedTest
-    @CsvSource({"UTF-8, true", "UTF-8, false", "UTF-16LE, true", "UTF-16LE, false", "UTF-16BE, true", "windows-1252, false"})
+    @CsvSource({
+        "UTF-8, true",
+        "UTF-8, false",
+        "UTF-16LE, true",
+        "UTF-16LE, false",
+        "UTF-16BE, true",
+        "windows-1252, false"
+    })
     void findsTheBlocksInAnyEncoding(String charset, boolean mark) throws IOException {
         String saved = (mark ? "\ufeff" : "") + BLOCK.replace("\n", " \r\n\r\n") + "# f\u00fcr alle\r\n"
                 + BLOCK.replaceAll("(?m)^", "# ") + BLOCK.indent(2);
@@ -25,7 +32,8 @@ class PemTest {
     @Test
     void aChainThatIsCutOffIsNotShortenedSilently() {
         assertThatThrownBy(() -> Pem.blocks(BLOCK + BLOCK.substring(0, 35))).hasMessage("is not valid PEM");
-        assertThatThrownBy(() -> Pem.blocks(BLOCK.substring(0, 35) + "\n" + BLOCK)).hasMessage("is not valid PEM");
+        assertThatThrownBy(() -> Pem.blocks(BLOCK.substring(0, 35) + "\n" + BLOCK))
+                .hasMessage("is not valid PEM");
     }
 
     @Test

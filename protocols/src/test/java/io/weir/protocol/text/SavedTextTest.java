@@ -17,7 +17,8 @@ class SavedTextTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void honoursAByteOrderMark(String charset) throws IOException {
-        assertThat(SavedText.decode(("\ufeff" + TEXT).getBytes(Charset.forName(charset)))).isEqualTo(TEXT);
+        assertThat(SavedText.decode(("\ufeff" + TEXT).getBytes(Charset.forName(charset))))
+                .isEqualTo(TEXT);
     }
 
     @Test

@@ -1,11 +1,11 @@
 package io.weir.node.networks;
 
-import io.weir.protocol.bundle.Bundle;
-import io.weir.protocol.text.StoredText;
-import io.weir.protocol.text.SavedText;
 import io.weir.config.size.HeapGuard;
 import io.weir.node.state.decide.AddressSet;
 import io.weir.policy.api.StagingException;
+import io.weir.protocol.bundle.Bundle;
+import io.weir.protocol.text.SavedText;
+import io.weir.protocol.text.StoredText;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -60,7 +60,8 @@ final class AddressListParser {
     AddressSet read(Path file) throws IOException {
         try (InputStream raw = new BufferedInputStream(Files.newInputStream(file));
                 InputStream plain = isGzip(peek(raw)) ? new BufferedInputStream(new GZIPInputStream(raw)) : raw) {
-            readLines(new InputStreamReader(plain, isBundled ? StoredText.charset(peek(plain)) : SavedText.charset(peek(plain))));
+            readLines(new InputStreamReader(
+                    plain, isBundled ? StoredText.charset(peek(plain)) : SavedText.charset(peek(plain))));
         } catch (EOFException | ZipException _) {
             throw new StagingException(name + ": its gzip data is truncated or damaged");
         } catch (HeapGuard.HeapFullException e) {
@@ -142,7 +143,8 @@ final class AddressListParser {
             if (networks.size() > MAX_NETWORKS) {
                 throw new StagingException(name + ": has more than " + MAX_NETWORKS + " networks");
             }
-        } else if (entry.contains("\0") || entry.contains("\ufffd") && !NO_ENTRY.matcher(line).matches()) {
+        } else if (entry.contains("\0")
+                || entry.contains("\ufffd") && !NO_ENTRY.matcher(line).matches()) {
             throw new StagingException(name + ": " + new SavedText.NotTextException(number).getMessage());
         } else if (SYSTEM.matcher(line).matches()) {
             throw new StagingException(name + ":" + number

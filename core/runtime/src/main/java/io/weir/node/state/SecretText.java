@@ -1,7 +1,7 @@
 package io.weir.node.state;
 
-import io.weir.protocol.text.SavedText;
 import io.weir.config.model.SecretRef;
+import io.weir.protocol.text.SavedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

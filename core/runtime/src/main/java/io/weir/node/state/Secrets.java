@@ -1,8 +1,8 @@
 package io.weir.node.state;
 
-import io.weir.protocol.text.StoredText;
-import io.weir.protocol.text.SavedText;
 import io.weir.config.model.SecretRef;
+import io.weir.protocol.text.SavedText;
+import io.weir.protocol.text.StoredText;
 import java.io.IOException;
 
 /** Resolves a {@link SecretRef} on this node. Blocks; never call on an event loop. Thread-safe. */

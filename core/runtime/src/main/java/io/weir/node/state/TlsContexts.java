@@ -1,9 +1,9 @@
 package io.weir.node.state;
 
-import io.weir.protocol.text.Pem;
 import io.weir.config.model.SecretRef;
 import io.weir.node.support.NodeClock;
 import io.weir.policy.api.StagingException;
+import io.weir.protocol.text.Pem;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;

@@ -1,6 +1,5 @@
 package io.weir.node.state;
 
-import io.weir.protocol.text.Pem;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
@@ -9,6 +8,7 @@ import io.weir.config.model.SecretRef;
 import io.weir.config.parse.ValueParsers;
 import io.weir.node.support.RecordValues;
 import io.weir.protocol.bundle.Bundle;
+import io.weir.protocol.text.Pem;
 import io.weir.protocol.text.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -103,7 +103,8 @@ public final class UnservedFiles {
         try (InputStream in = Files.newInputStream(real)) {
             String text = Pem.text(in.readNBytes(Secrets.MAX_BYTES));
             // Certificates and revocation lists are meant to be published.
-            boolean isPublic = text.replace(SavedText.MARK, "").startsWith("-----BEGIN ") || real.toString().endsWith(".crl");
+            boolean isPublic = text.replace(SavedText.MARK, "").startsWith("-----BEGIN ")
+                    || real.toString().endsWith(".crl");
             return text.contains("PRIVATE KEY-----") || isNamed && !isPublic;
         }
     }

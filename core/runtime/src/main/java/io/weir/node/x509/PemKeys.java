@@ -7,6 +7,7 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
@@ -33,7 +34,7 @@ public final class PemKeys {
             };
             try {
                 keys.add(CONVERTER.getPrivateKey(info));
-            } catch (PEMException _) {
+            } catch (PEMException | RuntimeException _) {
                 throw unsupported();
             }
         }
@@ -49,7 +50,7 @@ public final class PemKeys {
                         block instanceof X509CertificateHolder certificate
                                 ? certificate.getSubjectPublicKeyInfo()
                                 : (SubjectPublicKeyInfo) block));
-            } catch (PEMException _) {
+            } catch (PEMException | RuntimeException _) {
                 throw unsupported();
             }
         }
@@ -66,7 +67,7 @@ public final class PemKeys {
         for (Pem.Block block : Pem.blocks(text)) {
             if (block.label().matches(labels)) {
                 try (PEMParser parser = new PEMParser(new StringReader(block.text()))) {
-                    parsed.add(parser.readObject());
+                    parsed.add(Objects.requireNonNull(parser.readObject()));
                 } catch (IOException | RuntimeException mayQuoteTheKey) {
                     throw new IOException("is not valid PEM");
                 }

@@ -1,11 +1,10 @@
 package io.weir.node.x509;
 
-import io.weir.protocol.text.Pem;
 import io.weir.node.x509.decide.Deadline;
+import io.weir.protocol.text.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.cert.CRL;
 import java.security.cert.CRLException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;

@@ -1,6 +1,5 @@
 package io.weir.node.credentials;
 
-import io.weir.node.x509.PemKeys;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.oauth2.sdk.AccessTokenResponse;
@@ -29,6 +28,7 @@ import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
 import io.weir.node.support.Failures;
+import io.weir.node.x509.PemKeys;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -91,7 +91,9 @@ final class TokenClient {
         Optional<SecretRef> subject = settings.exchange().flatMap(BackendCredentials.TokenExchange::subjectToken);
         ownToken = subject.isEmpty() ? "" : CredentialsCompiler.line(subject.get(), secrets);
         try {
-            key = settings.auth().isPresent() || secret.isEmpty() ? null : PemKeys.privateKeys(secret).getFirst();
+            key = settings.auth().isPresent() || secret.isEmpty()
+                    ? null
+                    : PemKeys.privateKeys(secret).getFirst();
             builder(grant("unused"));
         } catch (IOException | JOSEException | RuntimeException mayQuoteTheKey) {
             throw new IOException(
@@ -99,7 +101,6 @@ final class TokenClient {
                             + " is not a usable private key (expected unencrypted PEM: RSA of 2048 bits or more, P-256, P-384 or P-521)");
         }
     }
-
 
     URI url() {
         return settings.tokenUrl();

@@ -59,7 +59,7 @@ final class CertificateTextsTest {
                 arguments(
                         "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n",
                         key,
-                        "CHAIN is not valid PEM"),
+                        "CHAIN is not a list of certificates in PEM form"),
                 arguments(GOOD.chainPem().substring(0, 300), key, "CHAIN is not valid PEM"),
                 arguments(GOOD.chainPem(), "", "KEY has no private key in PEM"),
                 arguments(GOOD.chainPem(), GOOD.chainPem(), "KEY has no private key in PEM"),

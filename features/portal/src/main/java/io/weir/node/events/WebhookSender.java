@@ -82,8 +82,7 @@ final class WebhookSender {
         String place = "webhook " + receiver.name() + ": ";
         byte[] key;
         try {
-            key = Base64.getDecoder()
-                    .decode(secrets.text(ref).strip().replaceFirst("^whsec_", ""));
+            key = Base64.getDecoder().decode(secrets.text(ref).strip().replaceFirst("^whsec_", ""));
         } catch (IOException e) {
             throw new StagingException(place + e.getMessage());
         } catch (IllegalArgumentException _) {

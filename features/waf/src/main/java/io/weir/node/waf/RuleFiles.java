@@ -1,7 +1,5 @@
 package io.weir.node.waf;
 
-import io.weir.protocol.text.StoredText;
-import io.weir.protocol.text.SavedText;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.weir.config.parse.SecLang;
@@ -9,6 +7,8 @@ import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.PolicyModule;
 import io.weir.protocol.bundle.Bundle;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.text.SavedText;
+import io.weir.protocol.text.StoredText;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

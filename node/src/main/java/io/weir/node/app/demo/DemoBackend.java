@@ -2,6 +2,9 @@ package io.weir.node.app.demo;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.weir.cli.Arguments;
+import io.weir.cli.Option;
+import io.weir.cli.Syntax;
 import io.weir.protocol.json.DataFormat;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,8 +21,6 @@ import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /**
  * A backend that includes its name in responses. The last path segment selects the behaviour: {@code healthz}; {@code
@@ -137,19 +138,24 @@ public final class DemoBackend implements AutoCloseable {
     }
 
     /** {@code weir demo-backend}: runs one backend until terminated. */
-    @Command(
-            name = "demo-backend",
-            description = "Runs a small backend that includes its name in its responses.",
-            mixinStandardHelpOptions = true)
     public static final class DemoBackendCommand implements Callable<Integer> {
-        @Option(names = "--name", paramLabel = "NAME", description = "The backend's name. Default: ${DEFAULT-VALUE}")
-        private String name = "b1";
+        public static final Syntax SYNTAX = new Syntax(
+                "demo-backend",
+                "",
+                "Runs a small backend that includes its name in its responses.",
+                new Option("--name NAME", "The backend's name. Default: b1."),
+                new Option("--address ADDRESS", "Default: 127.0.0.1."),
+                new Option("--port PORT", "Default: 9101."));
 
-        @Option(names = "--address", paramLabel = "ADDRESS", description = "Default: ${DEFAULT-VALUE}")
-        private String address = "127.0.0.1";
+        private final String name;
+        private final String address;
+        private final int port;
 
-        @Option(names = "--port", paramLabel = "PORT", description = "Default: ${DEFAULT-VALUE}")
-        private int port = 9101;
+        public DemoBackendCommand(Arguments given) {
+            name = given.option("name").orElse("b1");
+            address = given.option("address").orElse("127.0.0.1");
+            port = given.number("port").orElse(9101);
+        }
 
         @Override
         public Integer call() throws IOException, InterruptedException {

@@ -1,5 +1,8 @@
 package io.weir.node.app.demo;
 
+import io.weir.cli.Arguments;
+import io.weir.cli.Option;
+import io.weir.cli.Syntax;
 import io.weir.node.certificates.local.CertFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,43 +14,40 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code weir demo}: starts a local cluster, prints example commands and cleans up on exit. */
-@Command(
-        name = "demo",
-        description = "Runs a cluster with sample backends on this machine. Ctrl-C stops all of it.",
-        mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
+    public static final Syntax SYNTAX = new Syntax(
+            "demo",
+            "",
+            "Runs a cluster with sample backends on this machine. Ctrl-C stops all of it.",
+            new Option("--nodes N", "Number of nodes, 1 to 9. Default: 3."),
+            new Option(
+                    "--base-port P",
+                    "Node 1's data port. The others are among the 1,023 ports above it. Default: "
+                            + DemoPlan.DEFAULT_BASE_PORT + "."),
+            new Option("--regions", "Spread nodes and backends over the regions eu, us and ap."),
+            new Option("--keep", "Keep the demo's folder (data, logs, configuration) on exit."));
+
     private static final int TOKEN_BYTES = 24;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call()
-    private CommandSpec spec;
+    private final DemoPlan plan;
+    private final boolean keep;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes, 1 to 9. Default: ${DEFAULT-VALUE}")
-    private int nodes = 3;
-
-    @Option(
-            names = "--base-port",
-            paramLabel = "P",
-            description =
-                    "Node 1's data port. The others are among the 1,023 ports above it. Default: ${DEFAULT-VALUE}")
-    private int basePort = DemoPlan.DEFAULT_BASE_PORT;
-
-    @Option(names = "--regions", description = "Spread nodes and backends over the regions eu, us and ap.")
-    private boolean regions;
-
-    @Option(names = "--keep", description = "Keep the demo's folder (data, logs, configuration) on exit.")
-    private boolean keep;
+    public DemoCommand(Arguments given) {
+        try {
+            plan = new DemoPlan(
+                    given.number("nodes").orElse(3),
+                    given.number("base-port").orElse(DemoPlan.DEFAULT_BASE_PORT),
+                    given.has("regions"));
+        } catch (IllegalArgumentException e) {
+            throw given.usage(String.valueOf(e.getMessage()));
+        }
+        keep = given.has("keep");
+    }
 
     @Override
     public Integer call() throws Exception {
-        DemoPlan plan = plan();
         Optional<String> conflict = plan.conflict();
         if (conflict.isPresent()) {
             System.err.println("weir: " + conflict.get() + "; choose other ports with --base-port");
@@ -63,14 +63,6 @@ public final class DemoCommand implements Callable<Integer> {
             // Runs on Ctrl-C, on SIGTERM and at the normal end alike; closing twice does nothing.
             Runtime.getRuntime().addShutdownHook(new Thread(run::close, "demo-end"));
             return run.untilEnded(token(folder.resolve("admin-token"))) ? 0 : 1;
-        }
-    }
-
-    private DemoPlan plan() {
-        try {
-            return new DemoPlan(nodes, basePort, regions);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
     }
 

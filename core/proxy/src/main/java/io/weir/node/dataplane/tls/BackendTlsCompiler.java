@@ -1,6 +1,5 @@
 package io.weir.node.dataplane.tls;
 
-import io.weir.node.state.TlsContexts;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.OpenSslSessionContext;
@@ -17,6 +16,7 @@ import io.weir.config.model.Upstream.UpstreamTls;
 import io.weir.node.dataplane.tls.TlsEngine.TlsProfiles;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.EndpointPlan.BackendTls;
+import io.weir.node.state.TlsContexts;
 import io.weir.node.state.TrustAnchors;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;

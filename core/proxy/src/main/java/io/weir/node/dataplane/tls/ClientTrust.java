@@ -246,7 +246,6 @@ final class ClientTrust extends RejectAllTrustManager {
         return chains.getAcceptedIssuers();
     }
 
-
     /**
      * CRLs by issuer (RFC 5280 §5). Fails closed: if any are configured, a certificate whose issuer has no current CRL
      * is rejected. Immutable.

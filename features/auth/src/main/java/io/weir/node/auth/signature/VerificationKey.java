@@ -1,7 +1,5 @@
 package io.weir.node.auth.signature;
 
-import io.weir.node.x509.PemKeys;
-import io.weir.protocol.text.Pem;
 import com.nimbusds.jose.jwk.Curve;
 import io.weir.config.model.Consumer.SignatureKey;
 import io.weir.config.model.SecretRef;
@@ -9,6 +7,8 @@ import io.weir.config.model.SignatureAlgorithm;
 import io.weir.node.auth.token.SignatureProvider;
 import io.weir.node.state.SecretText;
 import io.weir.node.state.Secrets;
+import io.weir.node.x509.PemKeys;
+import io.weir.protocol.text.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -1,7 +1,5 @@
 package io.weir.node.auth.token;
 
-import io.weir.protocol.text.SavedText;
-import java.nio.charset.StandardCharsets;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.formation.NodeSettings;
@@ -25,8 +23,10 @@ import io.weir.node.support.NodeClock;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.text.SavedText;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -314,7 +314,10 @@ public final class IdentityProviders {
         CompletionStage<Fetched> published(URI uri, Optional<SecretRef> trust) {
             return calls.get(uri, trust).thenApply(reply -> {
                 try {
-                    return new Fetched(PublicKeyParser.read(new String(reply.body(), StandardCharsets.UTF_8).replace(SavedText.MARK, "")), freshness(reply, FetchSchedule.USUAL_FRESH));
+                    return new Fetched(
+                            PublicKeyParser.read(
+                                    new String(reply.body(), StandardCharsets.UTF_8).replace(SavedText.MARK, "")),
+                            freshness(reply, FetchSchedule.USUAL_FRESH));
                 } catch (IOException e) {
                     throw new CompletionException(new IOException(uri + ": " + e.getMessage(), e));
                 }

@@ -22,8 +22,7 @@ class PublicKeyParserTest {
     private static final TestKey EC = TestKey.of("ES256", "ec");
 
     private static KeySet read(Object... keys) throws IOException {
-        return PublicKeyParser.read(
-                JSONObjectUtils.toJSONString(Map.of("keys", List.of(keys))));
+        return PublicKeyParser.read(JSONObjectUtils.toJSONString(Map.of("keys", List.of(keys))));
     }
 
     private static Map<String, Object> with(String name, Object value) {
@@ -70,8 +69,7 @@ class PublicKeyParserTest {
         String open = "-----BEGIN PUBLIC KEY-----\n"
                 + Base64.getMimeEncoder().encodeToString(EC.publicKey().getEncoded())
                 + "\n-----END PUBLIC KEY-----\n";
-        KeySet keys = PublicKeyParser.read(
-                "a comment\n" + TestCa.root("keys").pem() + open);
+        KeySet keys = PublicKeyParser.read("a comment\n" + TestCa.root("keys").pem() + open);
         assertThat(keys.keys()).hasSize(2);
         assertThat(keys.candidates("any name", "ES256", Set.of())).hasSize(2);
     }

@@ -1,6 +1,5 @@
 package io.weir.node.certificates.acme;
 
-import io.weir.protocol.text.Pem;
 import static io.weir.config.model.Certificate.Challenge.DNS_PERSIST_01;
 
 import io.weir.config.model.Certificate.AcmeKey;
@@ -12,6 +11,7 @@ import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
 import io.weir.node.support.NodeClock;
 import io.weir.node.x509.decide.CertificateHosts;
+import io.weir.protocol.text.Pem;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -395,9 +395,7 @@ final class AcmeClient {
                 OrderAttempt.await(
                         clock,
                         challenges.openTls(
-                                name,
-                                Pem.of("CERTIFICATE", certificate.getEncoded()),
-                                Pem.of(keys.getPrivate())));
+                                name, Pem.of("CERTIFICATE", certificate.getEncoded()), Pem.of(keys.getPrivate())));
                 return new PublishedChallenge(tls, () -> challenges.closeTls(name));
             } catch (CertificateEncodingException e) {
                 throw new IllegalStateException("a generated certificate cannot be encoded", e);

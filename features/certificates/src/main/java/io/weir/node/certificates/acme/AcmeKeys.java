@@ -36,6 +36,4 @@ final class AcmeKeys {
             throw new IllegalStateException("this Java runtime cannot generate RSA keys", e);
         }
     }
-
-
 }

@@ -1,12 +1,12 @@
 package io.weir.node.certificates.acme;
 
-import io.weir.protocol.text.Pem;
 import io.weir.config.model.SecretRef;
 import io.weir.node.certificates.PemText;
 import io.weir.node.certificates.UnusableCertificateException;
 import io.weir.node.hosts.IrregularHosts;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.TlsContexts;
+import io.weir.protocol.text.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.MalformedURLException;

@@ -1,10 +1,10 @@
 package io.weir.node.certificates.acme;
 
-import io.weir.node.state.TlsContexts;
 import io.weir.config.model.Certificate.DnsUpdates;
 import io.weir.config.model.SecretRef;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Secrets;
+import io.weir.node.state.TlsContexts;
 import io.weir.node.support.DnsSockets;
 import io.weir.node.support.NodeClock;
 import java.io.IOException;
@@ -215,7 +215,8 @@ final class DnsRecords implements AutoCloseable {
         Optional<SecretRef> trust = webhook.trust();
         return trust.isEmpty()
                 ? List.of()
-                : TlsContexts.certificates(secrets.read(trust.get()), trust.get().toString());
+                : TlsContexts.certificates(
+                        secrets.read(trust.get()), trust.get().toString());
     }
 
     @Override

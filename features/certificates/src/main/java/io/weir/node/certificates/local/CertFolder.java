@@ -1,9 +1,9 @@
 package io.weir.node.certificates.local;
 
 import io.weir.config.parse.NamedFiles;
+import io.weir.node.certificates.local.LocalAuthority.CertifiedKey;
 import io.weir.node.x509.PemKeys;
 import io.weir.protocol.text.Pem;
-import io.weir.node.certificates.local.LocalAuthority.CertifiedKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
@@ -29,8 +30,9 @@ import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
  * <p>Nodes have a separate CA, so that a client certificate cannot be used to join the cluster.
  */
 public final class CertFolder {
+    private static final Pattern FILE_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9.@-]{0,62}");
     static final String CLIENTS_AND_SERVERS = "ca";
-    static final String NODES = "cluster-ca";
+    public static final String NODES = "cluster-ca";
     /** In every node certificate. Nodes only accept peers that share a name with them. */
     public static final String EVERY_NODE = "weir-node";
 
@@ -52,6 +54,11 @@ public final class CertFolder {
         MADE,
         RENEWED,
         KEPT
+    }
+
+    /** Whether a client or a node may have this name, which is also that of its files. */
+    public static boolean isName(String name) {
+        return FILE_NAME.matcher(name).matches() && LeafSubject.canonical(name).isPresent();
     }
 
     /** @param hosts added to this machine's names and those already in the certificate */

@@ -1,4 +1,4 @@
-/** {@code weir cert local}: test certificates from a local CA. Start with {@code CertLocalCommand}. */
+/** {@code weir cert local}: test certificates from a local CA. Start with {@link CertFolder}. */
 @NullMarked
 package io.weir.node.certificates.local;
 

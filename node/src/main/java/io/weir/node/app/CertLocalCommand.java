@@ -1,10 +1,14 @@
-package io.weir.node.certificates.local;
+package io.weir.node.app;
 
+import io.weir.cli.Arguments;
+import io.weir.cli.Option;
+import io.weir.cli.Syntax;
 import io.weir.config.parse.NamedFiles;
+import io.weir.node.certificates.local.CertFolder;
 import io.weir.node.certificates.local.CertFolder.Leaf;
 import io.weir.node.certificates.local.CertFolder.Outcome;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.io.PrintStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -13,78 +17,65 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code weir cert local}: creates certificates and prints how to use them. */
-@Command(
-        name = "local",
-        description = {
-            "Creates a local certificate authority (once) and certificates signed by it, for this machine.",
-            "The command can be repeated. It keeps valid files, but replaces a node certificate that ends before its CA."
-        },
-        mixinStandardHelpOptions = true)
 final class CertLocalCommand implements Callable<Integer> {
-    private static final Pattern FILE_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9.@-]{0,62}");
+    static final Syntax SYNTAX = new Syntax(
+            "cert local",
+            "",
+            """
+            Creates a local certificate authority (once) and certificates signed by it, for this machine.
+            The command can be repeated. It keeps valid files, but replaces a node certificate that ends before its CA.""",
+            new Option("--dir FOLDER", "Output directory. Default: weir-certs."),
+            new Option(
+                    "--host NAME...",
+                    "More names or addresses for the certificate, besides localhost, 127.0.0.1 and ::1."),
+            new Option("--client NAME...", "Also creates a client certificate."),
+            new Option(
+                    "--node NAME...",
+                    "Creates a node certificate for cluster traffic, signed by a separate CA. It lasts as long as that CA: ten years."));
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before call()
-    private CommandSpec spec;
+    private final Arguments given;
+    private final Path folder;
+    private final List<String> hosts;
+    private final List<String> clients;
+    private final List<String> nodes;
 
-    @Option(names = "--dir", paramLabel = "FOLDER", description = "Output directory. Default: ${DEFAULT-VALUE}")
-    private Path folder = Path.of("weir-certs");
-
-    @Option(
-            names = "--host",
-            paramLabel = "NAME",
-            arity = "1..*",
-            description = "More names or addresses for the certificate, besides localhost, 127.0.0.1 and ::1.")
-    private List<String> hosts = new ArrayList<>();
-
-    @Option(names = "--client", paramLabel = "NAME", description = "Also creates a client certificate.")
-    private List<String> clients = new ArrayList<>();
-
-    @Option(
-            names = "--node",
-            paramLabel = "NAME",
-            description =
-                    "Creates a node certificate for cluster traffic, signed by a separate CA. It lasts as long as that CA: ten years.")
-    private List<String> nodes = new ArrayList<>();
+    CertLocalCommand(Arguments given) {
+        this.given = given;
+        folder = given.path("dir").orElse(Path.of("weir-certs"));
+        hosts = given.all("host");
+        clients = given.all("client");
+        nodes = given.all("node");
+    }
 
     @Override
     public Integer call() {
         clients.forEach(this::checkName);
         nodes.forEach(this::checkName);
-        PrintWriter out = spec.commandLine().getOut();
         try {
             CertFolder made = new CertFolder(folder.toAbsolutePath().normalize(), Instant.now());
-            make(made, out);
-            out.flush();
+            make(made, System.out);
             return 0;
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+            throw given.usage(String.valueOf(e.getMessage()));
         } catch (FileSystemException e) {
-            spec.commandLine().getErr().println("weir: --dir: " + NamedFiles.unwritable(folder, e));
+            System.err.println("weir: --dir: " + NamedFiles.unwritable(folder, e));
             return 1;
         } catch (IOException | GeneralSecurityException e) {
-            spec.commandLine().getErr().println("weir: " + e.getMessage());
+            System.err.println("weir: " + e.getMessage());
             return 1;
         }
     }
 
     private void checkName(String name) {
-        if (!FILE_NAME.matcher(name).matches() || LeafSubject.canonical(name).isEmpty()) {
-            throw new ParameterException(
-                    spec.commandLine(), "'" + name + "' is not a name of letters, digits, dots and hyphens");
+        if (!CertFolder.isName(name)) {
+            throw given.usage("'" + name + "' is not a name of letters, digits, dots and hyphens");
         }
     }
 
-    private void make(CertFolder made, PrintWriter out) throws IOException, GeneralSecurityException {
+    private void make(CertFolder made, PrintStream out) throws IOException, GeneralSecurityException {
         Leaf server = made.server(hosts);
         List<Leaf> forClients = new ArrayList<>();
         for (String client : clients) {
@@ -112,7 +103,7 @@ final class CertLocalCommand implements Callable<Integer> {
         }
     }
 
-    private static void print(PrintWriter out, Leaf leaf) {
+    private static void print(PrintStream out, Leaf leaf) {
         String done = leaf.outcome() == Outcome.KEPT ? "kept" : leaf.outcome() == Outcome.MADE ? "made" : "renewed";
         out.println(done + " " + leaf.chain() + " (until "
                 + leaf.until().atZone(ZoneOffset.UTC).toLocalDate() + ") for "
