@@ -1,8 +1,8 @@
 package io.weir.cli;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
-import java.util.stream.Stream;
 
 /**
  * A client of the admin API.
@@ -22,12 +22,13 @@ record Command(Syntax syntax, ToIntFunction<Invocation> action) {
 
     /** With the options of the connection. */
     Command(String name, String operands, String help, ToIntFunction<Invocation> action, Option... own) {
-        this(
-                new Syntax(
-                        name,
-                        operands,
-                        help,
-                        Stream.concat(Stream.of(own), CONNECTION.stream()).toList()),
-                action);
+        this(new Syntax(name, operands, help, withConnection(own)), action);
+    }
+
+    /** Without a stream, since it runs for all commands at each start. */
+    private static List<Option> withConnection(Option[] own) {
+        List<Option> all = new ArrayList<>(List.of(own));
+        all.addAll(CONNECTION);
+        return all;
     }
 }

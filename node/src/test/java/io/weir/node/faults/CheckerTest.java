@@ -210,6 +210,19 @@ class CheckerTest {
         assertThat(broken(oneSlotTooMany(1_000, 0))).as("it was still waiting").containsExactly(Promise.SLOTS);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1400, false", "1600, true"})
+    void theRequestsOfANodeThatIsCutOffCountUntilItsLeaseEnds(long afterCut, boolean allowed) {
+        List<Event> events = new ArrayList<>(List.of(fault(1_000, Fault.isolate(List.of(E1)))));
+        for (int id = 0; id <= LimitChecks.SLOTS + 1; id++) {
+            long at = id < LimitChecks.SLOTS ? 900 + id : 1_000 + afterCut + id;
+            events.add(new Request(at, 3_000, id, id < LimitChecks.SLOTS ? E1 : C1, Route.SLOTS, "k", 200, ""));
+            events.add(new Event.Forwarded(at, 2_900, id));
+        }
+
+        assertThat(broken(events.toArray(Event[]::new)).contains(Promise.SLOTS)).isEqualTo(!allowed);
+    }
+
     /** The backend has a request that was sent at that time, and then as many more as there are slots. */
     private static Event[] oneSlotTooMany(long sent, int status) {
         long timeout = Clients.TIMEOUT_MILLIS;

@@ -32,6 +32,9 @@ final class LimitChecks {
      */
     static final long SLOT_LEASE_MILLIS = 1_500;
 
+    /** After a cut, a coordinator on the smaller side renews leases for up to 0.75 s more. */
+    private static final long LAST_LEASE_MILLIS = 2_700;
+
     /** The node admitted the request at some moment between its sending and its arrival at the backend. */
     private record Admitted(Request request, Forwarded backend) {
         Host host() {
@@ -286,6 +289,12 @@ final class LimitChecks {
         long end = request.status() == 0
                 ? Math.min(admitted.backend().end(), request.at() + Clients.TIMEOUT_MILLIS)
                 : admitted.backend().end();
+        long cut = timeline.last(end, fault -> fault.kind().isCut());
+        long began = admitted.backend().at();
+        // Its lease ends while its requests go on. Each of them needed a free slot when it began.
+        if (began <= cut + LAST_LEASE_MILLIS && timeline.sometime(cut, end, state -> state.cutsOff(admitted.host()))) {
+            end = Math.min(end, Math.max(began + 1, cut + SLOT_LEASE_MILLIS));
+        }
         if (history.timed) {
             return end;
         }
