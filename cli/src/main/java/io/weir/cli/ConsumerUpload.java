@@ -164,7 +164,8 @@ final class ConsumerUpload implements ConsumerCsv.Sink {
         text.mark(start.length);
         String first = new String(start, 0, Math.max(0, text.read(start))).stripLeading();
         text.reset();
-        if (first.indexOf('\0') >= 0) {
+        // UTF-16 without a mark has a NUL beside each letter.
+        if (first.lines().limit(1).anyMatch(line -> line.contains("\0"))) {
             throw new CliException(file + ":1: " + ConsumerCsv.NOT_TEXT);
         }
         return first.startsWith("{") || first.isEmpty() || file.endsWith(".ndjson") || file.endsWith(".jsonl");
