@@ -92,14 +92,23 @@ final class ArgumentParser {
             throw syntax.misused(
                     READ_SECRETS.contains(syntax.name())
                             ? "other users can read arguments: give the value on the standard input"
-                            : "unexpected argument '" + operands.get(labels.size()) + "'");
+                            : "unexpected argument " + shown(operands.get(labels.size())));
         }
     }
 
     private static void checkChoice(Syntax syntax, String label, String value) {
         List<String> choices = Syntax.choices(label);
         if (!choices.isEmpty() && !choices.contains(value)) {
-            throw syntax.misused("'" + value + "' is not one of " + String.join(", ", choices));
+            throw syntax.misused(shown(value) + " is not one of " + String.join(", ", choices));
         }
+    }
+
+    /** Anything but a short word may be a secret in the wrong place. */
+    private static String shown(String argument) {
+        return "'"
+                + (argument.matches("[a-z.-]{0,15}")
+                        ? argument
+                        : argument.substring(0, argument.length() < 12 ? 0 : 3) + "...")
+                + "'";
     }
 }

@@ -78,7 +78,9 @@ final class ClientTls {
         Pem.Block block = Pem.blocks(pem).stream()
                 .filter(one -> one.label().equals("PRIVATE KEY"))
                 .findFirst()
-                .orElseThrow(() -> new CliException("--cert-file has no PEM block BEGIN PRIVATE KEY"));
+                .orElseThrow(
+                        () -> new CliException(
+                                "--cert-file has no PEM block BEGIN PRIVATE KEY (expected a key without a passphrase, as openssl pkcs8 -topk8 -nocrypt writes it)"));
         PrivateKey key = KeyFactory.getInstance(chain.getFirst().getPublicKey().getAlgorithm())
                 .generatePrivate(new PKCS8EncodedKeySpec(block.der()));
         KeyStore store = emptyStore();

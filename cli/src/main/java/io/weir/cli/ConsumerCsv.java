@@ -233,9 +233,14 @@ final class ConsumerCsv {
             return "The name looks like a comment, a rule or an error of the spreadsheet."
                     + " Delete the row, or import this consumer as JSON.";
         }
-        return cells.size() == 1
-                        && columns.stream().filter(column -> !column.isEmpty()).count() > 1
-                ? "The row has only one cell, like a note. Delete it, or add the separators of its empty cells."
+        long headed = columns.stream().filter(column -> !column.isEmpty()).count();
+        if (cells.size() == 1 && headed > 1) {
+            return "The row has only one cell, like a note. Delete it, or add the separators of its empty cells.";
+        }
+        // Spreadsheets add the separators of the empty cells.
+        List<String> filled = cells.stream().filter(cell -> !cell.isEmpty()).toList();
+        return headed > 2 && filled.size() == 1 && filled.getFirst().contains(" ")
+                ? "The row has only a text with spaces, like a note. Delete it, or import this consumer as JSON."
                 : "";
     }
 

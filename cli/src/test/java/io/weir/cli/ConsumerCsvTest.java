@@ -205,6 +205,7 @@ class ConsumerCsvTest {
                 "Total,,|looks like a total",
                 "Summe:,1234,|looks like a total",
                 "Exported on Monday|only one cell",
+                "Prices exclude VAT,,|like a note",
                 "NULL,1,|is a placeholder",
                 "'#old,1,'|like a comment",
                 "a,,“" + KEY + "”|has quotes around it",

@@ -166,7 +166,7 @@ public final class ValueParsers {
     }
 
     /** As {@link #secretRef}, and a {@linkplain Bundle#resolved resolved} bundled file. */
-    static Optional<SecretRef> publicRef(String text) {
+    public static Optional<SecretRef> publicRef(String text) {
         return Bundle.isResolved(text) ? Optional.of(new SecretRef(SecretRef.Kind.BUNDLE, text)) : secretRef(text);
     }
 

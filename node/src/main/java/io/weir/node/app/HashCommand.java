@@ -1,14 +1,17 @@
 package io.weir.node.app;
 
+import java.nio.charset.StandardCharsets;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.io.BufferedInputStream;
+import io.weir.protocol.text.SavedText;
 import io.weir.cli.Arguments;
 import io.weir.cli.Syntax;
 import io.weir.node.auth.decide.Passwords;
 import io.weir.protocol.hash.Sha256;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.SecureRandom;
-import java.util.Arrays;
 import java.util.concurrent.Callable;
 
 /** {@code weir hash}: reads a one-line secret and prints its hash for the configuration. */
@@ -33,7 +36,13 @@ final class HashCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        byte[] line = line(System.in);
+        byte[] line;
+        try {
+            line = line(System.in);
+        } catch (SavedText.NotTextException e) {
+            System.err.println("weir: the standard input: " + e.getMessage());
+            return 1;
+        }
         if (line.length == 0) {
             System.err.println("weir: nothing to hash: standard input is empty");
             return 1;
@@ -53,14 +62,21 @@ final class HashCommand implements Callable<Integer> {
         return Passwords.hash(line, salt);
     }
 
-    /** Reads a line without its terminator. */
-    private static byte[] line(InputStream in) throws IOException {
-        ByteArrayOutputStream line = new ByteArrayOutputStream();
-        for (int b = in.read(); b >= 0 && b != '\n' && line.size() <= MAX_LENGTH; b = in.read()) {
-            line.write(b);
+    /** The first line as UTF-8, without its terminator. It reads no further, since a user may be typing. */
+    static byte[] line(InputStream typed) throws IOException {
+        InputStream in = new BufferedInputStream(typed);
+        in.mark(2);
+        byte[] start = {(byte) in.read(), 0};
+        start[1] = start[0] < 0 ? (byte) in.read() : 0;
+        in.reset();
+        Reader text = new InputStreamReader(in, SavedText.charset(start));
+        StringBuilder line = new StringBuilder();
+        for (int c = text.read(); c >= 0 && c != '\n' && line.length() <= MAX_LENGTH + 1; c = text.read()) {
+            if (c == 0 || c == 0xfffd) {
+                throw new SavedText.NotTextException(1);
+            }
+            line.append((char) c);
         }
-        byte[] bytes = line.toByteArray();
-        boolean carriage = bytes.length > 0 && bytes[bytes.length - 1] == '\r';
-        return carriage ? Arrays.copyOf(bytes, bytes.length - 1) : bytes;
+        return line.toString().replaceAll("\\A" + SavedText.MARK + "|\r\\z", "").getBytes(StandardCharsets.UTF_8);
     }
 }

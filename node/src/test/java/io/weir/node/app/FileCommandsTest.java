@@ -1,5 +1,8 @@
 package io.weir.node.app;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import java.nio.charset.StandardCharsets;
+import java.nio.charset.Charset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.support.NodeEnvironment;
@@ -57,5 +60,22 @@ class FileCommandsTest {
         Files.writeString(Files.createDirectory(folder.resolve("files")).resolve("x"), content);
         assertThat(Main.execute(List.of("check", folder.toString()), NodeEnvironment.ofProcess()))
                 .isEqualTo(valid ? 0 : 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "errors: {pages: [{status: 404, body: \"file:files/x\"}]}",
+        "errors: {pages: [{status: 404, body: {from: \"bundle:files/x\"}}]}",
+        "authenticate: {any-of: [{basic: {users: \"file:files/x\"}}]}",
+        "authenticate: {any-of: [{api-key: {header: K, keys: \"file:files/x\"}}]}"
+    })
+    void checkFindsFilesInAnotherEncoding(String policy) throws IOException {
+        Files.writeString(folder.resolve("weir.yaml"), "weir: 1\npolicies: [{name: a, " + policy + "}]\n");
+        Path file = Files.createDirectory(folder.resolve("files")).resolve("x");
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.ISO_8859_1)) {
+            Files.writeString(file, "# café\n", charset);
+            assertThat(Main.execute(List.of("check", "--update", folder.toString()), NodeEnvironment.ofProcess()))
+                    .isEqualTo(charset.equals(StandardCharsets.UTF_8) ? 0 : 1);
+        }
     }
 }

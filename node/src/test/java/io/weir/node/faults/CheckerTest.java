@@ -213,7 +213,7 @@ class CheckerTest {
     @ParameterizedTest
     @CsvSource({"1400, false", "1600, true"})
     void theRequestsOfANodeThatIsCutOffCountUntilItsLeaseEnds(long afterCut, boolean allowed) {
-        List<Event> events = new ArrayList<>(List.of(fault(1_000, Fault.isolate(List.of(E1)))));
+        List<Event> events = new ArrayList<>(List.of(fault(1, Fault.isolate(List.of(E1)))));
         for (int id = 0; id <= LimitChecks.SLOTS + 1; id++) {
             long at = id < LimitChecks.SLOTS ? 900 + id : 1_000 + afterCut + id;
             events.add(new Request(at, 3_000, id, id < LimitChecks.SLOTS ? E1 : C1, Route.SLOTS, "k", 200, ""));

@@ -1,6 +1,7 @@
 package io.weir.policy.api;
 
 import io.weir.config.model.SecretRef;
+import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.NamedFiles;
 import io.weir.protocol.bundle.Bundle;
 import io.weir.protocol.text.SavedText;
@@ -9,11 +10,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Reads the files that a configuration references ({@code file:PATH} and {@code bundle:PATH}) during staging.
@@ -53,7 +57,8 @@ public record ConfigFiles(
         try {
             return Bundle.isResolved(reference) ? StoredText.decode(bytes) : SavedText.decode(bytes);
         } catch (SavedText.NotTextException e) {
-            throw new StagingException(reference + ": " + e.getMessage());
+            throw new StagingException(
+                    (Bundle.isResolved(reference) ? Bundle.shown(reference) : reference) + ": " + e.getMessage());
         }
     }
 
@@ -92,6 +97,20 @@ public record ConfigFiles(
         } catch (StagingException unreadable) {
             return Optional.empty();
         }
+    }
+
+    /** For {@code weir check}: names those of the files that are {@linkplain #ifPresent present}, and are not text. */
+    public ConfigChecker.Findings checkText(Stream<SecretRef> sources, int maxBytes) {
+        List<String> mistakes = new ArrayList<>();
+        sources.distinct()
+                .forEach(source -> ifPresent(source, maxBytes).ifPresent(bytes -> {
+                    try {
+                        text(source.kind() == SecretRef.Kind.BUNDLE ? source.name() : source.toString(), bytes);
+                    } catch (StagingException e) {
+                        mistakes.add(String.valueOf(e.getMessage()));
+                    }
+                }));
+        return new ConfigChecker.Findings(mistakes, List.of());
     }
 
     /** Resolves a reference to a path. */

@@ -51,12 +51,15 @@ public final class Pem {
     }
 
     /** @throws IOException if a block is cut off */
-    public static List<Block> blocks(String text) throws IOException {
+    public static List<Block> blocks(String joined) throws IOException {
+        String text = joined.replace(
+                "-----" + BEGIN, "-----\n" + BEGIN); // a file without a last line break, and the next one
         List<Block> blocks = BLOCK.matcher(text)
                 .results()
                 .map(block -> new Block(block.group(2), clean(block.group(1))))
                 .toList();
-        if (blocks.size() != clean(text).lines().filter(Pem::isPem).count()) {
+        if (blocks.size()
+                != clean(text).lines().filter(line -> line.startsWith(BEGIN)).count()) {
             throw new IOException("is not valid PEM");
         }
         return blocks;

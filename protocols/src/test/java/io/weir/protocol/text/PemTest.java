@@ -37,6 +37,12 @@ class PemTest {
     }
 
     @Test
+    void filesMayBeJoinedWithoutALineBreak() throws IOException {
+        assertThat(Pem.blocks("It starts at -----BEGIN below.\n" + BLOCK.strip() + BLOCK))
+                .hasSize(2);
+    }
+
+    @Test
     void readsWhatItWrites() throws IOException {
         byte[] der = new byte[100];
         der[99] = 7;

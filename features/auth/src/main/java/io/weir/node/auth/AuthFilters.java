@@ -100,24 +100,24 @@ public final class AuthFilters {
         return new KeyList.OfRevision(lists, passwordFiles(), consumers);
     }
 
-    /** The file of a policy that no route has need not exist. */
-    private Map<String, Map<String, String>> passwordFiles() {
-        GatewayConfig document = gateway.configuration();
-        Map<String, Map<String, String>> files = new HashMap<>();
-        document.policies().stream()
+    static List<Credential> credentials(GatewayConfig document) {
+        return document.policies().stream()
                 .flatMap(policy -> policy instanceof Policy.Authenticate own
                         ? own.requirement().credentials().stream()
                         : Stream.empty())
-                .flatMap(credential ->
-                        credential instanceof Credential.Basic basic ? basic.users().stream() : Stream.empty())
-                .distinct()
-                .forEach(file -> {
-                    try {
-                        files.put(file, PasswordFile.read(file, ports));
-                    } catch (StagingException reportedByItsRoutes) {
-                        // It admits nobody.
-                    }
-                });
+                .toList();
+    }
+
+    /** The file of a policy that no route has need not exist. */
+    private Map<String, Map<String, String>> passwordFiles() {
+        Map<String, Map<String, String>> files = new HashMap<>();
+        PasswordFile.of(credentials(gateway.configuration())).forEach(file -> {
+            try {
+                files.put(file, PasswordFile.read(file, ports));
+            } catch (StagingException reportedByItsRoutes) {
+                // It admits nobody.
+            }
+        });
         return files;
     }
 

@@ -7,12 +7,15 @@ import io.weir.config.expression.Variables;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.model.AccessRule;
 import io.weir.config.model.ClosedRoute;
+import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RouteDescription;
 import io.weir.config.parse.AuthenticateReader;
 import io.weir.config.parse.AuthorizeReader;
+import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.ValueParsers;
 import io.weir.node.admin.AdminIssuer;
 import io.weir.node.auth.replay.ClusterReplays;
 import io.weir.node.auth.revocation.ClusterRevocations;
@@ -36,6 +39,7 @@ import io.weir.node.state.Secrets;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.node.usage.NameCheck;
+import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Stage;
 import java.io.IOException;
 import java.util.List;
@@ -66,6 +70,16 @@ public final class AuthModule implements NodeModule {
     @Override
     public Map<String, ClosedRoute> closedRoutes(GatewayConfig config) {
         return Bypasses.closedRoutes(config);
+    }
+
+    @Override
+    public ConfigChecker.Findings checkFiles(GatewayConfig configuration, ConfigFiles files) {
+        List<Credential> credentials = AuthFilters.credentials(configuration);
+        return files.checkText(
+                Stream.concat(
+                        Credential.ApiKey.listsOf(credentials).stream(),
+                        PasswordFile.of(credentials).flatMap(file -> ValueParsers.secretRef(file).stream())),
+                Secrets.MAX_BYTES);
     }
 
     private static Stage stageOf(Policy.Authorize policy) {

@@ -1,15 +1,25 @@
 package io.weir.node.auth;
 
+import io.weir.config.model.Credential;
 import io.weir.config.model.PasswordHash;
 import io.weir.config.parse.ValueParsers;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.value.Unicode;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Reads an htpasswd file. */
 final class PasswordFile {
     private PasswordFile() {}
+
+    static Stream<String> of(List<Credential> credentials) {
+        return credentials.stream()
+                .flatMap(credential ->
+                        credential instanceof Credential.Basic basic ? basic.users().stream() : Stream.empty())
+                .distinct();
+    }
 
     /**
      * The hashes by the names of their users. Blocks on the disk.

@@ -61,11 +61,15 @@ public final class ErrorPagesFilter implements Routing.ErrorPages {
     /** The pages with the text of their files. Blocks. */
     static List<Page> loaded(Policy.Errors policy, ConfigFiles files) {
         return policy.pages().stream()
-                .map(page -> page.body().startsWith("file:") || Bundle.isResolved(page.body())
+                .map(page -> isFile(page)
                         ? new Page(
                                 page.statuses(), page.problems(), page.type(), read(page.body(), files), page.backend())
                         : page)
                 .toList();
+    }
+
+    static boolean isFile(Page page) {
+        return page.body().startsWith("file:") || Bundle.isResolved(page.body());
     }
 
     private static String read(String file, ConfigFiles files) {

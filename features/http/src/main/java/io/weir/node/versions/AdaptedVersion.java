@@ -31,7 +31,7 @@ record AdaptedVersion(
     private static final int SMALL = 16 * 1024;
 
     private static final int FEW_RULES = 16;
-    private static final int MAX_EXAMPLE_BYTES = 4 * 1024 * 1024;
+    static final int MAX_EXAMPLE_BYTES = 4 * 1024 * 1024;
 
     /**
      * @param version one of the api's, an adaptation

@@ -1,17 +1,35 @@
 package io.weir.node.versions;
 
 import io.weir.config.model.Api.Adaptation;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.RouteDescription;
+import io.weir.config.parse.ConfigChecker;
+import io.weir.config.parse.ValueParsers;
 import io.weir.node.consumers.ConsumerKeys;
 import io.weir.node.feature.AdminParts;
 import io.weir.node.feature.NodeContext;
 import io.weir.node.feature.NodeModule;
 import io.weir.node.usage.ClusterUsage;
 import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Stage;
 
 /** Adapts requests and responses between the versions of an API, and reports who calls which. */
 public final class VersionsModule implements NodeModule {
+    @Override
+    public ConfigChecker.Findings checkFiles(GatewayConfig configuration, ConfigFiles files) {
+        return files.checkText(
+                configuration.apis().stream()
+                        .flatMap(api -> api.versions().stream())
+                        .flatMap(version ->
+                                version
+                                        .adapt()
+                                        .flatMap(Adaptation::exampleFile)
+                                        .flatMap(ValueParsers::publicRef)
+                                        .stream()),
+                AdaptedVersion.MAX_EXAMPLE_BYTES);
+    }
+
     @Override
     public void addCoreFilters(CoreFilters filters, CoreGateway gateway) {
         BoundedWork workers = gateway.bodyWorkers();
