@@ -169,7 +169,11 @@ final class ConsumerCsv {
     }
 
     /** Whether it is the header again, of another page or file. Under a different one, the cells would be misread. */
-    private boolean repeatsHeader(List<String> cells, long line) {
+    private boolean repeatsHeader(List<String> row, long line) {
+        // A title of one word does not show the separator.
+        List<String> cells = headings.size() == 1
+                ? Stream.of(String.join(",", row).split("[,;\t|]")).map(CsvTable::trim).toList()
+                : row;
         // After the byte-order mark of a second file, the parser takes quotes for text.
         if (cells.stream().noneMatch(cell -> cell.equalsIgnoreCase("name") || cell.equalsIgnoreCase("\"name\""))) {
             return false;

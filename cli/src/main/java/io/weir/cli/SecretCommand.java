@@ -18,6 +18,9 @@ final class SecretCommand {
 
     private static int set(Invocation call) {
         String name = call.operand(0);
+        if (name.contains("=")) {
+            throw new CliException("expected only the name of the secret; give its value on the standard input");
+        }
         Api api = call.api();
         byte[] value = call.terminal()
                 .readSecret("Value of " + name + ": ")

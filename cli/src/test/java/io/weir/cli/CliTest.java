@@ -141,6 +141,7 @@ class CliTest {
                 "get routes --only-bad; does not apply",
                 "status now; unexpected argument 'now'",
                 "status hunter2; unexpected argument",
+                "secret set a=hunter2; give its value on the standard input",
                 "revoke hunter2; is not one of api-key",
                 "status --token=hunter2; --token-file",
                 "status --server http://a:hunter2@127.0.0.1; without user",

@@ -99,6 +99,7 @@ class ConsumerCsvTest {
     void rejectsAHeaderThatItWouldMisread() {
         assertThatThrownBy(() -> read("Name,Our customers\nname,plan\na,gold"))
                 .hasMessageContaining("line 2 looks like a second header");
+        assertThatThrownBy(() -> read("Name\nname;api-key\na;secret")).hasMessageContaining("a second header");
         assertThatThrownBy(() -> read("name,\"Sales\nnet\",plan\na,1,gold")).hasMessageContaining("header is one line");
     }
 

@@ -1,6 +1,7 @@
 package io.weir.protocol.text;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -41,9 +42,9 @@ public final class Pem {
 
     private Pem() {}
 
-    /** Never fails: the blocks are ASCII, and other bytes can only be in the text around them. */
+    /** The blocks are ASCII. Without zeros and byte-order marks they are the same in each encoding, also in joined files. */
     public static String text(byte[] file) {
-        return new String(file, StoredText.charset(file));
+        return new String(file, UTF_8).replaceAll("[\\x00\ufffd\ufeff]", "");
     }
 
     public static boolean isPem(String text) {

@@ -14,7 +14,7 @@ public final class SavedText {
 
     private SavedText() {}
 
-    /** Without the byte-order mark. */
+    /** Without the byte-order mark. Joined files have further ones at the starts of lines. */
     public static String decode(byte[] bytes) throws NotTextException {
         Charset charset = charset(bytes);
         String text = new String(bytes, charset);
@@ -32,7 +32,7 @@ public final class SavedText {
         if (bad >= 0) {
             throw new NotTextException(text.substring(0, bad + 1).lines().count());
         }
-        return text.startsWith(MARK) ? text.substring(1) : text;
+        return text.contains(MARK) ? text.replaceAll("(?m)^" + MARK, "") : text;
     }
 
     /** The encoding of a file that begins with these bytes. Two are enough. */

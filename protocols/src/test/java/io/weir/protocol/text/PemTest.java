@@ -1,5 +1,7 @@
 package io.weir.protocol.text;
 
+import java.io.ByteArrayOutputStream;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,6 +42,15 @@ class PemTest {
     void filesMayBeJoinedWithoutALineBreak() throws IOException {
         assertThat(Pem.blocks("It starts at -----BEGIN below.\n" + BLOCK.strip() + BLOCK))
                 .hasSize(2);
+    }
+
+    @Test
+    void joinedFilesMayHaveSeveralEncodings() throws IOException {
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        for (String charset : List.of("UTF-16LE", "UTF-8", "UTF-16BE", "UTF-16LE")) {
+            file.write(("\ufeff" + BLOCK).getBytes(charset));
+        }
+        assertThat(Pem.blocks(Pem.text(file.toByteArray()))).isEqualTo(Pem.blocks(BLOCK.repeat(4)));
     }
 
     @Test

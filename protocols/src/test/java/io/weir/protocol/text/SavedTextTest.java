@@ -22,6 +22,11 @@ class SavedTextTest {
     }
 
     @Test
+    void joinedFilesHaveSeveralMarks() throws IOException {
+        assertThat(SavedText.decode(("\ufeff" + TEXT).repeat(2).getBytes(UTF_8))).isEqualTo(TEXT.repeat(2));
+    }
+
+    @Test
     void theReplacementCharacterIsText() throws IOException {
         assertThat(SavedText.decode("a\ufffd".getBytes(UTF_8))).isEqualTo("a\ufffd");
     }
