@@ -172,7 +172,9 @@ final class ConsumerCsv {
     private boolean repeatsHeader(List<String> row, long line) {
         // A title of one word does not show the separator.
         List<String> cells = headings.size() == 1
-                ? Stream.of(String.join(",", row).split("[,;\t|]")).map(CsvTable::trim).toList()
+                ? Stream.of(String.join(",", row).split("[,;\t|]"))
+                        .map(CsvTable::trim)
+                        .toList()
                 : row;
         // After the byte-order mark of a second file, the parser takes quotes for text.
         if (cells.stream().noneMatch(cell -> cell.equalsIgnoreCase("name") || cell.equalsIgnoreCase("\"name\""))) {

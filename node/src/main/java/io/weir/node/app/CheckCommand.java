@@ -87,7 +87,8 @@ final class CheckCommand implements Callable<Integer> {
                 });
         if (update && !valid.isEmpty()) {
             List<String> changed = ChangedRoutes.of(valid.getFirst());
-            (changed.isEmpty() && status == 0 ? List.of("the update changes no route") : changed).forEach(System.out::println);
+            (changed.isEmpty() && status == 0 ? List.of("the update changes no route") : changed)
+                    .forEach(System.out::println);
         }
         return status != 0 || against.isEmpty()
                 ? status

@@ -1,16 +1,16 @@
 package io.weir.node.app;
 
-import java.nio.charset.StandardCharsets;
-import java.io.InputStreamReader;
-import java.io.Reader;
-import java.io.BufferedInputStream;
-import io.weir.protocol.text.SavedText;
 import io.weir.cli.Arguments;
 import io.weir.cli.Syntax;
 import io.weir.node.auth.decide.Passwords;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.text.SavedText;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.concurrent.Callable;
 

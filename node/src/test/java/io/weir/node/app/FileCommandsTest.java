@@ -1,12 +1,11 @@
 package io.weir.node.app;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import java.nio.charset.StandardCharsets;
-import java.nio.charset.Charset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.support.NodeEnvironment;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The options of {@code weir check} and {@code weir import}. */
 class FileCommandsTest {
@@ -63,12 +63,13 @@ class FileCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "errors: {pages: [{status: 404, body: \"file:files/x\"}]}",
-        "errors: {pages: [{status: 404, body: {from: \"bundle:files/x\"}}]}",
-        "authenticate: {any-of: [{basic: {users: \"file:files/x\"}}]}",
-        "authenticate: {any-of: [{api-key: {header: K, keys: \"file:files/x\"}}]}"
-    })
+    @ValueSource(
+            strings = {
+                "errors: {pages: [{status: 404, body: \"file:files/x\"}]}",
+                "errors: {pages: [{status: 404, body: {from: \"bundle:files/x\"}}]}",
+                "authenticate: {any-of: [{basic: {users: \"file:files/x\"}}]}",
+                "authenticate: {any-of: [{api-key: {header: K, keys: \"file:files/x\"}}]}"
+            })
     void checkFindsFilesInAnotherEncoding(String policy) throws IOException {
         Files.writeString(folder.resolve("weir.yaml"), "weir: 1\npolicies: [{name: a, " + policy + "}]\n");
         Path file = Files.createDirectory(folder.resolve("files")).resolve("x");

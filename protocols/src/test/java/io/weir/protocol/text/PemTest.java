@@ -1,12 +1,12 @@
 package io.weir.protocol.text;
 
-import java.io.ByteArrayOutputStream;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,7 +48,7 @@ class PemTest {
     void joinedFilesMayHaveSeveralEncodings() throws IOException {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         for (String charset : List.of("UTF-16LE", "UTF-8", "UTF-16BE", "UTF-16LE")) {
-            file.write(("\ufeff" + BLOCK).getBytes(charset));
+            file.write(("\ufeff" + BLOCK).getBytes(Charset.forName(charset)));
         }
         assertThat(Pem.blocks(Pem.text(file.toByteArray()))).isEqualTo(Pem.blocks(BLOCK.repeat(4)));
     }

@@ -23,7 +23,8 @@ class SavedTextTest {
 
     @Test
     void joinedFilesHaveSeveralMarks() throws IOException {
-        assertThat(SavedText.decode(("\ufeff" + TEXT).repeat(2).getBytes(UTF_8))).isEqualTo(TEXT.repeat(2));
+        assertThat(SavedText.decode(("\ufeff" + TEXT).repeat(2).getBytes(UTF_8)))
+                .isEqualTo(TEXT.repeat(2));
     }
 
     @Test
