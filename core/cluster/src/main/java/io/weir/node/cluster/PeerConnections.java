@@ -33,7 +33,9 @@ public final class PeerConnections implements Extension, Executor {
     /** The kinds of messages. */
     public enum Channel {
         LIMITS(1),
-        REGION_LIMITS(2);
+        REGION_LIMITS(2),
+        SESSIONS(3),
+        REGION_SESSIONS(4);
 
         /** In the frames. Those with 0 are greetings and acknowledgements. */
         final int number;
@@ -143,7 +145,7 @@ public final class PeerConnections implements Extension, Executor {
         return failures.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        "the messages of rate limits take the cluster port, which costs several times the CPU, because "
+                        "the messages of rate limits and sessions take the cluster port, which costs several times the CPU, because "
                                 + failures.getFirst()
                                 + (failures.size() > 1 ? ", and " + (failures.size() - 1) + " more" : "")
                                 + ". Open weir.cluster.peer-port between all nodes");

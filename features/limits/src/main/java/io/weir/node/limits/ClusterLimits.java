@@ -1,6 +1,7 @@
 package io.weir.node.limits;
 
 import io.weir.config.model.Policy;
+import io.weir.node.cluster.AgentMailbox;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.RegionMembers;

@@ -3,7 +3,7 @@ package io.weir.node.limits;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.PeerConnections;
 import io.weir.node.cluster.Wire;
-import io.weir.node.limits.decide.AskPace;
+import io.weir.node.cluster.decide.AskPace;
 import io.weir.node.limits.decide.Detour;
 import io.weir.node.limits.decide.LeaseMessage;
 import io.weir.node.limits.decide.LimitNode;

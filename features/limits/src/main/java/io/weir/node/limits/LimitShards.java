@@ -1,5 +1,6 @@
 package io.weir.node.limits;
 
+import io.weir.node.cluster.AgentMailbox;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.Placement;
 import io.weir.node.cluster.Wire;

@@ -1,16 +1,15 @@
-package io.weir.node.limits;
+package io.weir.node.cluster;
 
-import io.weir.node.cluster.PeerConnections;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Passes messages to the limit agent one at a time, as an actor's mailbox does. Unlike an actor, the agent runs on the loop of the {@link
+ * Passes messages to an agent one at a time, as an actor's mailbox does. Unlike an actor, the agent runs on the loop of the {@link
  * PeerConnections}, so a batch is read, decided and replied to by one thread. Thread-safe, never blocks.
  */
-final class AgentMailbox {
+public final class AgentMailbox {
     /** Connections and timers get their turn after so many messages. */
     private static final int MAX_RUN = 64;
 
@@ -23,17 +22,17 @@ final class AgentMailbox {
 
     private Consumer<Object> agent = _ -> {};
 
-    AgentMailbox(PeerConnections host) {
+    public AgentMailbox(PeerConnections host) {
         this.host = host;
     }
 
     /** Earlier messages have waited. Call once. */
-    void start(Consumer<Object> receiver) {
+    public void start(Consumer<Object> receiver) {
         agent = receiver;
         release();
     }
 
-    void tell(Object message) {
+    public void tell(Object message) {
         messages.add(message);
         if (busy.compareAndSet(false, true)) {
             if (host.inLoop()) {

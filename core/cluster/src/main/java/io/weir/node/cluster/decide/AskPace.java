@@ -1,7 +1,7 @@
-package io.weir.node.limits.decide;
+package io.weir.node.cluster.decide;
 
 /**
- * Spaces out the rounds in which a node sends its requests for leases. A batch costs its owner about as much as ten of the requests in it,
+ * Spaces out the rounds in which a node sends its requests to owners. A batch costs its owner about as much as ten of the requests in it,
  * so a busy node collects them for a few milliseconds. A node with less traffic, or after a pause, sends at once. Not thread-safe.
  */
 public final class AskPace {
@@ -34,6 +34,6 @@ public final class AskPace {
     }
 
     public void onRound(long nowNanos) {
-        restedNanos = LimitTimes.later(restedNanos, nowNanos) + intervalNanos;
+        restedNanos = nowNanos + Math.max(0, restedNanos - nowNanos) + intervalNanos;
     }
 }
