@@ -67,7 +67,7 @@ record Connection(String server, String token, Optional<SSLContext> tls) {
         String token = tokenFile.isEmpty() && identity.isPresent()
                 ? ""
                 : checkedToken(tokenFile
-                        .map(terminal::readValue)
+                        .map(file -> readToken(terminal, file))
                         .or(() -> local.map(LocalNode::token))
                         .orElseGet(() -> prompt(terminal, server)));
         if (server.startsWith("http:")) {
@@ -103,6 +103,17 @@ record Connection(String server, String token, Optional<SSLContext> tls) {
             throw invalid;
         }
         return server.endsWith("/") ? server.substring(0, server.length() - 1) : server;
+    }
+
+    private static String readToken(Terminal terminal, String file) {
+        try {
+            return terminal.readValue(file);
+        } catch (CliException e) {
+            boolean mayBeToken = file.matches("[\\w=-]{20,}|eyJ[\\w.-]+");
+            throw mayBeToken
+                    ? new CliException("--token-file needs the name of a readable file, and not the token itself")
+                    : e;
+        }
     }
 
     private static String checkedToken(String text) {

@@ -144,6 +144,7 @@ class CliTest {
                 "secret set a=hunter2; give its value on the standard input",
                 "revoke hunter2; is not one of api-key",
                 "status --token=hunter2; --token-file",
+                "status --token-file hunter2hunter2hunter2; not the token itself",
                 "status --server http://a:hunter2@127.0.0.1; without user",
                 "logs --route; needs a value",
                 "apply x -m --dry-run; --message needs a value",
